@@ -16,6 +16,7 @@ mod finder;
 mod first_visit;
 mod forms;
 mod lessons;
+mod memo;
 mod message_menu;
 mod network;
 mod regions;

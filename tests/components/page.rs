@@ -4,7 +4,10 @@ use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
 use app::{
     platform::lab::Assets,
-    view::{self, context::ViewContext},
+    view::{
+        self,
+        context::{Ui, ViewContext},
+    },
 };
 use app_logic::{
     commands::shortcuts::{self, Focus, KeyPress},
@@ -36,7 +39,10 @@ const TIMEOUT_MS: u64 = 60_000;
 
 macro_rules! locale {
     ($lang:expr, $($file:literal),*) => {
-        Locale::parse($lang, concat!($(include_str!(concat!("../../www/locales/", $file))),*))
+        Rc::new(Locale::parse(
+            $lang,
+            concat!($(include_str!(concat!("../../www/locales/", $file))),*),
+        ))
     };
 }
 
@@ -53,8 +59,28 @@ pub(crate) fn store_selector(id: StoreId) -> String {
 /// The state that the test and the mounted component share.
 struct Model {
     state: State,
-    /// Messages that the views have emitted and that are waiting to be applied to the state.
-    emitted: VecDeque<Msg>,
+    /// The view to mount.
+    view: fn(ViewContext<'_>) -> Html,
+    send: Callback<Msg>,
+}
+
+impl Model {
+    fn render(&self, view: impl FnOnce(ViewContext<'_>) -> Html) -> Html {
+        thread_local! {
+            static EN: Rc<Locale> = locale!(Lang::En, "en.ftl", "more.en.ftl", "terms.en.ftl");
+            static ZH: Rc<Locale> =
+                locale!(Lang::Zh, "zh-CN.ftl", "more.zh-CN.ftl", "terms.zh-CN.ftl");
+        }
+        let (state, send) = (&self.state, &self.send);
+        state.appearance.lang.pick(&EN, &ZH).with(|locale| {
+            view(ViewContext {
+                state,
+                ui: Ui { locale, send },
+                terms: Some(locale),
+                lab: &Assets::default(),
+            })
+        })
+    }
 }
 
 #[derive(Properties)]
@@ -88,22 +114,8 @@ impl Component for Root {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        thread_local! {
-            static EN: Locale = locale!(Lang::En, "en.ftl", "more.en.ftl", "terms.en.ftl");
-            static ZH: Locale = locale!(Lang::Zh, "zh-CN.ftl", "more.zh-CN.ftl", "terms.zh-CN.ftl");
-        }
-        let model = Rc::clone(&ctx.props().model);
-        let send = Callback::from(move |msg| model.borrow_mut().emitted.push_back(msg));
-        let state = &ctx.props().model.borrow().state;
-        state.appearance.lang.pick(&EN, &ZH).with(|locale| {
-            view::render_page(ViewContext {
-                state,
-                locale,
-                terms: Some(locale),
-                lab: &Assets::default(),
-                send: &send,
-            })
-        })
+        let model = ctx.props().model.borrow();
+        model.render(model.view)
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
@@ -119,6 +131,8 @@ pub(crate) struct Page {
     root: Element,
     handle: Option<AppHandle<Root>>,
     model: Rc<RefCell<Model>>,
+    /// Messages that the views have emitted and that are waiting to be applied to the state.
+    emitted: Rc<RefCell<VecDeque<Msg>>>,
     conductor: FakeConductor,
     /// The page's real-time clock, which advances with virtual time.
     real_ms: f64,
@@ -134,8 +148,13 @@ impl Page {
         let lang = setup.lang.unwrap_or(Lang::En);
         let mut state = State::new(setup, Theme::Auto, lang);
         state.window.stage = (1_000.0, 520.0);
-        let emitted = VecDeque::new();
-        let model = Rc::new(RefCell::new(Model { state, emitted }));
+        let emitted = Rc::new(RefCell::new(VecDeque::new()));
+        let queue = Rc::clone(&emitted);
+        let model = Rc::new(RefCell::new(Model {
+            state,
+            view: view::render_page,
+            send: Callback::from(move |msg| queue.borrow_mut().push_back(msg)),
+        }));
         let document = web_sys::window().and_then(|window| window.document());
         let document = document.expect("the test runs in a window");
         // Remove the previous test's page, which is still mounted if that test panicked.
@@ -154,6 +173,7 @@ impl Page {
             root,
             handle: Some(handle),
             model,
+            emitted,
             conductor: FakeConductor::new(Settings::default(), true),
             real_ms: 0.0,
             actions: Vec::new(),
@@ -226,7 +246,7 @@ impl Page {
 
     /// Handles the emitted messages, delivers a frame, and renders.
     async fn settle(&mut self) {
-        let emitted = std::mem::take(&mut self.model.borrow_mut().emitted);
+        let emitted = self.emitted.take();
         for msg in emitted {
             self.update_state(PageEvent::Msg(msg));
         }
@@ -246,6 +266,17 @@ impl Page {
     pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut State)) {
         change(&mut self.model.borrow_mut().state);
         self.settle().await;
+    }
+
+    /// Mounts `view` in place of the whole page.
+    pub(crate) async fn set_view(&mut self, view: fn(ViewContext<'_>) -> Html) {
+        self.model.borrow_mut().view = view;
+        self.settle().await;
+    }
+
+    /// Returns the virtual DOM of `view` for the current state, without mounting it.
+    pub(crate) fn render(&self, view: impl FnOnce(ViewContext<'_>) -> Html) -> Html {
+        self.model.borrow().render(view)
     }
 
     /// Takes the actions that the page has sent to the cluster.
@@ -425,7 +456,7 @@ impl Page {
             focus: Focus::Page,
         };
         let msg = shortcuts::msg_for_key(&press, &self.model.borrow().state);
-        self.model.borrow_mut().emitted.extend(msg);
+        self.emitted.borrow_mut().extend(msg);
         self.settle().await;
     }
 }

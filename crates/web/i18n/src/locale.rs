@@ -44,9 +44,10 @@ impl Locale {
         }
     }
 
-    /// Adds the content of another locale file in the same language.
-    pub fn add_source(&mut self, text: &str) {
-        *self = Self::parse(self.lang, &format!("{}{text}", self.file));
+    /// Returns a copy with the content of another locale file in the same language added.
+    #[must_use]
+    pub fn with_source(&self, text: &str) -> Self {
+        Self::parse(self.lang, &format!("{}{text}", self.file))
     }
 
     /// Formats the message `key`, which has no variables.
@@ -81,7 +82,8 @@ impl Locale {
 
     /// Returns the unparsed source of the message `name`: its value, followed by its attributes.
     fn message_source(&self, name: &str) -> Option<&str> {
-        let is_before = |offset: &usize| leading_key(&self.file[*offset..]) < name;
+        // The space after a key sorts before any character of a key, so it need not be found.
+        let is_before = |offset: &usize| &self.file.as_bytes()[*offset..] < name.as_bytes();
         let offset = *self.offsets.get(self.offsets.partition_point(is_before))?;
         let text = &self.file[offset..];
         let value = text.strip_prefix(name)?.strip_prefix(" =")?;

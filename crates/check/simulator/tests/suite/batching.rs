@@ -2,11 +2,7 @@
 
 use cluster::{HistoryChecker, sim::SimulationConfig};
 use types::{
-    action::Action,
-    id::StoreId,
-    raft::Preset,
-    settings::Settings,
-    verdict::HistoryVerdict,
+    action::Action, id::StoreId, raft::Preset, settings::Settings, verdict::HistoryVerdict,
     workload::Workload,
 };
 

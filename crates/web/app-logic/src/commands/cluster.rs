@@ -99,7 +99,7 @@ pub static USE_REAL_DISKS: Definition = Definition {
     label: "action-real-disks",
     question: Some("confirm-real-disks"),
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match state.disks {
+    ..Definition::new(|state, ()| match state.storage.disks {
         Some(DiskKind::Simulated) => Ok(Msg::Past(PastMsg::OnRealDisks)),
         _ => Err(DisabledReason::HasRealDisks),
     })

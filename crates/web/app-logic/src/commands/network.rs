@@ -23,7 +23,7 @@ pub static PARTITION: Definition = Definition {
     label: "tool-partition",
     shortcut: "P",
     ..Definition::new(|state, ()| {
-        let tool = match state.partition.tool {
+        let tool = match state.stage.partition.tool {
             Tool::Partition => Tool::Select,
             Tool::Select | Tool::Voters => Tool::Partition,
         };

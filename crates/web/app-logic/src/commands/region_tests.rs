@@ -404,7 +404,7 @@ fn split_key_typed_before_render_is_kept() {
         let msg = msg_for_key(&press(key), &state).expect("key should be handled");
         assert_eq!(dispatch(&mut state, msg), [], "{key}");
     }
-    let typed = format!("{}r", state.forms.split_key);
+    let typed = format!("{}r", state.dialogs.forms.split_key);
     dispatch(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
     let msg = msg_for_key(&press("Enter"), &state).expect("key should be handled");
     let sent = dispatch(&mut state, msg);
@@ -437,7 +437,7 @@ fn wiped_store_keeps_diagram_position_and_stays_voter() {
         assert_eq!(at(&before, old), at(&after, new), "{old}");
     }
     assert!(state.voting_stores().contains(&S2));
-    assert_eq!(state.ring.successor_of(S2), Some(StoreId::new(6)));
+    assert_eq!(state.stage.ring.successor_of(S2), Some(StoreId::new(6)));
 }
 
 #[test]

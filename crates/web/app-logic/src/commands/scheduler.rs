@@ -153,7 +153,9 @@ impl State {
         let frame = self.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
         let max_replicas = frame.settings.scheduler_options().max_replicas;
         let is_target = |other: &StoreFrame| {
-            other.id != store && is_alive(&other.life) && !self.draining.contains(&other.id)
+            other.id != store
+                && is_alive(&other.life)
+                && !self.requests.draining.contains(&other.id)
         };
         let is_stuck = |region: &Region| {
             let mut others = frame.stores.iter().filter(|other| is_target(other));

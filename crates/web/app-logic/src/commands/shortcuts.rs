@@ -90,14 +90,14 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     }
     // The shortcut list and the run comparison are read-only overlays, so keys must not affect the
     // page behind them.
-    let is_covered = state.comparison.is_some() && !state.presenter.on;
+    let is_covered = state.demo.comparison.is_some() && !state.presenter.on;
     if (state.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
     if let Some(msg) = msg_for_message_shortcut(press, state) {
         return Some(msg);
     }
-    let tool = state.partition.tool;
+    let tool = state.stage.partition.tool;
     match press.key.as_str() {
         " " if press.focus == Focus::Page => Some(Msg::Time(TimeMsg::PlayOrPause)),
         "End" if state.past.is_some() => Some(Msg::Past(PastMsg::GoLive)),
@@ -122,7 +122,7 @@ fn msg_for_split_form(key: &str, state: &State) -> Option<Msg> {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => Some(Msg::Region(RegionMsg::TypeKey(format!(
             "{}{key}",
-            state.forms.split_key
+            state.dialogs.forms.split_key
         )))),
         _ => None,
     }
@@ -136,7 +136,7 @@ fn msg_for_character_shortcut(key: &str, state: &State) -> Option<Msg> {
         _ => {}
     }
     let key = key.to_ascii_uppercase();
-    let commands = state.commands(state.selected.as_slice()).into_iter();
+    let commands = state.commands(state.stage.selected.as_slice()).into_iter();
     let mut views = commands.map(|command| state.command(command));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
@@ -232,7 +232,7 @@ mod tests {
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
         state.frame = Some(frame.into());
-        state.selected = Some(StoreId::new(1));
+        state.stage.selected = Some(StoreId::new(1));
         state
     }
 

@@ -217,7 +217,7 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
         ),
         [Action::Block { ways }]
     );
-    assert_eq!(state.partition.tool, Tool::Select);
+    assert_eq!(state.stage.partition.tool, Tool::Select);
 }
 
 #[test]
@@ -270,8 +270,14 @@ fn canceled_partition_drag_clears_selection() {
             0.0,
         );
         let acts = dispatch_actions(&mut state, Msg::Network(NetworkMsg::CancelLine));
-        assert_eq!((acts, state.partition.line), (Vec::new(), None));
-        state.partition.far_side.iter().copied().collect::<Vec<_>>()
+        assert_eq!((acts, state.stage.partition.line), (Vec::new(), None));
+        state
+            .stage
+            .partition
+            .far_side
+            .iter()
+            .copied()
+            .collect::<Vec<_>>()
     };
     assert_eq!(dropped(500.0, 505.0), [S2]);
     assert_eq!(dropped(10.0, 1_000.0), []);
@@ -481,6 +487,7 @@ fn queued_action_sees_result_of_previous_action() {
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = types::action::Misuse::NotRunning { store: S2 };
     let id = state
+        .requests
         .pending_actions
         .last()
         .expect("action should be pending")

@@ -17,7 +17,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
     label: "region-voters-change",
     shortcut: "J",
     ..Definition::new(|state, ()| {
-        let tool = match state.partition.tool {
+        let tool = match state.stage.partition.tool {
             Tool::Voters => Tool::Select,
             Tool::Select | Tool::Partition => {
                 state.ensure_voters_can_change()?;
@@ -44,7 +44,7 @@ impl State {
     /// Returns the reason if the leader would reject the change or could not complete it.
     pub fn change_voters_action(&self) -> Result<Action, DisabledReason> {
         let leader = self.ensure_voters_can_change()?;
-        let chosen: Vec<StoreId> = self.partition.voters.iter().copied().collect();
+        let chosen: Vec<StoreId> = self.stage.partition.voters.iter().copied().collect();
         let old = self.voting_stores();
         if chosen.is_empty() {
             return Err(DisabledReason::NoVoters);
@@ -160,7 +160,7 @@ mod tests {
             _ => false,
         };
         assert!(effects.iter().any(pauses), "{effects:?}");
-        assert_eq!(state.partition.tool, Tool::Select);
+        assert_eq!(state.stage.partition.tool, Tool::Select);
     }
 
     #[test]
@@ -168,7 +168,7 @@ mod tests {
         let chosen = |frame: Frame, voters: &[u64]| {
             let mut state = open_page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
-            state.partition.voters = voters.collect();
+            state.stage.partition.voters = voters.collect();
             state.change_voters_action().err()
         };
         let whole = frame_with_three_voters(None);

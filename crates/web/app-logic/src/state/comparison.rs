@@ -87,7 +87,7 @@ impl Comparison {
             first.displayed_store_state(*store) != second.displayed_store_state(*store)
         });
         for run in &mut self.runs {
-            run.state.different_stores.clone_from(&stores);
+            run.state.demo.different_stores.clone_from(&stores);
         }
     }
 }
@@ -117,9 +117,9 @@ impl ComparedRun {
         (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE_SIZE, true);
         let record = |mut frame: Frame| {
             frame.pace.running = false;
-            state.feed.record(&frame);
-            state.timeline.record(&frame);
-            state.timeline.add_marks(&state.feed);
+            state.history.feed.record(&frame);
+            state.history.timeline.record(&frame);
+            state.history.timeline.add_marks(&state.history.feed);
             Rc::new(frame)
         };
         let frames = frames.into_iter().map(record).collect();
@@ -147,7 +147,7 @@ mod tests {
         let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
-            runs.map(|run| run.state.different_stores.clone())
+            runs.map(|run| run.state.demo.different_stores.clone())
                 .collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);

@@ -12,18 +12,30 @@ pub fn px(number: f64) -> String {
 /// Rounds `number` to `digits` decimal places and omits trailing zeros.
 #[must_use]
 pub fn decimals(number: f64, digits: u32) -> String {
+    let mut text = String::new();
+    push_decimals(&mut text, number, digits);
+    text
+}
+
+/// Like [`decimals`], but appends to `text`.
+pub fn push_decimals(text: &mut String, number: f64, digits: u32) {
     let scale = 10_u64.pow(digits);
-    let scaled = (number.abs() * scale as f64).round_ties_even() as u64;
-    let (whole, mut fraction, mut digits) = (scaled / scale, scaled % scale, digits as usize);
-    let sign = if number < 0.0 && scaled > 0 { "-" } else { "" };
-    if fraction == 0 {
-        return format!("{sign}{whole}");
+    let mut rest = (number.abs() * scale as f64).round_ties_even() as u64;
+    if number < 0.0 && rest > 0 {
+        text.push('-');
     }
-    while fraction.is_multiple_of(10) {
-        fraction /= 10;
-        digits -= 1;
+    let mut place = scale;
+    while rest / place >= 10 {
+        place *= 10;
     }
-    format!("{sign}{whole}.{fraction:0digits$}")
+    while place >= scale || rest > 0 {
+        if place == scale / 10 {
+            text.push('.');
+        }
+        text.push(char::from(b'0' + (rest / place) as u8));
+        rest %= place;
+        place /= 10;
+    }
 }
 
 #[cfg(test)]
@@ -43,6 +55,7 @@ mod tests {
             (3.025_04, 4, "3.025"),
             (1_234.056, 2, "1234.06"),
             (99.7, 0, "100"),
+            (-1_000.05, 2, "-1000.05"),
         ] {
             assert_eq!(decimals(number, digits), text);
         }

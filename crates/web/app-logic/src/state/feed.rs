@@ -194,13 +194,21 @@ impl Feed {
     /// Records the facts, disk activity and peers of a frame.
     pub fn record(&mut self, frame: &Frame) {
         if frame.facts_skipped > 0 {
-            self.push_line(frame.now, What::Skipped(frame.facts_skipped));
+            self.record_skipped(frame.now, frame.facts_skipped);
         }
         for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
             self.record_fact(fact);
         }
         self.sample_writes(frame);
         self.record_peers(frame);
+    }
+
+    /// Adds up consecutive gaps. Under load every frame has one, and they would fill the feed.
+    fn record_skipped(&mut self, now: VirtualTime, count: u64) {
+        match self.lines.front_mut().map(|line| &mut line.what) {
+            Some(What::Skipped(total)) => *total += count,
+            _ => self.push_line(now, What::Skipped(count)),
+        }
     }
 
     fn record_peers(&mut self, frame: &Frame) {
@@ -269,9 +277,11 @@ impl Feed {
                 break;
             }
             if old == new {
-                let first = before.clone();
+                let repeats = line.repeats.get_or_insert_with(|| Repeats {
+                    count: 1,
+                    first: before.clone(),
+                });
                 **before = fact.clone();
-                let repeats = line.repeats.get_or_insert(Repeats { count: 1, first });
                 repeats.count += 1;
                 return;
             }
@@ -419,6 +429,19 @@ mod tests {
         };
         assert!(is_shown(vec![PeerId::new(1)]));
         assert!(!is_shown(Vec::new()));
+    }
+
+    #[test]
+    fn consecutive_gaps_share_one_line() {
+        let mut feed = Feed::default();
+        for now in 1..=3 {
+            let mut frame = frame(now);
+            frame.facts_skipped = 10;
+            feed.record(&frame);
+        }
+        assert_eq!(feed.lines.len(), 1);
+        assert_eq!(feed.lines[0].what, What::Skipped(30));
+        assert_eq!(feed.lines[0].at, VirtualTime::new(1));
     }
 
     #[test]

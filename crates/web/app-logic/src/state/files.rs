@@ -108,7 +108,7 @@ impl State {
 
     /// Whether the most recently opened run is a built-in or custom scene.
     pub(crate) const fn has_scene(&self) -> bool {
-        self.scene.is_some() || self.files.shown.is_some()
+        self.demo.scene.is_some() || self.files.shown.is_some()
     }
 
     /// Whether the exercise's goal is reached and the present is shown, so that a share link is a

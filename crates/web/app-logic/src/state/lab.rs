@@ -35,6 +35,8 @@ pub struct Lab {
     pub(crate) reply_count: u32,
     /// Whether the search started over because the worker had to be replaced.
     pub has_restarted: bool,
+    /// Whether to resume the cluster when the user leaves *Run your own Raft*.
+    pub(crate) resumes_cluster: bool,
 }
 
 impl Lab {

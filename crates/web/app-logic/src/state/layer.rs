@@ -35,10 +35,10 @@ impl State {
     /// The layer that Escape closes next, if any.
     #[must_use]
     pub fn top_layer(&self) -> Option<Layer> {
-        let is_comparing = self.comparison.is_some() && !self.presenter.on;
+        let is_comparing = self.demo.comparison.is_some() && !self.presenter.on;
         let topmost_first = [
             (Layer::Overlay, self.overlay.is_some()),
-            (Layer::Tool, self.partition.tool != Tool::Select),
+            (Layer::Tool, self.stage.partition.tool != Tool::Select),
             (Layer::Comparison, is_comparing),
             (Layer::Card, self.shown_verdict().is_some()),
             (Layer::Presentation, self.presenter.on),
@@ -55,16 +55,16 @@ impl State {
     #[must_use]
     pub fn shown_verdict(&self) -> Option<Verdict> {
         // Hide the verdict while the user is guessing the bug, because it would reveal the answer.
-        let open = self.verdict.filter(|_| !self.is_guessing_bug())?;
+        let open = self.findings.verdict.filter(|_| !self.is_guessing_bug())?;
         let is_available = match open {
             // The presenter view shows only *Why?* answers, not verdicts.
-            Verdict::Invariant => self.violation.is_some() && !self.presenter.on,
+            Verdict::Invariant => self.findings.violation.is_some() && !self.presenter.on,
             Verdict::History => {
                 let frame = self.frame.as_ref();
                 let verdict = frame.map(|frame| &frame.checks.history.verdict);
                 matches!(verdict, Some(HistoryVerdict::Broken(_))) && !self.presenter.on
             }
-            Verdict::Why => self.why.is_some(),
+            Verdict::Why => self.findings.why.is_some(),
         };
         is_available.then_some(open)
     }
@@ -98,8 +98,8 @@ mod tests {
     fn open_layers(state: &State) -> Vec<&'static str> {
         let all = [
             ("dialog", state.overlay.is_some()),
-            ("partition", state.partition.tool == Tool::Partition),
-            ("card", state.verdict.is_some()),
+            ("partition", state.stage.partition.tool == Tool::Partition),
+            ("card", state.findings.verdict.is_some()),
             ("presentation", state.presenter.on),
             ("explanation", state.explanation.is_some()),
             ("run", state.is_opening_run()),

@@ -16,6 +16,8 @@ pub struct Lessons {
     /// Whether the lesson advanced to a step that the user has not seen, because another panel was
     /// open in the small layout.
     pub has_unseen_step: bool,
+    /// Whether the lesson named in the URL has started.
+    pub(crate) has_started: bool,
 }
 
 impl Lessons {
@@ -62,7 +64,7 @@ impl State {
         let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
         let is_broken = |frame: &Frame| frame.checks.broken.is_some();
         let holds = !self.frame.as_deref().is_some_and(is_broken);
-        self.verdict.is_some() || is_reading && holds
+        self.findings.verdict.is_some() || is_reading && holds
     }
 
     /// The id and the title of the lesson after the open one.
@@ -140,12 +142,12 @@ pub(crate) mod tests {
             moment: Moment::default(),
         });
         assert!(!state.should_hide_verdicts());
-        state.verdict = Some(Verdict::Invariant);
+        state.findings.verdict = Some(Verdict::Invariant);
         assert!(
             state.should_hide_verdicts(),
             "open details replace the verdicts"
         );
-        state.verdict = None;
+        state.findings.verdict = None;
         state.dock.panel = Panel::Timeline;
         assert!(!state.should_hide_verdicts());
     }

@@ -6,12 +6,14 @@ pub mod client;
 pub mod comparison;
 pub mod course;
 pub mod decimals;
+pub mod demo;
 pub mod embed;
 pub mod explanation;
 pub mod feed;
 pub mod files;
 pub mod finder;
 pub mod geometry;
+pub mod history;
 pub mod host;
 pub mod inspector;
 pub mod lab;
@@ -22,6 +24,7 @@ pub mod log;
 pub mod message;
 pub mod own_log;
 pub mod page;
+pub mod panels;
 pub mod partition;
 pub mod past;
 pub(crate) mod pending_actions;
@@ -29,6 +32,7 @@ pub mod permission;
 pub mod place;
 pub mod presenter;
 pub mod region;
+pub mod requests;
 pub mod ring;
 pub mod search;
 pub mod setting_groups;
@@ -47,10 +51,9 @@ pub mod watched;
 pub mod welcome;
 pub mod why;
 
-use std::{collections::HashSet, rc::Rc};
+use std::rc::Rc;
 
-use protocol::{ClusterName, DiskKind, Notice, OpenError, RequestId, StorageUse};
-use symptoms::Demo;
+use protocol::{Notice, OpenError};
 use types::{
     action::{Action, CrashMoment, Misuse},
     admin::{AdminError, AdminId},
@@ -58,39 +61,37 @@ use types::{
     id::StoreId,
     raft::{LogIndex, Role},
     settings::Settings,
-    sorted::SortedMap,
-    time::VirtualTime,
-    until::Until,
     verdict::Violation,
     view::FactBody,
 };
 
+pub use self::{
+    demo::{Guess, ShownBug},
+    requests::Purpose,
+};
 use crate::{
     commands::DisabledReason,
     state::{
         appearance::{Appearance, Lang, Theme},
         client::ClientForm,
-        comparison::Comparison,
         course::CourseTests,
+        demo::ShownDemo,
         explanation::Explanation,
-        feed::{Feed, What},
-        finder::Finder,
+        feed::What,
         geometry::{Geometry, Room},
+        history::History,
         inspector::Inspector,
         lesson::Lessons,
-        own_log::OwnLog,
-        page::{Dock, Forms, Overlay, Panel, PartitionTool, Share, Verdict, Window},
+        page::{Dock, Overlay, Panel, Window},
+        panels::{Dialogs, Findings, Stage, Storage},
         past::Past,
-        pending_actions::{PendingAction, PendingSpeed},
         place::Reload,
         presenter::Presenter,
+        requests::Requests,
         ring::Ring,
         setup::{Setup, SetupError},
         speed::SpeedMonitor,
-        stalls::Stalls,
-        timeline::Timeline,
         watched::WatchedRun,
-        why::Why,
     },
 };
 
@@ -117,52 +118,6 @@ pub enum Phase {
     BadUrl,
     /// The browser could not create a worker. Contains the error.
     NoWorker(String),
-}
-
-/// An injected bug that a run demonstrates.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ShownBug {
-    /// The fault in the code.
-    pub title: String,
-    /// The observable effect of the bug.
-    pub effect: String,
-    /// The demo that reproduces the bug.
-    pub demo: Box<Demo>,
-    /// Whether the bug is injected. If `false`, this is the same run without the bug.
-    pub has_bug: bool,
-    /// The candidate answers for guessing the bug. Empty if the bug is already revealed.
-    pub guesses: Vec<Guess>,
-    /// Whether the user has guessed the bug correctly.
-    pub is_guessed: bool,
-    /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
-    pub is_linked: bool,
-    /// The violation in the user's log, if the run was opened from one. See [`Self::texts`].
-    pub proof: Option<Box<log_check::Proof>>,
-}
-
-impl ShownBug {
-    /// Reveals the bug if the guess is right, and marks the guess as wrong otherwise.
-    pub(crate) fn guess(&mut self, nth: usize) {
-        match self.guesses.get_mut(nth) {
-            Some(guess) if guess.title == self.title => {
-                self.guesses.clear();
-                self.is_guessed = true;
-            }
-            Some(guess) => guess.is_wrong = true,
-            None => {}
-        }
-    }
-}
-
-/// A candidate answer when the user guesses the bug.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Guess {
-    /// The fault in the code.
-    pub title: String,
-    /// The observable effect of this bug.
-    pub effect: String,
-    /// Whether the user picked this answer and it was wrong.
-    pub is_wrong: bool,
 }
 
 impl Phase {
@@ -196,47 +151,6 @@ impl Phase {
             Self::NoWorker(_) => "no-worker",
         }
     }
-}
-
-/// Why the page sent a query to the conductor.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Purpose {
-    /// To submit a command from the client form.
-    Submit,
-    /// To change the named setting from the settings form.
-    Setting(&'static str),
-    /// To perform any other action.
-    Act,
-    /// To refresh the inspector.
-    Inspect,
-    /// To fetch the recording and save it as a file.
-    Recording,
-    /// To fetch the disk contents and save them as a file.
-    Disks,
-    /// To show a past state of the cluster.
-    Moment,
-    /// To compare a run with an injected bug and the same run without it.
-    Compare,
-    /// To answer a *Why?* query.
-    Why,
-    /// To open a recording from a file.
-    OpenRun,
-    /// To reload the frames of a run after the user has changed it.
-    ReloadFrames,
-    /// To create a share link for the displayed time.
-    Share,
-    /// To save an exercise's run so that it survives a page reload.
-    Exercise,
-    /// To save a run as a scenario.
-    Scenario,
-    /// To find another sequence of events that triggers an injected bug.
-    Schedule,
-    /// To start a new cluster from a past state.
-    Branch,
-    /// An action requested by the host page, with its request id.
-    HostAct(RequestId),
-    /// A link requested by the host page, with its request id.
-    HostLink(RequestId),
 }
 
 /// A notice that stays until the user closes it.
@@ -284,17 +198,6 @@ pub enum PageNotice {
     NotAllowed,
 }
 
-/// Tracks how long a store's worker has been unresponsive.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Lateness {
-    pub(crate) since: VirtualTime,
-    pub(crate) since_real_ms: f64,
-    /// Whether the delay is long enough to be shown on the stage.
-    pub(crate) is_shown: bool,
-    /// Whether the delay has been added to the event feed.
-    pub(crate) is_reported: bool,
-}
-
 /// All of the page's state.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct State {
@@ -302,10 +205,8 @@ pub struct State {
     pub setup: Setup,
     /// The state of the connection to the conductor.
     pub phase: Phase,
-    /// Where the disks are stored, or `None` until the cluster is open.
-    pub disks: Option<DiskKind>,
-    /// Whether the cluster was restored from an earlier visit rather than newly created.
-    pub resumed: bool,
+    pub requests: Requests,
+    pub storage: Storage,
     /// The displayed frame: the newest one, or a past one while the user views history.
     pub frame: Option<Rc<Frame>>,
     /// The playback state, if a past state is displayed instead of the present.
@@ -314,28 +215,9 @@ pub struct State {
     pub watched: Option<WatchedRun>,
     /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
     pub lab: lab::Lab,
-    /// The list of recent events.
-    pub feed: Feed,
-    /// The history of each store, as shown in the timeline.
-    pub timeline: Timeline,
-    /// Replicas that make no progress.
-    pub stalls: Stalls,
-    /// The first invariant violation, if any.
-    pub violation: Option<Rc<Violation>>,
-    /// The injected bug that the shown run demonstrates.
-    pub shown_bug: Option<ShownBug>,
-    /// The dialog that opened the displayed run: the symptom finder or *Check your own log*.
-    pub opened_from: Option<Overlay>,
-    /// The open side-by-side comparison of a run with and without its bug, if any.
-    pub comparison: Option<Box<Comparison>>,
-    /// The stores whose state differs from the other run in a comparison.
-    pub(crate) different_stores: Vec<StoreId>,
-    /// The id of the scene that is shown instead of the live run.
-    pub scene: Option<&'static str>,
-    /// The current *Why?* query, if any.
-    pub why: Option<Why>,
-    /// The verdict whose details are open, if any.
-    pub verdict: Option<Verdict>,
+    pub history: History,
+    pub findings: Findings,
+    pub demo: ShownDemo,
     pub appearance: Appearance,
     /// Whether the welcome message, which is shown on a first visit, is still open.
     pub welcome: bool,
@@ -343,41 +225,18 @@ pub struct State {
     pub details: bool,
     /// The size of the window.
     pub window: Window,
-    /// The selected store, whose details the panels show.
-    pub selected: Option<StoreId>,
-    /// The active stage tool and its current selection.
-    pub partition: PartitionTool,
+    pub stage: Stage,
     /// The dialog or menu that is open.
     pub overlay: Option<Overlay>,
+    pub dialogs: Dialogs,
     pub dock: Dock,
-    /// What the user typed into the open dialog.
-    pub forms: Forms,
-    /// The state of the *Share* dialog.
-    pub share: Share,
-    /// The event selected in the last row of the *Run until…* menu. See [`Self::custom_until`].
-    pub(crate) until: Option<Until>,
     pub client: ClientForm,
     pub inspector: Inspector,
-    /// The symptom finder.
-    pub finder: Finder,
-    /// The state of the dialog that analyzes a log file from the user.
-    pub own_log: OwnLog,
     /// The list of lessons, and the open lesson.
     pub lessons: Lessons,
     pub course: CourseTests,
-    /// Whether the lesson named in the URL has started.
-    pub(crate) has_started_lesson: bool,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
-    /// Pending queries and their purposes.
-    pub queries: SortedMap<RequestId, Purpose>,
-    /// The replay worker's progress in virtual time, if it has reported any.
-    pub job_at: Option<VirtualTime>,
-    /// Set while browser storage is full: the storage usage, and the cluster that the user is about
-    /// to delete, if any.
-    pub storage: Option<(StorageUse, Option<ClusterName>)>,
-    /// The order of the stores in their ring.
-    pub ring: Ring,
     /// The open explanation.
     pub explanation: Option<Explanation>,
     pub presenter: Presenter,
@@ -387,19 +246,8 @@ pub struct State {
     pub files: files::Files,
     /// The state to restore after a reload.
     pub(crate) reload: Reload,
-    /// Whether to resume the cluster when the user leaves *Run your own Raft*.
-    pub(crate) resumes_after_own_raft: bool,
-    /// Actions that were sent but are not yet reflected in a frame.
-    pub(crate) pending_actions: Vec<PendingAction>,
-    /// The speed that the page has requested but that no frame reflects yet.
-    pub(crate) pending_speed: PendingSpeed,
     /// Measures whether virtual time reaches the requested speed.
     pub(crate) speed_monitor: SpeedMonitor,
-    /// The stores whose workers have not responded in time.
-    pub(crate) late_stores: SortedMap<StoreId, Lateness>,
-    /// The stores that the scheduler is draining.
-    pub(crate) draining: HashSet<StoreId>,
-    pub(crate) next_request_id: RequestId,
     pub(crate) next_notice: u64,
 }
 
@@ -407,7 +255,7 @@ impl State {
     /// Whether the user is still guessing the bug, in which case the UI must not reveal it.
     #[must_use]
     pub fn is_guessing_bug(&self) -> bool {
-        let bug = self.shown_bug.as_ref().filter(|_| self.past.is_some());
+        let bug = self.demo.shown_bug.as_ref().filter(|_| self.past.is_some());
         bug.is_some_and(|bug| !bug.guesses.is_empty())
     }
 
@@ -437,7 +285,10 @@ impl State {
                 lang,
                 ..Appearance::default()
             },
-            next_request_id: 1,
+            requests: Requests {
+                next_id: 1,
+                ..Requests::default()
+            },
             next_notice: 1,
             ..Self::default()
         };
@@ -453,7 +304,7 @@ impl State {
         let symptom = self.setup.symptom.clone();
         let symptom = symptom.or_else(|| self.setup.bug.clone());
         if let Some(text) = symptom.filter(|_| self.phase != Phase::BadUrl) {
-            self.finder.text = text;
+            self.dialogs.finder.text = text;
             self.overlay = Some(Overlay::Finder);
         }
         self
@@ -487,7 +338,7 @@ impl State {
     /// The invariant violation that caused the simulation to pause, if any.
     #[must_use]
     pub fn pausing_violation(&self) -> Option<&Violation> {
-        let violation = self.violation.as_deref()?;
+        let violation = self.findings.violation.as_deref()?;
         let frame = self.frame.as_ref()?;
         let is_current = !frame.pace.running && frame.now <= violation.moment.at;
         (is_current && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
@@ -533,7 +384,7 @@ impl State {
     /// The order of the stores on the ring, updated to match the displayed frame.
     #[must_use]
     pub fn ring_order(&self) -> Ring {
-        let mut ring = self.ring.clone();
+        let mut ring = self.stage.ring.clone();
         ring.sync(&self.stores());
         ring
     }

@@ -21,7 +21,7 @@ impl State {
     /// checker's translations.
     #[must_use]
     pub fn needs_checker_texts(&self) -> bool {
-        let bug = self.shown_bug.as_ref();
+        let bug = self.demo.shown_bug.as_ref();
         self.overlay == Some(Overlay::OwnLog) || bug.is_some_and(|bug| bug.proof.is_some())
     }
 }

@@ -31,13 +31,13 @@ impl State {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
-        self.split_partition_groups(|store| self.partition.far_side.contains(store))
+        self.split_partition_groups(|store| self.stage.partition.far_side.contains(store))
     }
 
     /// The line being drawn, or `None` while it is short enough to count as a click.
     #[must_use]
     pub fn drawn_line(&self) -> Option<PartitionLine> {
-        self.partition.line.filter(is_drag)
+        self.stage.partition.line.filter(is_drag)
     }
 }
 
@@ -114,10 +114,10 @@ mod tests {
     #[test]
     fn new_partition_keeps_existing_partition() {
         let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
-        state.partition.far_side = [1, 3].map(StoreId::new).into();
+        state.stage.partition.far_side = [1, 3].map(StoreId::new).into();
         let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);
         assert_eq!(state.partition_groups(), Some(groups));
-        state.partition.far_side = [1, 2].map(StoreId::new).into();
+        state.stage.partition.far_side = [1, 2].map(StoreId::new).into();
         assert_eq!(state.partition_groups(), None);
     }
 

@@ -82,9 +82,9 @@ impl State {
     /// tests have one.
     #[must_use]
     pub fn has_run_heading(&self) -> bool {
-        let is_named = self.has_scene() || self.shown_bug.is_some();
+        let is_named = self.has_scene() || self.demo.shown_bug.is_some();
         let has_step = !self.window.small && self.current_test_step().is_some();
-        self.shows_recording() && self.comparison.is_none() && (is_named || has_step)
+        self.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
     }
 
     /// Whether the displayed time is before, at or after the scene's key moment. Returns `None` if
@@ -107,7 +107,7 @@ impl State {
     /// `None` at the scene's key moment, where it opens by default.
     #[must_use]
     pub fn scene_and_time(&self) -> Option<(&'static str, Option<String>)> {
-        let (scene, part) = (self.scene?, self.scene_part()?);
+        let (scene, part) = (self.demo.scene?, self.scene_part()?);
         let now = self.frame.as_ref()?.now.get();
         let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
         Some((scene, (part != ScenePart::Subject).then(at)))
@@ -132,12 +132,12 @@ impl State {
     #[must_use]
     pub fn is_log_scene(&self) -> bool {
         let compares_logs = |scene| ["longest-log", "figure-7", "figure-8"].contains(&scene);
-        self.shows_recording() && self.scene.is_some_and(compares_logs)
+        self.shows_recording() && self.demo.scene.is_some_and(compares_logs)
     }
 
     /// Whether the shown scene is about the workload graphs below the timeline.
     pub(crate) fn is_workload_scene(&self) -> bool {
-        self.shows_recording() && self.scene == Some("batching")
+        self.shows_recording() && self.demo.scene == Some("batching")
     }
 
     /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
@@ -160,7 +160,8 @@ impl State {
     /// Whether another run is loading. The previous one is still shown.
     #[must_use]
     pub fn is_opening_run(&self) -> bool {
-        self.queries
+        self.requests
+            .queries
             .values()
             .any(|purpose| *purpose == Purpose::OpenRun)
     }

@@ -31,12 +31,12 @@ pub(crate) struct PendingSpeed {
 impl State {
     pub(crate) fn set_pending_speed(&mut self, run: Run) {
         match run {
-            Run::Play | Run::Until(_) => self.pending_speed.running = Some(true),
-            Run::Pause => self.pending_speed.running = Some(false),
-            Run::Speed(permille) => self.pending_speed.permille = Some(permille),
+            Run::Play | Run::Until(_) => self.requests.pending_speed.running = Some(true),
+            Run::Pause => self.requests.pending_speed.running = Some(false),
+            Run::Speed(permille) => self.requests.pending_speed.permille = Some(permille),
             Run::Step => return,
         }
-        self.pending_speed.is_next_frame_late = true;
+        self.requests.pending_speed.is_next_frame_late = true;
     }
 
     /// Whether virtual time is running.
@@ -47,7 +47,13 @@ impl State {
             Some(past) if past.is_recording() => Some(past.played_ms.is_some()),
             _ => self.frame.as_ref().map(|frame| frame.pace.running),
         };
-        self.phase == Phase::Open && self.pending_speed.running.or(shown).unwrap_or(false)
+        self.phase == Phase::Open
+            && self
+                .requests
+                .pending_speed
+                .running
+                .or(shown)
+                .unwrap_or(false)
     }
 
     /// The requested speed, in thousandths of real time.
@@ -59,20 +65,24 @@ impl State {
             .as_ref()
             .map(|frame| frame.pace.requested_permille);
         let shown = chosen.or(shown);
-        self.pending_speed.permille.or(shown).unwrap_or(1_000)
+        self.requests
+            .pending_speed
+            .permille
+            .or(shown)
+            .unwrap_or(1_000)
     }
 
     /// Clears the pending speed on the second call after it was requested, because the first frame
     /// may predate the request. Called once per frame, or once per frame interval while paused.
     pub(crate) fn expire_pending_speed(&mut self) {
-        if !std::mem::take(&mut self.pending_speed.is_next_frame_late) {
-            self.pending_speed = PendingSpeed::default();
+        if !std::mem::take(&mut self.requests.pending_speed.is_next_frame_late) {
+            self.requests.pending_speed = PendingSpeed::default();
         }
     }
 
     pub(crate) fn add_pending_action(&mut self, id: RequestId, action: &Action) {
         let (action, is_done) = (action.clone(), false);
-        self.pending_actions.push(PendingAction {
+        self.requests.pending_actions.push(PendingAction {
             request_id: id,
             action,
             is_done,
@@ -81,9 +91,11 @@ impl State {
 
     /// Handles the conductor's response to an action. The next frame shows its result.
     pub(crate) fn acknowledge_action(&mut self, id: RequestId, is_accepted: bool) {
-        self.pending_actions
+        self.requests
+            .pending_actions
             .retain(|pending| is_accepted || pending.request_id != id);
         let matching = self
+            .requests
             .pending_actions
             .iter_mut()
             .filter(|pending| pending.request_id == id);
@@ -92,7 +104,9 @@ impl State {
 
     /// Drops the pending actions that a new frame reflects.
     pub(crate) fn drop_applied_actions(&mut self) {
-        self.pending_actions.retain(|pending| !pending.is_done);
+        self.requests
+            .pending_actions
+            .retain(|pending| !pending.is_done);
         self.expire_pending_speed();
     }
 
@@ -101,7 +115,8 @@ impl State {
         &'a self,
         read: impl Fn(&'a Action) -> Option<T>,
     ) -> Option<T> {
-        self.pending_actions
+        self.requests
+            .pending_actions
             .iter()
             .rev()
             .find_map(|pending| read(&pending.action))
@@ -119,6 +134,7 @@ impl State {
                 .filter(|_| machine == StoreId::SCHEDULER)?,
         };
         let is_late = self
+            .history
             .late_stores
             .get(&machine)
             .is_some_and(|late| late.is_shown);
@@ -160,7 +176,7 @@ impl State {
 
     /// Returns `settings` with the pending changes applied.
     pub(crate) fn with_pending_settings(&self, mut settings: Settings) -> Settings {
-        for pending in &self.pending_actions {
+        for pending in &self.requests.pending_actions {
             if let Action::Set { name, value } = &pending.action
                 && let Ok(spec) = SettingSpec::by_name(name)
             {

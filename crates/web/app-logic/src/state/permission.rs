@@ -78,7 +78,7 @@ mod tests {
             [crash]
         );
         let start = Msg::Cluster(ClusterMsg::Start);
-        state.forms.keeps_cluster = false;
+        state.dialogs.forms.keeps_cluster = false;
         assert_eq!(state.update(Event::Msg(start), 0.0), []);
     }
 

@@ -134,13 +134,13 @@ impl State {
             Some(past) => past.resumes,
             None => self.past.is_none() && own.pace.running,
         };
-        let is_paused = !is_running && !self.resumes_after_own_raft;
+        let is_paused = !is_running && !self.lab.resumes_cluster;
         let moment = ShownMoment {
             event: frame.event,
             now: frame.now,
             region: frame.region.id,
             recording: recording.map(|past| ShownRecording {
-                scene: self.scene.map(str::to_owned),
+                scene: self.demo.scene.map(str::to_owned),
                 run_hash: past.live.run_hash,
                 speed: past.speed,
             }),
@@ -152,7 +152,7 @@ impl State {
                 folded: self.dock.folded,
                 details: self.details,
             },
-            selected: self.selected,
+            selected: self.stage.selected,
             is_presenting: self.presenter.on,
             is_paused,
             speed: own.pace.requested_permille,
@@ -166,7 +166,7 @@ impl State {
     /// Whether the cluster is persisted in browser storage and therefore survives a reload.
     #[must_use]
     pub fn is_cluster_persisted(&self) -> bool {
-        match self.disks {
+        match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
             _ => !self.setup.is_simulated() || self.setup.cluster.is_branch(),
         }

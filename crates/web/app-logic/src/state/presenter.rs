@@ -52,17 +52,21 @@ impl State {
 
     /// The events that the presenter view shows as headlines, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
-        self.feed.lines.iter().filter(|line| match &line.what {
-            // Skip the campaign request, because the resulting election gets its own headline.
-            What::Action(Action::Admin { request, .. })
-                if request.command == AdminCommand::Campaign =>
-            {
-                false
-            }
-            What::Action(_) | What::Links { .. } => true,
-            What::Fact(fact) => self.is_headline(&fact.fact.body),
-            What::Late(_) | What::Skipped(_) => false,
-        })
+        self.history
+            .feed
+            .lines
+            .iter()
+            .filter(|line| match &line.what {
+                // Skip the campaign request, because the resulting election gets its own headline.
+                What::Action(Action::Admin { request, .. })
+                    if request.command == AdminCommand::Campaign =>
+                {
+                    false
+                }
+                What::Action(_) | What::Links { .. } => true,
+                What::Fact(fact) => self.is_headline(&fact.fact.body),
+                What::Late(_) | What::Skipped(_) => false,
+            })
     }
 
     /// The times that the presenter view steps through, in no particular order: every headline, and
@@ -118,7 +122,7 @@ impl State {
 
     /// Whether the event feed shows that a client command was proposed at this log index.
     fn is_client_entry(&self, index: LogIndex) -> bool {
-        self.feed.lines.iter().any(|line| match &line.what {
+        self.history.feed.lines.iter().any(|line| match &line.what {
             What::Fact(fact) => {
                 matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
             }

@@ -118,8 +118,8 @@ mod tests {
     fn docs_list_every_setting() {
         const TABLE_HEADER: &str = "| Name | Description | Values | Default | \
             Changeable at runtime |\n| --- | --- | --- | --- | --- |\n";
-        let mut locale = english();
-        locale.add_source(include_str!("../../../../../www/locales/more.en.ftl"));
+        let locale = english();
+        let locale = locale.with_source(include_str!("../../../../../www/locales/more.en.ftl"));
         let mut expected = format!(
             "{TABLE_HEADER}{}{}",
             docs_table_row(&locale, "stores"),

@@ -6,7 +6,7 @@ use types::{
     id::{RegionId, StoreId},
     joint::JointVoters,
     raft::Role,
-    time::US_PER_MS,
+    time::{US_PER_MS, VirtualTime},
 };
 
 use super::{State, is_alive};
@@ -26,6 +26,17 @@ pub fn is_learner(store: &StoreFrame) -> bool {
 #[must_use]
 pub fn joint(store: &StoreFrame) -> Option<&JointVoters> {
     store.members.as_ref()?.joint.as_ref()
+}
+
+/// A copy of `store` for the props of a memoized component. The timestamps that every heartbeat
+/// changes are cleared, so `timer` only indicates whether the election timer is running.
+#[must_use]
+pub fn without_timestamps(store: &StoreFrame) -> StoreFrame {
+    StoreFrame {
+        timer: store.timer.map(|_| (VirtualTime::ZERO, VirtualTime::ZERO)),
+        received_at: Vec::new(),
+        ..store.clone()
+    }
 }
 
 impl State {

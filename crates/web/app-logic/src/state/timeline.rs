@@ -139,6 +139,10 @@ impl Timeline {
                 let process = self.processes.entry(fact.store).or_default();
                 process.set(fact.at, ProcessState::Down);
             }
+            // Most facts do not affect roles, so avoid the map lookup for them.
+            if role_after_fact(None, &fact.fact.body).is_none() {
+                continue;
+            }
             let track = self.roles.entry((fact.fact.region, fact.store));
             let track = track.or_default();
             if let Some(role) = role_after_fact(track.newest(), &fact.fact.body) {

@@ -38,7 +38,7 @@ impl State {
     #[must_use]
     pub fn custom_until(&self) -> Until {
         let default = UntilEvent::Received(MessageKind::Append).anywhere();
-        self.until.unwrap_or(default)
+        self.dialogs.until.unwrap_or(default)
     }
 
     /// The stop condition that the user chose, restricted to the shown region.

@@ -44,7 +44,7 @@ impl State {
     /// or if the live cluster has continued past it.
     #[must_use]
     pub fn visible_violation(&self) -> Option<&Violation> {
-        let (violation, frame) = (self.violation.as_deref()?, self.frame.as_deref()?);
+        let (violation, frame) = (self.findings.violation.as_deref()?, self.frame.as_deref()?);
         let has_happened = frame.event >= violation.moment.event;
         let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
         (has_happened && is_shown).then_some(violation)
@@ -60,7 +60,8 @@ impl State {
         if self.is_violating_server(store) {
             return Some(Mark::Violation);
         }
-        self.different_stores
+        self.demo
+            .different_stores
             .contains(&store)
             .then_some(Mark::Difference)
     }
@@ -77,7 +78,7 @@ impl State {
     /// total number of voters. Returns `None` if no available frame has that information.
     #[must_use]
     pub fn replica_count_at_violation(&self) -> Option<(usize, usize)> {
-        let violation = self.violation.as_deref()?;
+        let violation = self.findings.violation.as_deref()?;
         let newest = self.past.as_ref().map(|past| &*past.live);
         let mut frames = self.frame.as_deref().into_iter().chain(newest);
         let frame = frames.find(|frame: &&Frame| {
@@ -104,7 +105,7 @@ impl State {
     /// A store other than the violating one that became leader in the same term, if any.
     #[must_use]
     pub fn other_leader_in_violation_term(&self) -> Option<StoreId> {
-        let violation = self.violation.as_deref()?;
+        let violation = self.findings.violation.as_deref()?;
         let mut steps = violation.trace.iter();
         let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
         let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
@@ -115,10 +116,10 @@ impl State {
     /// commits.
     #[must_use]
     pub fn violation_causes(&self) -> Vec<&Line> {
-        let Some(violation) = self.violation.as_deref() else {
+        let Some(violation) = self.findings.violation.as_deref() else {
             return Vec::new();
         };
-        let lines = self.feed.lines.iter();
+        let lines = self.history.feed.lines.iter();
         let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
@@ -188,7 +189,7 @@ mod tests {
             store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
         }
         let mut state = open_page(frame);
-        state.violation = Some(Rc::new(Violation {
+        state.findings.violation = Some(Rc::new(Violation {
             invariant: Invariant::CommittedOnQuorum,
             store: StoreId::new(2),
             region: RegionId::new(1),
@@ -248,10 +249,12 @@ mod tests {
         let mut earlier = frame(3_000);
         earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
         state
+            .history
             .feed
             .record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
-        state.feed.record(&earlier);
+        state.history.feed.record(&earlier);
         state
+            .history
             .feed
             .record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = state.violation_causes();

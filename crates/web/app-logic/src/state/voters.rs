@@ -75,10 +75,10 @@ impl State {
     /// The old and new voters, during joint consensus or while the user selects new voters.
     #[must_use]
     pub fn shown_voters(&self) -> Option<JointVoters> {
-        match self.partition.tool {
+        match self.stage.partition.tool {
             Tool::Voters => Some(JointVoters {
                 old: self.voting_stores(),
-                new: self.partition.voters.iter().copied().collect(),
+                new: self.stage.partition.voters.iter().copied().collect(),
             }),
             Tool::Select | Tool::Partition => self.joint().cloned(),
         }
@@ -88,9 +88,9 @@ impl State {
     /// store is chosen as a voter. With any other tool, it means that the store is selected.
     #[must_use]
     pub fn is_store_button_pressed(&self, store: StoreId) -> bool {
-        match self.partition.tool {
-            Tool::Voters => self.partition.voters.contains(&store),
-            Tool::Select | Tool::Partition => self.selected == Some(store),
+        match self.stage.partition.tool {
+            Tool::Voters => self.stage.partition.voters.contains(&store),
+            Tool::Select | Tool::Partition => self.stage.selected == Some(store),
         }
     }
 

@@ -23,7 +23,7 @@ impl State {
     pub fn shows_welcome(&self) -> bool {
         let is_usable = matches!(self.phase, Phase::Booting | Phase::Opening | Phase::Open);
         let is_unobstructed =
-            self.verdict.is_none() && self.past.is_none() && self.setup.lesson.is_none();
+            self.findings.verdict.is_none() && self.past.is_none() && self.setup.lesson.is_none();
         self.welcome && is_usable && !self.setup.is_scenario_live() && is_unobstructed
     }
 

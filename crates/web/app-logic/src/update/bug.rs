@@ -14,13 +14,17 @@ impl State {
     /// Whether a search for another schedule is in progress.
     #[must_use]
     pub fn is_searching_schedule(&self) -> bool {
-        let mut purposes = self.queries.values();
+        let mut purposes = self.requests.queries.values();
         purposes.any(|purpose| *purpose == Purpose::Schedule)
     }
 
     pub(super) fn request_other_schedule(&mut self) -> Vec<Effect> {
-        let invariant = self.violation.as_ref().map(|violation| violation.invariant);
-        let demo = self.shown_bug.as_ref().map(|bug| bug.demo.clone());
+        let invariant = self
+            .findings
+            .violation
+            .as_ref()
+            .map(|violation| violation.invariant);
+        let demo = self.demo.shown_bug.as_ref().map(|bug| bug.demo.clone());
         let (Some(invariant), Some(demo)) = (invariant, demo) else {
             return Vec::new();
         };
@@ -39,7 +43,7 @@ impl State {
     ) -> Vec<Effect> {
         // The user may have closed the run in the meantime.
         let shown = self.past.as_ref().filter(|past| past.is_recording());
-        let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.shown_bug)
+        let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.demo.shown_bug)
         else {
             return Vec::new();
         };
@@ -51,7 +55,7 @@ impl State {
                 // Discard the effects: the replay worker already has the new run, and the cluster
                 // must stay paused.
                 drop(self.go_live());
-                self.pending_speed = PendingSpeed::default();
+                self.requests.pending_speed = PendingSpeed::default();
                 let effects = self.on_run_opened(Ok(result), real_ms);
                 if let Some(past) = &mut self.past {
                     past.resumes = resumes;
@@ -68,6 +72,7 @@ impl State {
     /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
     pub(super) fn open_bug_from_url(&mut self) -> Vec<Effect> {
         let demo = self
+            .dialogs
             .finder
             .expanded_cause()
             .and_then(|cause| cause.demo.clone());
@@ -110,7 +115,7 @@ impl State {
         let Some(store) = self.affected_store(bug) else {
             return;
         };
-        self.selected = Some(store);
+        self.stage.selected = Some(store);
         let panel = bug.demo.panel.as_str();
         if let Some(tab) = Tab::ALL.into_iter().find(|tab| tab.name() == panel) {
             self.inspector.open(tab);
@@ -128,7 +133,11 @@ impl State {
     /// else the one that the demo specifies.
     #[must_use]
     pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
-        let violation = self.violation.as_ref().map(|violation| violation.store);
+        let violation = self
+            .findings
+            .violation
+            .as_ref()
+            .map(|violation| violation.store);
         let named = Some(StoreId::new(bug.demo.store));
         let store = violation.or(named)?;
         self.store(store).map(|store| store.id)
@@ -250,7 +259,7 @@ mod tests {
     #[test]
     fn bug_run_selects_affected_store_and_panel() {
         let (mut state, id, demo) = page_with_bug_link();
-        let bug = state.shown_bug.as_mut().expect("a run was opened");
+        let bug = state.demo.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
         let violation = None;
         let result = Ok(ReplayResult {
@@ -258,7 +267,7 @@ mod tests {
             ..bug_run_result(demo)
         });
         receive(&mut state, FromConductor::Replay { id, result });
-        assert_eq!(state.selected, Some(StoreId::new(2)));
+        assert_eq!(state.stage.selected, Some(StoreId::new(2)));
         assert_eq!(state.dock.panel, Panel::Client);
     }
 
@@ -280,7 +289,10 @@ mod tests {
         let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
-        assert_eq!(state.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
+        assert_eq!(
+            state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed),
+            Some(7)
+        );
         assert!(!state.is_running());
         let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];

@@ -65,7 +65,7 @@ impl State {
             ClusterMsg::EditSetting(name, text) => {
                 // Do not apply the value until the field loses focus, because a partially typed
                 // number would also be valid.
-                self.forms.settings.edit(name, text);
+                self.dialogs.forms.settings.edit(name, text);
                 Vec::new()
             }
             ClusterMsg::ApplySetting(name, text) => self.apply_setting(name, text),
@@ -79,11 +79,11 @@ impl State {
             ClusterMsg::KeepSettings => self.keep_settings(),
             ClusterMsg::OpenAlternate => self.open_alternate_cluster(),
             ClusterMsg::Name(text) => {
-                self.forms.new_name = text;
+                self.dialogs.forms.new_name = text;
                 Vec::new()
             }
             ClusterMsg::KeepCurrent(on) => {
-                self.forms.keeps_cluster = on;
+                self.dialogs.forms.keeps_cluster = on;
                 Vec::new()
             }
             ClusterMsg::Start => self.start_cluster(),
@@ -104,13 +104,17 @@ impl State {
                 )]
             }
             ClusterMsg::Choose(cluster) => {
-                if let Some((_, chosen)) = &mut self.storage {
+                if let Some((_, chosen)) = &mut self.storage.full {
                     *chosen = cluster;
                 }
                 Vec::new()
             }
             ClusterMsg::Delete => {
-                let chosen = self.storage.as_mut().and_then(|(_, chosen)| chosen.take());
+                let chosen = self
+                    .storage
+                    .full
+                    .as_mut()
+                    .and_then(|(_, chosen)| chosen.take());
                 let delete = chosen.map(|cluster| Effect::send(ToConductor::Delete(cluster)));
                 delete.into_iter().collect()
             }
@@ -140,7 +144,7 @@ impl State {
     /// Returns the error for the first invalid setting.
     pub fn form_settings(&self) -> Result<Settings, SettingError> {
         let mut settings = self.settings();
-        for (name, text) in &self.forms.settings.touched {
+        for (name, text) in &self.dialogs.forms.settings.touched {
             setup::set_setting(&mut settings, name, text)?;
         }
         let is_new = self.overlay == Some(Overlay::NewCluster);
@@ -148,7 +152,7 @@ impl State {
         // preset or fixed membership. With fixed membership, replicas cannot be added later.
         let is_other_preset = settings.preset != self.settings().preset;
         let is_everywhere = is_other_preset || settings.dialect().fixed_membership;
-        if is_new && is_everywhere && !self.forms.settings.is_edited(setup::REPLICAS) {
+        if is_new && is_everywhere && !self.dialogs.forms.settings.is_edited(setup::REPLICAS) {
             settings.replicas = setup::default_settings().replicas;
         }
         settings.validate()
@@ -162,7 +166,7 @@ impl State {
         let mut settings = settings.unwrap_or_else(|_| self.settings());
         // A region cannot have more replicas than there are stores.
         settings.replicas = settings.replicas.min(settings.stores);
-        self.forms.settings.text(name, settings)
+        self.dialogs.forms.settings.text(name, settings)
     }
 
     /// The settings in the URL that were not applied because the cluster already existed.
@@ -170,7 +174,9 @@ impl State {
     pub fn ignored_settings(&self) -> Vec<(&'static SettingSpec, u64)> {
         match &self.frame {
             // An embed's cluster is named after its settings, so they always match.
-            Some(frame) if self.resumed && self.phase == Phase::Open && !self.setup.embed => {
+            Some(frame)
+                if self.storage.resumed && self.phase == Phase::Open && !self.setup.embed =>
+            {
                 self.setup.ignored_settings(frame.settings)
             }
             _ => Vec::new(),
@@ -193,7 +199,7 @@ impl State {
     /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
     /// running cluster as soon as the whole form is valid.
     pub(crate) fn apply_setting(&mut self, name: String, text: String) -> Vec<Effect> {
-        self.forms.settings.edit(name, text);
+        self.dialogs.forms.settings.edit(name, text);
         let (Some(Overlay::Settings), Ok(wanted)) = (&self.overlay, self.form_settings()) else {
             return Vec::new();
         };
@@ -211,7 +217,7 @@ impl State {
     /// The name of the cluster to start, or `None` if the entered name is invalid.
     #[must_use]
     pub fn new_cluster_name(&self) -> Option<ClusterName> {
-        match self.forms.new_name.as_str() {
+        match self.dialogs.forms.new_name.as_str() {
             "" => Some(setup::placeholder_cluster_name()),
             typed => ClusterName::try_from(typed.to_owned()).ok(),
         }
@@ -227,7 +233,7 @@ impl State {
             return Vec::new();
         };
         match self.new_cluster_name() {
-            _ if !self.forms.keeps_cluster => {
+            _ if !self.dialogs.forms.keeps_cluster => {
                 let is_possible = matches!(self.phase, Phase::Open | Phase::CannotOpen(_));
                 match is_possible {
                     true => self.reset_cluster(settings),
@@ -236,7 +242,7 @@ impl State {
             }
             Some(name) => {
                 let mut url = self.setup.url(&name, settings);
-                if !self.forms.new_name.is_empty() {
+                if !self.dialogs.forms.new_name.is_empty() {
                     url.push_str("&new=1");
                 }
                 vec![Effect::Navigate(url)]
@@ -250,14 +256,15 @@ impl State {
         self.overlay = None;
         self.inspector.clear();
         self.reset_run_state();
-        self.selected = None;
-        self.ring = Ring::default();
-        self.resumed = false;
+        self.stage.selected = None;
+        self.stage.ring = Ring::default();
+        self.storage.resumed = false;
         self.setup.settings = settings;
         let url_has_settings =
             !self.setup.url_settings.is_empty() || std::mem::take(&mut self.setup.is_new);
         self.host.is_ready = false;
-        self.queries
+        self.requests
+            .queries
             .retain(|_, purpose| *purpose != Purpose::Exercise);
         if std::mem::take(&mut self.reload).replays_exercise {
             // Restart the worker, because the current one would replay the saved run again.

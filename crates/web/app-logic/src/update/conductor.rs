@@ -19,7 +19,8 @@ use types::{
 
 use super::Effect;
 use crate::state::{
-    Lateness, PageNotice, Phase, Purpose, ShownNotice, State,
+    PageNotice, Phase, Purpose, ShownNotice, State,
+    history::Lateness,
     page::{Overlay, Panel, Verdict},
     past::ScenePart,
     stalls::Stalls,
@@ -48,8 +49,8 @@ impl State {
 
     pub(crate) fn restart_worker(&mut self) -> Vec<Effect> {
         self.phase = Phase::Booting;
-        self.queries.clear();
-        self.pending_actions.clear();
+        self.requests.queries.clear();
+        self.requests.pending_actions.clear();
         self.past = None;
         if self.reload.pending.is_some() {
             // Drop the old frame, so that the view state is restored only once the new worker sends
@@ -110,7 +111,7 @@ impl State {
                 resumed,
             } => self.on_opened(cluster, disks, resumed),
             FromConductor::StorageFull(usage) => {
-                self.storage = usage.map(|usage| (usage, None));
+                self.storage.full = usage.map(|usage| (usage, None));
                 Vec::new()
             }
             FromConductor::OpenElsewhere => match self.setup.advance_embed_slot() {
@@ -132,12 +133,12 @@ impl State {
             FromConductor::Answer { id, result } => self.on_query_result(id, result),
             FromConductor::Replay { id, result } => self.on_replay_result(id, result, real_ms),
             FromConductor::ReplayAt(now) => {
-                self.job_at = self.pending_job().map(|_| now);
+                self.requests.job_at = self.pending_job().map(|_| now);
                 Vec::new()
             }
             FromConductor::Violated(violation) => {
-                self.violation = Some(Rc::from(violation));
-                self.verdict = Some(Verdict::Invariant);
+                self.findings.violation = Some(Rc::from(violation));
+                self.findings.verdict = Some(Verdict::Invariant);
                 Vec::new()
             }
             FromConductor::Fatal { message } => self.on_worker_exit(message),
@@ -159,9 +160,9 @@ impl State {
 
     fn on_opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) -> Vec<Effect> {
         self.phase = Phase::Open;
-        self.disks = Some(disks);
-        self.storage = None;
-        self.resumed = resumed;
+        self.storage.disks = Some(disks);
+        self.storage.full = None;
+        self.storage.resumed = resumed;
         self.reset_run_state();
         let mut effects = match self.setup.lesson {
             Some(_) if self.setup.test.is_none() => self.start_lesson(),
@@ -182,22 +183,22 @@ impl State {
             self.setup.named = cluster.clone();
             self.setup.cluster = cluster;
         }
-        let is_created = self.setup.is_new && !self.resumed;
+        let is_created = self.setup.is_new && !self.storage.resumed;
         self.setup.is_new &= !is_created;
         (is_chosen || is_created).then(|| self.update_url())?
     }
 
     /// Clears the state of the previous run.
     pub(crate) fn reset_run_state(&mut self) {
-        self.feed.reset();
-        self.timeline.reset();
-        self.stalls = Stalls::default();
+        self.history.feed.reset();
+        self.history.timeline.reset();
+        self.history.stalls = Stalls::default();
         self.dock.viewport = Viewport::default();
-        self.draining.clear();
-        self.pending_actions.clear();
-        self.violation = None;
-        self.verdict = None;
-        self.finder.guide = None;
+        self.requests.draining.clear();
+        self.requests.pending_actions.clear();
+        self.findings.violation = None;
+        self.findings.verdict = None;
+        self.dialogs.finder.guide = None;
     }
 
     pub(crate) fn open_cluster(&mut self, take_over: bool) -> Vec<Effect> {
@@ -226,12 +227,13 @@ impl State {
     /// Drops references to removed stores, and selects the leader if no store is selected.
     fn update_selections_for_current_stores(&mut self) {
         let stores = self.stores();
-        self.ring.sync(&stores);
-        let tool = &mut self.partition;
+        self.stage.ring.sync(&stores);
+        let tool = &mut self.stage.partition;
         for chosen in [&mut tool.far_side, &mut tool.voters] {
             chosen.retain(|store| stores.contains(store));
         }
         if self
+            .stage
             .selected
             .take_if(|store| !stores.contains(store))
             .is_some()
@@ -239,8 +241,8 @@ impl State {
             self.inspector.clear();
         }
         self.client.via.take_if(|store| !stores.contains(store));
-        if self.selected.is_none() {
-            self.selected = self.leader().map(|store| store.id);
+        if self.stage.selected.is_none() {
+            self.stage.selected = self.leader().map(|store| store.id);
         }
     }
 
@@ -263,8 +265,8 @@ impl State {
             matches!(verdict, HistoryVerdict::Broken(_))
         };
         let was_broken = self.frame.as_deref().is_some_and(is_broken);
-        if is_broken(&frame) && !was_broken && self.verdict.is_none() {
-            self.verdict = Some(Verdict::History);
+        if is_broken(&frame) && !was_broken && self.findings.verdict.is_none() {
+            self.findings.verdict = Some(Verdict::History);
         }
         if frame.pace.running && self.host.part == Some(ScenePart::Subject) {
             self.host.part = Some(ScenePart::After);
@@ -272,11 +274,8 @@ impl State {
         self.validate_url_region(&frame);
         self.notify_planned_crashes(&frame);
         self.report_admin_results(&frame);
-        self.feed.record(&frame);
-        self.timeline.record(&frame);
-        self.stalls.record(&frame);
-        self.timeline.add_marks(&self.feed);
-        self.forms.settings.drop_unchanged(frame.settings);
+        self.history.record(&frame);
+        self.dialogs.forms.settings.drop_unchanged(frame.settings);
         if let Some(past) = &mut self.past {
             past.live = Rc::new(frame);
             return Vec::new();
@@ -332,32 +331,35 @@ impl State {
         let is_late = |store: &&StoreFrame| store.life == ProcessStatus::Late;
         let late = || frame.stores.iter().filter(is_late).map(|store| store.id);
         for store in late() {
-            self.late_stores.entry(store).or_insert(Lateness {
+            self.history.late_stores.entry(store).or_insert(Lateness {
                 since: now,
                 since_real_ms: real_ms,
                 is_shown: false,
                 is_reported: false,
             });
         }
-        for (store, late) in self.late_stores.iter_mut() {
+        for (store, late) in self.history.late_stores.iter_mut() {
             if !late.is_reported && now.since(late.since) >= timeout {
                 late.is_reported = true;
-                self.feed.record_unresponsive_store(late.since, *store);
+                self.history
+                    .feed
+                    .record_unresponsive_store(late.since, *store);
             }
             late.is_shown = real_ms - late.since_real_ms >= STORE_LAG_THRESHOLD_MS;
         }
-        self.late_stores
+        self.history
+            .late_stores
             .retain(|store, _| late().any(|late| late == *store));
     }
 
     fn on_action_result(&mut self, id: RequestId, result: Result<ActionOutcome, Misuse>) {
-        let purpose = self.queries.remove(&id);
+        let purpose = self.requests.queries.remove(&id);
         self.acknowledge_action(id, result.is_ok());
         self.reload.request = None;
         match (purpose, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
             (Some(Purpose::Setting(name)), Err(misuse)) => {
-                self.forms.settings.discard(name);
+                self.dialogs.forms.settings.discard(name);
                 self.notify(PageNotice::Misuse(misuse));
             }
             (_, Err(misuse)) => self.notify(PageNotice::Misuse(misuse)),
@@ -375,7 +377,7 @@ impl State {
             name: format!("{cluster}.{extension}"),
             bytes,
         };
-        match (self.queries.remove(&id), result) {
+        match (self.requests.queries.remove(&id), result) {
             (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => {
                 vec![file("raftrec", bytes)]
             }
@@ -406,10 +408,10 @@ impl State {
 
     /// Allocates a request id and records the request's purpose.
     pub(crate) fn new_request(&mut self, purpose: Purpose) -> RequestId {
-        let id = self.next_request_id;
+        let id = self.requests.next_id;
         // Test hooks use the upper half of the id range.
-        self.next_request_id = (id + 1) & 0x7fff_ffff;
-        self.queries.insert(id, purpose);
+        self.requests.next_id = (id + 1) & 0x7fff_ffff;
+        self.requests.queries.insert(id, purpose);
         id
     }
 
@@ -462,8 +464,8 @@ impl State {
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
             let blocked = self.blocked_links().to_vec();
-            self.feed.record_action(now, &action, &blocked);
-            self.timeline.add_marks(&self.feed);
+            self.history.feed.record_action(now, &action, &blocked);
+            self.history.timeline.add_marks(&self.history.feed);
         }
         let url_update = match &action {
             Action::Set { name, value } => self.update_url_setting(name, *value),
@@ -486,8 +488,8 @@ impl State {
     /// Tracks which stores the scheduler is draining, because frames do not report it.
     fn track_draining(&mut self, request: &OperatorRequest) {
         match request {
-            OperatorRequest::TakeOffline { store } => drop(self.draining.insert(*store)),
-            OperatorRequest::BringOnline { store } => drop(self.draining.remove(store)),
+            OperatorRequest::TakeOffline { store } => drop(self.requests.draining.insert(*store)),
+            OperatorRequest::BringOnline { store } => drop(self.requests.draining.remove(store)),
             _ => {}
         }
     }

@@ -53,7 +53,7 @@ impl State {
         if self.course.files == FILES.len() {
             self.setup.test = None;
             self.overlay = Some(Overlay::Search);
-            self.forms.search = Search { text: name, at: 0 };
+            self.dialogs.forms.search = Search { text: name, at: 0 };
         }
         Vec::new()
     }
@@ -237,7 +237,7 @@ mod tests {
         assert_eq!(state.overlay, None);
         receive_tests(&mut state, &["TestBasic3A"]);
         assert_eq!(state.overlay, Some(Overlay::Search));
-        assert_eq!(state.forms.search.text, "TestBasic");
+        assert_eq!(state.dialogs.forms.search.text, "TestBasic");
     }
 
     #[test]

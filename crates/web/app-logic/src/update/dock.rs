@@ -29,7 +29,7 @@ impl State {
                 self.dock.folded = Some(false);
                 if self.window.small {
                     // Close the verdict details, which would cover the panel in the small layout.
-                    self.verdict = None;
+                    self.findings.verdict = None;
                 }
             }
             DockMsg::Fold(folded) => self.dock.folded = Some(folded),

@@ -64,7 +64,8 @@ impl State {
     pub(super) fn abandon_recording(&mut self, reason: String) {
         let options = &mut self.setup.options;
         (self.setup.run, options.recording, options.goal) = (None, None, None);
-        self.queries
+        self.requests
+            .queries
             .retain(|_, purpose| *purpose != Purpose::OpenRun);
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
     }
@@ -135,7 +136,8 @@ impl State {
         let is_after = result == Ok(true);
         match result {
             Ok(_) => {
-                self.queries
+                self.requests
+                    .queries
                     .retain(|_, purpose| *purpose != Purpose::OpenRun);
                 self.host.part = Some(match self.setup.options.at {
                     _ if is_after => ScenePart::After,
@@ -342,7 +344,7 @@ impl State {
         let (FromConductor::Acted { id, .. } | FromConductor::Replay { id, .. }) = message else {
             return Vec::new();
         };
-        let answer = match (self.queries.get(id), message) {
+        let answer = match (self.requests.queries.get(id), message) {
             (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
                 match result {
                     Ok(_) => Effect::PostToHost(host::response(*host_request, Ok("null"))),

@@ -58,49 +58,52 @@ pub enum FinderMsg {
 impl State {
     /// Sends the current query text and filters to the symptom finder's worker.
     pub(crate) fn query_finder(&mut self) -> Vec<Effect> {
-        self.finder.query_number += 1;
+        self.dialogs.finder.query_number += 1;
         vec![Effect::Finder(Question {
-            number: self.finder.query_number,
+            number: self.dialogs.finder.query_number,
             lang: self.appearance.lang,
-            text: self.finder.text.clone(),
-            course: self.finder.course,
-            test: self.finder.test.clone(),
+            text: self.dialogs.finder.text.clone(),
+            course: self.dialogs.finder.course,
+            test: self.dialogs.finder.test.clone(),
         })]
     }
 
     /// Handles the worker's response, or its failure to start.
     pub(crate) fn on_finder_response(&mut self, answer: Result<Answer, String>) {
         match answer {
-            Ok(answer) if answer.number == self.finder.query_number => {
-                self.finder.set_answer(answer);
+            Ok(answer) if answer.number == self.dialogs.finder.query_number => {
+                self.dialogs.finder.set_answer(answer);
             }
             // Ignore a stale response: the user has changed the query text since it was sent.
             Ok(_) => {}
-            Err(reason) => self.finder.failure = Some(reason),
+            Err(reason) => self.dialogs.finder.failure = Some(reason),
         }
     }
 
     pub(crate) fn update_finder(&mut self, msg: FinderMsg, real_ms: f64) -> Vec<Effect> {
-        self.finder.waiting = None;
+        self.dialogs.finder.waiting = None;
         match msg {
             FinderMsg::Query(text) => {
-                self.finder.text = text;
+                self.dialogs.finder.text = text;
                 return self.query_finder();
             }
             FinderMsg::Course(course) => return self.filter_catalog(Some(course), None),
             FinderMsg::Test(test) => {
-                return self.filter_catalog(self.finder.shown_course(), Some(test));
+                return self.filter_catalog(self.dialogs.finder.shown_course(), Some(test));
             }
             FinderMsg::Browse => {
-                self.finder.text.clear();
-                return self.filter_catalog(self.finder.shown_course(), None);
+                self.dialogs.finder.text.clear();
+                return self.filter_catalog(self.dialogs.finder.shown_course(), None);
             }
             FinderMsg::RuleOut(id, is_ruled_out) => {
-                self.finder.ruled_out.retain(|other| *other != id);
-                self.finder.ruled_out.extend(is_ruled_out.then_some(id));
+                self.dialogs.finder.ruled_out.retain(|other| *other != id);
+                self.dialogs
+                    .finder
+                    .ruled_out
+                    .extend(is_ruled_out.then_some(id));
             }
-            FinderMsg::Symptom(nth) => self.finder.expand(nth),
-            FinderMsg::Cause(nth) => self.finder.cause = nth,
+            FinderMsg::Symptom(nth) => self.dialogs.finder.expand(nth),
+            FinderMsg::Cause(nth) => self.dialogs.finder.cause = nth,
             FinderMsg::Show => return self.start_selected_demo(real_ms),
             FinderMsg::Watch => return self.open_run_for_selected_cause(),
             FinderMsg::Guess => return self.start_quiz(real_ms),
@@ -111,13 +114,14 @@ impl State {
     }
 
     fn filter_catalog(&mut self, course: Option<Course>, test: Option<String>) -> Vec<Effect> {
-        (self.finder.course, self.finder.test) = (course, test);
+        (self.dialogs.finder.course, self.dialogs.finder.test) = (course, test);
         self.query_finder()
     }
 
     /// Opens a run with the bug of the selected cause.
     fn open_run_for_selected_cause(&mut self) -> Vec<Effect> {
         let demo = self
+            .dialogs
             .finder
             .expanded_cause()
             .and_then(|cause| cause.demo.clone());
@@ -132,7 +136,7 @@ impl State {
     /// Starts a quiz by opening a run with the bug of a random cause. `real_ms` is the source of
     /// randomness.
     fn start_quiz(&mut self, real_ms: f64) -> Vec<Effect> {
-        let causes = self.finder.demonstrable_causes();
+        let causes = self.dialogs.finder.demonstrable_causes();
         let Some((nth, _)) = causes.get(real_ms as usize % causes.len().max(1)) else {
             return Vec::new();
         };
@@ -146,10 +150,10 @@ impl State {
         };
         let guesses = causes.iter().map(guess).collect();
         // Select the cause only temporarily, so that the finder does not reveal the answer.
-        let selected = self.finder.cause.replace(nth);
+        let selected = self.dialogs.finder.cause.replace(nth);
         let effects = self.open_run_for_selected_cause();
-        self.finder.cause = selected;
-        if let Some(bug) = &mut self.shown_bug {
+        self.dialogs.finder.cause = selected;
+        if let Some(bug) = &mut self.demo.shown_bug {
             bug.guesses = guesses;
         }
         effects
@@ -174,6 +178,7 @@ impl State {
         };
         let voting = self.voting_stores();
         let selected = self
+            .stage
             .selected
             .filter(|store| voting.contains(store) && is_follower(store));
         let other = || voting.iter().copied().find(is_follower);
@@ -181,7 +186,7 @@ impl State {
     }
 
     fn start_selected_demo(&mut self, real_ms: f64) -> Vec<Effect> {
-        let cause = self.finder.expanded_cause();
+        let cause = self.dialogs.finder.expanded_cause();
         let demo = cause.and_then(|cause| Some((cause.title.clone(), cause.demo.clone()?)));
         demo.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
     }
@@ -189,7 +194,7 @@ impl State {
     /// Retries a demo that was deferred until a leader exists, unless the user has closed the
     /// finder.
     pub(super) fn retry_deferred_demo(&mut self, real_ms: f64) -> Vec<Effect> {
-        let waiting = self.finder.waiting.take();
+        let waiting = self.dialogs.finder.waiting.take();
         let waiting = waiting.filter(|_| self.overlay == Some(Overlay::Finder));
         waiting.map_or_else(Vec::new, |demo| self.start_demo(demo, real_ms))
     }
@@ -202,7 +207,7 @@ impl State {
             effects.extend(self.run(Run::Play));
         }
         let Ok(store) = self.resolve_target_store(demo.target) else {
-            self.finder.waiting = Some((title, demo));
+            self.dialogs.finder.waiting = Some((title, demo));
             return effects;
         };
         effects.extend(self.remove_bug(real_ms));
@@ -215,7 +220,7 @@ impl State {
         let select = Msg::Store(StoreMsg::Select(Some(store)));
         effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
         self.overlay = None;
-        self.finder.guide = Some(Guide {
+        self.dialogs.finder.guide = Some(Guide {
             title,
             demo,
             store,
@@ -228,7 +233,7 @@ impl State {
     }
 
     fn remove_bug(&mut self, real_ms: f64) -> Vec<Effect> {
-        let Some(guide) = self.finder.guide.take() else {
+        let Some(guide) = self.dialogs.finder.guide.take() else {
             return Vec::new();
         };
         let rules = guide.stores.iter().map(|store| rule_msg(*store, None));
@@ -240,7 +245,7 @@ impl State {
             return Vec::new();
         };
         let leader = self.leader().map(|leader| leader.id);
-        if let Some(guide) = &mut self.finder.guide {
+        if let Some(guide) = &mut self.dialogs.finder.guide {
             guide.done = guide.done.max(nth + 1);
             guide.written += KEYS_PER_ISOLATED_STEP;
             let is_unheard = guide.demo.steps[nth] == Step::RemoveUnheard;
@@ -251,12 +256,17 @@ impl State {
 
     /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
     pub(crate) fn isolate_removed_leader(&mut self, real_ms: f64) -> Vec<Effect> {
-        let leaving = self.finder.guide.as_ref().and_then(|guide| guide.leaving);
+        let leaving = self
+            .dialogs
+            .finder
+            .guide
+            .as_ref()
+            .and_then(|guide| guide.leaving);
         let is_gone = |store: &StoreId| self.store(*store).is_none_or(|it| it.peer.is_none());
         let Some(store) = leaving.filter(is_gone) else {
             return Vec::new();
         };
-        if let Some(guide) = &mut self.finder.guide {
+        if let Some(guide) = &mut self.dialogs.finder.guide {
             guide.leaving = None;
         }
         self.dispatch_all(
@@ -322,7 +332,7 @@ impl State {
     /// disabled. Returns `None` if there is no such step.
     #[must_use]
     pub fn demo_step_msgs(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
-        let guide = self.finder.guide.as_ref()?;
+        let guide = self.dialogs.finder.guide.as_ref()?;
         let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
         let leader = || self.region_leader();
         let single = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
@@ -445,7 +455,12 @@ mod tests {
 
     fn expand_cause(state: &mut State, text: &str, id: &str) {
         search(state, text);
-        let causes = &state.finder.expanded_symptom().expect("a match").causes;
+        let causes = &state
+            .dialogs
+            .finder
+            .expanded_symptom()
+            .expect("a match")
+            .causes;
         let nth = causes.iter().position(|cause| cause.id == id);
         dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
     }
@@ -454,10 +469,10 @@ mod tests {
     fn only_exact_matches_expand_and_no_cause_is_preselected() {
         let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
-        assert_eq!(state.finder.expanded_symptom(), None);
+        assert_eq!(state.dialogs.finder.expanded_symptom(), None);
         search(&mut state, "panic: request timeout");
-        assert!(state.finder.expanded_symptom().is_some());
-        assert_eq!(state.finder.expanded_cause(), None);
+        assert!(state.dialogs.finder.expanded_symptom().is_some());
+        assert_eq!(state.dialogs.finder.expanded_cause(), None);
     }
 
     #[test]
@@ -470,15 +485,16 @@ mod tests {
             Msg::Finder(FinderMsg::RuleOut(id.clone(), true)),
         );
         dispatch_and_answer_query(&mut state, Msg::Open(Overlay::Finder));
-        assert_eq!(state.finder.ruled_out, [id]);
+        assert_eq!(state.dialogs.finder.ruled_out, [id]);
         assert!(
             state
+                .dialogs
                 .finder
                 .expanded_cause()
                 .is_some_and(|cause| cause.id == "last-two")
         );
         search(&mut state, "find no region");
-        assert!(state.finder.ruled_out.is_empty() && state.finder.cause.is_none());
+        assert!(state.dialogs.finder.ruled_out.is_empty() && state.dialogs.finder.cause.is_none());
     }
 
     #[test]
@@ -486,21 +502,26 @@ mod tests {
         let mut state = page_with_open_cluster();
         search(&mut state, "one(101) failed to reach agreement");
         dispatch_and_answer_query(&mut state, Msg::Finder(FinderMsg::Browse));
-        assert_eq!(state.finder.shown_course(), Some(Course::Mit));
-        assert_eq!(state.finder.expanded_symptom(), None);
+        assert_eq!(state.dialogs.finder.shown_course(), Some(Course::Mit));
+        assert_eq!(state.dialogs.finder.expanded_symptom(), None);
     }
 
     #[test]
     fn stale_answer_is_ignored() {
         let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
-        let old = state.finder.answer.clone().expect("answer should be set");
+        let old = state
+            .dialogs
+            .finder
+            .answer
+            .clone()
+            .expect("answer should be set");
         dispatch(
             &mut state,
             Msg::Finder(FinderMsg::Query("something else".to_owned())),
         );
         state.update(Event::Finder(Ok(old)), 0.0);
-        assert!(state.finder.is_query_pending());
+        assert!(state.dialogs.finder.is_query_pending());
     }
 
     #[test]
@@ -517,15 +538,18 @@ mod tests {
         let store = StoreId::new(1);
         assert!(shown.contains(&Action::Rule { store, name: bug }));
         assert_eq!(state.overlay, None);
-        assert_eq!(state.selected, Some(store));
+        assert_eq!(state.stage.selected, Some(store));
 
         let cut = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         assert!(matches!(cut[..], [Action::Partition { .. }]), "{cut:?}");
-        assert_eq!(state.finder.guide.as_ref().map(|guide| guide.done), Some(1));
+        assert_eq!(
+            state.dialogs.finder.guide.as_ref().map(|guide| guide.done),
+            Some(1)
+        );
 
         let ended = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Remove)));
         assert_eq!(ended, [Action::Rule { store, name: None }]);
-        assert_eq!(state.finder.guide, None);
+        assert_eq!(state.dialogs.finder.guide, None);
     }
 
     #[test]
@@ -545,7 +569,7 @@ mod tests {
         let frame = FromConductor::Frame(Box::new(frame(2_000)));
         let shown = state.update(Event::Conductor(Box::new(frame)), 0.0);
         assert!(matches!(actions(&shown)[..], [Action::Rule { .. }]));
-        assert!(state.finder.guide.is_some() && state.overlay.is_none());
+        assert!(state.dialogs.finder.guide.is_some() && state.overlay.is_none());
     }
 
     #[test]
@@ -583,10 +607,10 @@ mod tests {
         search(&mut state, "find no region");
         dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
         assert_eq!(
-            state.finder.cause, None,
+            state.dialogs.finder.cause, None,
             "the finder does not show the answer"
         );
-        let bug = state.shown_bug.clone().expect("a run was opened");
+        let bug = state.demo.shown_bug.clone().expect("a run was opened");
         let is_right = |guess: &Guess| guess.title == bug.title;
         let right = bug
             .guesses
@@ -597,12 +621,12 @@ mod tests {
             .filter(|nth| *nth != right)
             .chain([right])
         {
-            let shown = state.shown_bug.as_ref();
+            let shown = state.demo.shown_bug.as_ref();
             assert!(shown.is_some_and(|bug| !bug.is_guessed && !bug.guesses.is_empty()));
             assert!(!bug.guesses[nth].effect.is_empty());
             dispatch(&mut state, Msg::Past(PastMsg::Guess(nth)));
         }
-        assert!(state.shown_bug.is_some_and(|bug| bug.is_guessed));
+        assert!(state.demo.shown_bug.is_some_and(|bug| bug.is_guessed));
     }
 
     #[test]
@@ -610,7 +634,7 @@ mod tests {
         let mut state = page_with_open_cluster();
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
-        let store = state.finder.guide.as_ref().map(|guide| guide.store);
+        let store = state.dialogs.finder.guide.as_ref().map(|guide| guide.store);
         let leader = state.leader().map(|leader| leader.id);
         let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         let [
@@ -635,7 +659,7 @@ mod tests {
         let mut state = page_with_open_cluster();
         search(&mut state, "heartbeat_tells_the_raw_commit");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
-        let guide = state.finder.guide.clone().expect("a bug is shown");
+        let guide = state.dialogs.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
         let heal = heal.expect("demo has a heal step");
         assert_eq!(

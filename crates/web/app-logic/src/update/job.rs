@@ -35,14 +35,14 @@ impl State {
     /// The request id of the most recent replay job that the user is waiting for.
     #[must_use]
     pub fn pending_job(&self) -> Option<RequestId> {
-        let mut jobs = self.queries.iter().rev();
+        let mut jobs = self.requests.queries.iter().rev();
         jobs.find(|(_, purpose)| purpose.is_job())
             .map(|(id, _)| *id)
     }
 
     /// Whether a pending replay job will replace the displayed run or time when it completes.
     pub(crate) fn has_pending_view_job(&self) -> bool {
-        self.queries.values().any(Purpose::changes_view)
+        self.requests.queries.values().any(Purpose::changes_view)
     }
 
     /// Cancels jobs that would replace the view, because the user is navigating away.
@@ -70,15 +70,24 @@ impl State {
     /// Terminates the replay worker and drops the pending jobs.
     pub(crate) fn terminate_replay_worker(&mut self) -> Vec<Effect> {
         let opens_run = self.is_opening_run();
-        let is_sharing = self.queries.values().any(|job| *job == Purpose::Share);
+        let is_sharing = self
+            .requests
+            .queries
+            .values()
+            .any(|job| *job == Purpose::Share);
         if is_sharing && self.overlay == Some(Overlay::Share) {
             self.overlay = None;
         }
-        self.queries.retain(|_, purpose| !purpose.is_job());
-        self.job_at = None;
+        self.requests.queries.retain(|_, purpose| !purpose.is_job());
+        self.requests.job_at = None;
         self.course.open.take_if(|open| open.run.is_none());
-        if self.why.take_if(|why| why.reasons.is_none()).is_some() {
-            self.verdict.take_if(|open| *open == Verdict::Why);
+        if self
+            .findings
+            .why
+            .take_if(|why| why.reasons.is_none())
+            .is_some()
+        {
+            self.findings.verdict.take_if(|open| *open == Verdict::Why);
         }
         let ends = [
             Some(ToConductor::EndReplay),

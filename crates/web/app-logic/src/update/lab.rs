@@ -245,9 +245,9 @@ impl State {
         } else if !self.shows_watched_run() {
             self.lab.is_staged = false;
             StageRequest::Close
-        } else if self.lab.selected != self.selected {
-            self.lab.selected = self.selected;
-            StageRequest::Select(self.selected)
+        } else if self.lab.selected != self.stage.selected {
+            self.lab.selected = self.stage.selected;
+            StageRequest::Select(self.stage.selected)
         } else {
             return None;
         };
@@ -284,7 +284,7 @@ impl State {
                 Vec::new()
             }
             _ => {
-                self.resumes_after_own_raft = true;
+                self.lab.resumes_cluster = true;
                 self.run(Run::Pause)
             }
         }
@@ -298,7 +298,7 @@ impl State {
         self.setup.own_raft_lesson = false;
         let mut effects = self.close_watched_run();
         effects.push(Effect::Lab(ToLab::Visible(false)));
-        if std::mem::take(&mut self.resumes_after_own_raft) {
+        if std::mem::take(&mut self.lab.resumes_cluster) {
             effects.extend(self.run(Run::Play));
         }
         effects.extend(self.update_url());

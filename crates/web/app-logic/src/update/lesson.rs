@@ -85,7 +85,7 @@ impl State {
     /// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
     /// clusters itself.
     pub(super) fn start_lesson(&mut self) -> Vec<Effect> {
-        if !self.shows_lesson() || std::mem::replace(&mut self.has_started_lesson, true) {
+        if !self.shows_lesson() || std::mem::replace(&mut self.lessons.has_started, true) {
             return Vec::new();
         }
         let lesson = self.setup.lesson.clone().unwrap_or_default();
@@ -101,7 +101,11 @@ impl State {
         let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
             return;
         };
-        if let Some(begin) = self.timeline.last_elected_at(frame.region.id, leader.id) {
+        if let Some(begin) = self
+            .history
+            .timeline
+            .last_elected_at(frame.region.id, leader.id)
+        {
             let length = frame.now.since(begin);
             self.dock
                 .viewport
@@ -121,11 +125,11 @@ impl State {
         let Some(store) = named.filter(|store| self.stores().contains(store)) else {
             return Vec::new();
         };
-        if self.selected != Some(store) {
+        if self.stage.selected != Some(store) {
             self.inspector.clear();
             self.inspector.open(self.inspector.tab);
         }
-        self.selected = Some(store);
+        self.stage.selected = Some(store);
         self.poll_inspector(real_ms)
     }
 
@@ -301,18 +305,18 @@ mod tests {
     #[test]
     fn new_step_selects_first_mentioned_store() {
         let mut state = with_lesson_step(StepState::Preparing);
-        state.selected = None;
+        state.stage.selected = None;
         let mut view = state.lessons.open.clone().expect("a lesson");
         view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert_eq!(state.selected.map(StoreId::get), None);
+        assert_eq!(state.stage.selected.map(StoreId::get), None);
         view.state = StepState::Reading;
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert_eq!(state.selected.map(StoreId::get), Some(2));
+        assert_eq!(state.stage.selected.map(StoreId::get), Some(2));
         // The reader may change the selection during the step.
-        state.selected = None;
+        state.stage.selected = None;
         state.on_lesson_message(FromLesson::Show(view), 0.0);
-        assert_eq!(state.selected, None);
+        assert_eq!(state.stage.selected, None);
     }
 
     #[test]

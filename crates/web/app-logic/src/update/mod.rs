@@ -280,7 +280,12 @@ impl State {
     /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
     /// perform.
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
+        let was_inspector_hidden = !self.shows_inspector();
         let mut effects = self.handle_event(event, real_ms);
+        if was_inspector_hidden {
+            // Refresh an inspector that has just appeared. A paused cluster sends no frame for it.
+            effects.extend(self.poll_inspector(real_ms));
+        }
         // Send this first, because the lab worker needs the selected server to handle a seek.
         if let Some(change) = self.sync_lab_worker() {
             effects.insert(0, change);
@@ -315,7 +320,7 @@ impl State {
             Event::Finder(answer) => {
                 self.on_finder_response(answer);
                 let mut effects = self.open_bug_from_url();
-                if self.finder.needs_course_tests() {
+                if self.dialogs.finder.needs_course_tests() {
                     effects.extend(self.fetch_tests());
                 }
                 effects
@@ -361,7 +366,7 @@ impl State {
                 Ok(msg) => self.dispatch(msg, real_ms),
                 Err(_) => Vec::new(),
             },
-            Msg::RunOnSelected(command) => match self.selected {
+            Msg::RunOnSelected(command) => match self.stage.selected {
                 Some(store) => self.dispatch(Msg::Run(command.on(store)), real_ms),
                 None => Vec::new(),
             },
@@ -399,7 +404,7 @@ impl State {
         match self.top_layer() {
             Some(Layer::Overlay) => self.overlay = None,
             Some(Layer::Tool) => self.select_tool(Tool::Select),
-            Some(Layer::Comparison) => self.comparison = None,
+            Some(Layer::Comparison) => self.demo.comparison = None,
             Some(Layer::Card) => return self.update_page(PageMsg::ShowVerdict(None), real_ms),
             Some(Layer::Presentation) => return self.update_presenter(Present::Leave),
             Some(Layer::Explanation) => self.explanation = None,

@@ -58,7 +58,8 @@ impl State {
             }
             NetworkMsg::Partition { one_way } => return self.apply_partition(one_way),
             NetworkMsg::StartLine(at) => {
-                self.partition.line = (self.partition.tool == Tool::Partition).then_some((at, at));
+                self.stage.partition.line =
+                    (self.stage.partition.tool == Tool::Partition).then_some((at, at));
             }
             NetworkMsg::MoveLine(at) => self.move_partition_line(at),
             NetworkMsg::ChangeLinks(links, change) => {
@@ -68,13 +69,20 @@ impl State {
                     .collect();
             }
             // A line that separates no stores has no effect.
-            NetworkMsg::EndLine { one_way } => match self.partition.line.take() {
+            NetworkMsg::EndLine { one_way } => match self.stage.partition.line.take() {
                 Some(line) if is_drag(&line) => return self.apply_partition(one_way),
                 _ => {}
             },
             NetworkMsg::CancelLine => {
-                if self.partition.line.take().as_ref().is_some_and(is_drag) {
-                    self.partition.far_side.clear();
+                if self
+                    .stage
+                    .partition
+                    .line
+                    .take()
+                    .as_ref()
+                    .is_some_and(is_drag)
+                {
+                    self.stage.partition.far_side.clear();
                 }
             }
         }
@@ -83,10 +91,10 @@ impl State {
 
     /// Selects `tool` and discards the previous tool's state.
     pub(crate) fn select_tool(&mut self, tool: Tool) {
-        self.partition.tool = tool;
-        self.partition.far_side.clear();
-        self.partition.line = None;
-        self.partition.voters = match tool {
+        self.stage.partition.tool = tool;
+        self.stage.partition.far_side.clear();
+        self.stage.partition.line = None;
+        self.stage.partition.voters = match tool {
             Tool::Voters => self.voting_stores().into_iter().collect(),
             Tool::Select | Tool::Partition => SortedSet::new(),
         };
@@ -96,7 +104,7 @@ impl State {
         let Some(groups) = self.partition_groups() else {
             return Vec::new();
         };
-        let far = std::mem::take(&mut self.partition.far_side);
+        let far = std::mem::take(&mut self.stage.partition.far_side);
         self.select_tool(Tool::Select);
         let action = match one_way {
             true => self.block_links_action(|from, to| far.contains(&from) && !far.contains(&to)),
@@ -108,10 +116,10 @@ impl State {
     /// Moves the end of the partition line and recomputes the far side. The far side is the one
     /// with fewer stores or, on a tie, the one without the leader.
     fn move_partition_line(&mut self, to: Point) {
-        let Some((from, _)) = self.partition.line else {
+        let Some((from, _)) = self.stage.partition.line else {
             return;
         };
-        self.partition.line = Some((from, to));
+        self.stage.partition.line = Some((from, to));
         if self.drawn_line().is_none() {
             return;
         }
@@ -120,6 +128,6 @@ impl State {
         let has_leader = |side: &Vec<_>| leader.is_some_and(|leader| side.contains(&leader));
         let is_left_far = (left.len(), has_leader(&left)) <= (right.len(), has_leader(&right));
         let far = if is_left_far { left } else { right };
-        self.partition.far_side = far.into_iter().collect();
+        self.stage.partition.far_side = far.into_iter().collect();
     }
 }

@@ -27,7 +27,7 @@ impl State {
                 self.open_lab_file(files)
             }
             OwnLogMsg::Read(files) => {
-                self.own_log = OwnLog {
+                self.dialogs.own_log = OwnLog {
                     is_reading: true,
                     ..OwnLog::default()
                 };
@@ -35,7 +35,7 @@ impl State {
                 vec![Effect::ReadLog(files)]
             }
             OwnLogMsg::Cancel => {
-                self.own_log = OwnLog::default();
+                self.dialogs.own_log = OwnLog::default();
                 vec![Effect::EndLog]
             }
             OwnLogMsg::Watch => self.open_violation_demo(),
@@ -46,15 +46,18 @@ impl State {
     pub(crate) fn on_own_log_response(&mut self, answer: Result<Box<Answer>, String>) {
         match answer {
             Ok(answer) => {
-                self.own_log.is_reading = answer.percent < 100;
-                self.own_log.answer = Some(answer);
+                self.dialogs.own_log.is_reading = answer.percent < 100;
+                self.dialogs.own_log.answer = Some(answer);
             }
-            Err(reason) => (self.own_log.is_reading, self.own_log.failure) = (false, Some(reason)),
+            Err(reason) => {
+                self.dialogs.own_log.is_reading = false;
+                self.dialogs.own_log.failure = Some(reason);
+            }
         }
     }
 
     fn open_violation_demo(&mut self) -> Vec<Effect> {
-        let answer = self.own_log.answer.as_ref();
+        let answer = self.dialogs.own_log.answer.as_ref();
         let proof = answer.and_then(|answer| answer.report.proof.clone());
         let demo = proof.as_ref().and_then(|proof| proof.demos.first());
         let Some(demo) = demo.cloned().map(Box::new) else {
@@ -66,7 +69,7 @@ impl State {
             has_bug,
         });
         if !effects.is_empty() {
-            self.shown_bug = Some(ShownBug {
+            self.demo.shown_bug = Some(ShownBug {
                 title: String::new(),
                 effect: String::new(),
                 demo,
@@ -122,13 +125,13 @@ mod tests {
         let mut state = open_page(frame(1_000));
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch));
         assert_eq!(state.update(watch(), 0.0), []);
-        state.own_log.is_reading = true;
+        state.dialogs.own_log.is_reading = true;
         state.update(Event::OwnLog(Ok(analysis_result(50))), 0.0);
-        assert!(state.own_log.is_reading);
+        assert!(state.dialogs.own_log.is_reading);
         state.update(Event::OwnLog(Ok(analysis_result(100))), 0.0);
-        assert!(!state.own_log.is_reading);
+        assert!(!state.dialogs.own_log.is_reading);
         assert!(!state.update(watch(), 0.0).is_empty());
-        assert!(state.shown_bug.is_some());
+        assert!(state.demo.shown_bug.is_some());
     }
 
     #[test]
@@ -137,7 +140,7 @@ mod tests {
         state.update(Event::OwnLog(Ok(analysis_result(100))), 0.0);
         state.update(Event::Msg(Msg::OwnLog(OwnLogMsg::Watch)), 0.0);
         assert!(state.needs_checker_texts());
-        let bug = state.shown_bug.expect("the demo is open");
+        let bug = state.demo.shown_bug.expect("the demo is open");
         for (lang, title, rest) in [
             (Lang::En, "The vote is cleared.", " Or it is not."),
             (Lang::Zh, "投票被清除。", "或者没有。"),

@@ -37,11 +37,11 @@ impl State {
     pub(crate) fn update_page(&mut self, msg: PageMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             PageMsg::ShowVerdict(verdict) => {
-                self.verdict = verdict;
+                self.findings.verdict = verdict;
                 return self.poll_inspector(real_ms);
             }
             PageMsg::ToggleVerdict(verdict) => {
-                self.verdict = (self.verdict != Some(verdict)).then_some(verdict);
+                self.findings.verdict = (self.findings.verdict != Some(verdict)).then_some(verdict);
                 return self.poll_inspector(real_ms);
             }
             PageMsg::Explain(explanation) => self.explanation = explanation,
@@ -84,13 +84,13 @@ impl State {
         }
         // Keep the form input for a confirmation dialog, because its command may need that input.
         if !matches!(overlay, Overlay::Confirm(_)) {
-            self.forms = Forms::default();
+            self.dialogs.forms = Forms::default();
         }
         match &overlay {
             // These menus are anchored to the key space bar, so it must be visible.
             Overlay::RegionMenu | Overlay::SchedulerMenu => self.details = true,
-            Overlay::StoreMenu(store, ..) if self.partition.tool == Tool::Select => {
-                self.selected = Some(*store);
+            Overlay::StoreMenu(store, ..) if self.stage.partition.tool == Tool::Select => {
+                self.stage.selected = Some(*store);
             }
             _ => {}
         }

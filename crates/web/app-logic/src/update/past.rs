@@ -116,22 +116,22 @@ impl State {
             PastMsg::SwitchBug => self.toggle_bug(),
             PastMsg::Compare => self.request_comparison(),
             PastMsg::CompareAt(at) => {
-                if let Some(comparison) = &mut self.comparison {
+                if let Some(comparison) = &mut self.demo.comparison {
                     comparison.seek_to(at);
                 }
                 Vec::new()
             }
             PastMsg::EndCompare => {
-                self.comparison = None;
+                self.demo.comparison = None;
                 Vec::new()
             }
             PastMsg::Guess(nth) => {
-                if let Some(bug) = &mut self.shown_bug {
+                if let Some(bug) = &mut self.demo.shown_bug {
                     bug.guess(nth);
                 }
                 Vec::new()
             }
-            PastMsg::Why => match self.selected {
+            PastMsg::Why => match self.stage.selected {
                 Some(store) => self.send_why_query(WhyTopic::Role(store)),
                 None => Vec::new(),
             },
@@ -143,7 +143,7 @@ impl State {
             PastMsg::Cancel => self.cancel_jobs(),
             PastMsg::Picture(picture) => vec![Effect::Picture(picture)],
             PastMsg::Copy(text) => {
-                self.share.copied = Some(text.clone());
+                self.dialogs.share.copied = Some(text.clone());
                 vec![Effect::Copy(text)]
             }
         }
@@ -167,7 +167,7 @@ impl State {
         goal: Goal,
         region: Option<RegionId>,
     ) -> Vec<Effect> {
-        self.comparison = None;
+        self.demo.comparison = None;
         let Some(frame) = self.frame.clone().filter(|_| self.phase == Phase::Open) else {
             return Vec::new();
         };
@@ -232,7 +232,7 @@ impl State {
         if self.watched.is_some() {
             return self.close_watched_run();
         }
-        self.comparison = None;
+        self.demo.comparison = None;
         let mut effects = match self.has_pending_view_job() {
             true => self.terminate_replay_worker(),
             false => Vec::new(),
@@ -253,12 +253,12 @@ impl State {
                 ring,
                 violation,
             } = *own;
-            self.violation = violation;
-            (self.frame, self.feed) = (frame, feed);
-            (self.timeline, self.ring) = (timeline, ring);
-            self.verdict = None;
+            self.findings.violation = violation;
+            (self.frame, self.history.feed) = (frame, feed);
+            (self.history.timeline, self.stage.ring) = (timeline, ring);
+            self.findings.verdict = None;
             self.select_tool(Tool::Select);
-            self.selected = self.leader().map(|store| store.id);
+            self.stage.selected = self.leader().map(|store| store.id);
             effects.push(Effect::send(ToConductor::EndWatch));
         }
         if past.resumes {
@@ -368,7 +368,7 @@ impl State {
     /// Returns to the present and clears the shown run's metadata before another run opens.
     pub(super) fn close_shown_run(&mut self) -> Vec<Effect> {
         let effects = self.go_live();
-        (self.scene, self.shown_bug, self.opened_from) = (None, None, None);
+        (self.demo.scene, self.demo.shown_bug, self.demo.opened_from) = (None, None, None);
         (self.course.open, self.files.shown) = (None, None);
         self.select_tool(Tool::Select);
         effects
@@ -386,29 +386,31 @@ impl State {
         }
         let opened_from = match self.overlay.take() {
             // Toggling the bug reopens the run, so remember which dialog first opened it.
-            None if self.shows_recording() => self.opened_from.take(),
+            None if self.shows_recording() => self.demo.opened_from.take(),
             overlay => {
                 overlay.filter(|overlay| matches!(overlay, Overlay::Finder | Overlay::OwnLog))
             }
         };
         let mut effects = self.leave_lab_page();
         effects.extend(self.close_shown_run());
-        self.opened_from = opened_from;
-        self.scene = match &run {
+        self.demo.opened_from = opened_from;
+        self.demo.scene = match &run {
             OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
             _ => None,
         };
-        self.shown_bug = match &run {
-            OtherRun::Bug { demo, has_bug } => self.finder.expanded_cause().map(|cause| ShownBug {
-                title: cause.title.clone(),
-                effect: demo.effect.clone(),
-                demo: demo.clone(),
-                has_bug: *has_bug,
-                guesses: Vec::new(),
-                is_guessed: false,
-                is_linked: self.setup.bug.take().is_some(),
-                proof: None,
-            }),
+        self.demo.shown_bug = match &run {
+            OtherRun::Bug { demo, has_bug } => {
+                self.dialogs.finder.expanded_cause().map(|cause| ShownBug {
+                    title: cause.title.clone(),
+                    effect: demo.effect.clone(),
+                    demo: demo.clone(),
+                    has_bug: *has_bug,
+                    guesses: Vec::new(),
+                    is_guessed: false,
+                    is_linked: self.setup.bug.take().is_some(),
+                    proof: None,
+                })
+            }
             _ => None,
         };
         let id = self.new_request(Purpose::OpenRun);
@@ -417,7 +419,7 @@ impl State {
     }
 
     fn request_comparison(&mut self) -> Vec<Effect> {
-        let Some(demo) = self.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
+        let Some(demo) = self.demo.shown_bug.as_ref().map(|bug| bug.demo.clone()) else {
             return Vec::new();
         };
         // Stop playback, which would otherwise continue behind the comparison.
@@ -428,7 +430,7 @@ impl State {
     }
 
     fn toggle_bug(&mut self) -> Vec<Effect> {
-        let Some(mut bug) = self.shown_bug.clone() else {
+        let Some(mut bug) = self.demo.shown_bug.clone() else {
             return Vec::new();
         };
         bug.has_bug = !bug.has_bug;
@@ -436,7 +438,7 @@ impl State {
             demo: bug.demo.clone(),
             has_bug: bug.has_bug,
         });
-        self.shown_bug = Some(bug);
+        self.demo.shown_bug = Some(bug);
         effects
     }
 
@@ -462,15 +464,15 @@ impl State {
         let resumes = self.is_running();
         let own = LiveRun {
             frame,
-            feed: std::mem::take(&mut self.feed),
-            timeline: std::mem::take(&mut self.timeline),
-            ring: std::mem::take(&mut self.ring),
-            violation: self.violation.take(),
+            feed: std::mem::take(&mut self.history.feed),
+            timeline: std::mem::take(&mut self.history.timeline),
+            ring: std::mem::take(&mut self.stage.ring),
+            violation: self.findings.violation.take(),
         };
         self.load_history(&frames, actions);
         let mut last = frames.pop().expect("there is a first frame");
         last.pace = pace;
-        (self.selected, self.verdict) = (None, None);
+        (self.stage.selected, self.findings.verdict) = (None, None);
         self.inspector.clear();
         self.dock.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
@@ -481,7 +483,7 @@ impl State {
         }
         let last = Rc::new(last);
         self.frame = Some(last.clone());
-        self.selected = self.leader().map(|store| store.id);
+        self.stage.selected = self.leader().map(|store| store.id);
         self.past = Some(Past {
             begin,
             subject: None,
@@ -508,15 +510,15 @@ impl State {
             while let Some(TimelineItem::Act { at, action, .. }) = actions
                 .next_if(|next| matches!(next, TimelineItem::Act { at, .. } if *at <= frame.now))
             {
-                self.feed.record_action(*at, action, &blocked);
+                self.history.feed.record_action(*at, action, &blocked);
                 if let Action::Block { ways } = action {
                     blocked.clone_from(ways);
                 }
             }
             blocked.clone_from(&frame.blocked);
-            self.feed.record(frame);
-            self.timeline.record(frame);
-            self.timeline.add_marks(&self.feed);
+            self.history.feed.record(frame);
+            self.history.timeline.record(frame);
+            self.history.timeline.add_marks(&self.history.feed);
         }
     }
 
@@ -552,7 +554,7 @@ impl State {
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        self.job_at = None;
+        self.requests.job_at = None;
         if let Ok(ReplayResult {
             answer: Some(answer),
             ..
@@ -560,13 +562,13 @@ impl State {
         {
             return self.on_query_result(id, answer);
         }
-        match self.queries.remove(&id) {
+        match self.requests.queries.remove(&id) {
             Some(Purpose::Share) => self.on_link_created(result),
             Some(Purpose::Exercise) => self.on_exercise_saved(result),
             Some(Purpose::Compare) => match result.map(|result| result.compared) {
-                Ok(compared) if self.shown_bug.is_some() => {
+                Ok(compared) if self.demo.shown_bug.is_some() => {
                     let compared = compared.map(|compared| Comparison::new(*compared, self));
-                    self.comparison = compared.map(Box::new);
+                    self.demo.comparison = compared.map(Box::new);
                 }
                 Ok(_) => {}
                 Err(error) => self.notify(PageNotice::NoMoment(error)),
@@ -610,7 +612,7 @@ impl State {
                 past.subject = Some(moment.now);
             }
             self.show_moment(*moment);
-            self.selected = self.leader().map(|store| store.id);
+            self.stage.selected = self.leader().map(|store| store.id);
             self.fit_timeline_to_key_moments();
             if let Some(at) = self.setup.options.at.take() {
                 effects.extend(self.go_to(Goal::Time(at)));
@@ -624,14 +626,14 @@ impl State {
         if self.past.is_some()
             && let Some(violation) = result.violation
         {
-            self.violation = Some(Rc::from(violation));
+            self.findings.violation = Some(Rc::from(violation));
             // Do not open the verdict for a course test, whose own panel shows the failure.
-            self.verdict = result.test.is_none().then_some(Verdict::Invariant);
+            self.findings.verdict = result.test.is_none().then_some(Verdict::Invariant);
         }
         if let Some(open) = &mut self.course.open {
             open.run = result.test;
         }
-        if let Some(bug) = self.shown_bug.clone().filter(|_| self.past.is_some()) {
+        if let Some(bug) = self.demo.shown_bug.clone().filter(|_| self.past.is_some()) {
             effects.extend(self.start_bug_run(&bug, &result.happenings, real_ms));
         }
         if self.past.is_some() && self.course.open.is_some() || self.has_live_servers() {
@@ -715,8 +717,8 @@ impl State {
         };
         self.overlay = None;
         let id = self.new_request(Purpose::Why);
-        self.verdict = Some(Verdict::Why);
-        self.why = Some(Why {
+        self.findings.verdict = Some(Verdict::Why);
+        self.findings.why = Some(Why {
             topic,
             store: store.map(Box::new),
             reasons: None,
@@ -735,14 +737,19 @@ impl State {
         id: RequestId,
         result: Result<Vec<TimelineItem>, ReplayError>,
     ) {
-        let Some(why) = self.why.as_mut().filter(|why| why.request_id == id) else {
+        let Some(why) = self
+            .findings
+            .why
+            .as_mut()
+            .filter(|why| why.request_id == id)
+        else {
             return;
         };
         match result {
             Ok(reasons) => why.reasons = Some(reasons),
             Err(error) => {
-                self.why = None;
-                self.verdict = None;
+                self.findings.why = None;
+                self.findings.verdict = None;
                 self.notify(PageNotice::NoMoment(error));
             }
         }

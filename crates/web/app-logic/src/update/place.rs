@@ -69,7 +69,7 @@ impl State {
             return options;
         };
         options.speed = Some(clamp_speed(place.speed));
-        if self.resumed || self.reload.replays_exercise || self.setup.cluster.is_branch() {
+        if self.storage.resumed || self.reload.replays_exercise || self.setup.cluster.is_branch() {
             (options.is_paused, options.until) = (place.is_paused, None);
             options.region = Some(place.region);
         }
@@ -100,8 +100,8 @@ impl State {
         };
         self.presenter.on |= place.is_presenting && !self.setup.own_raft;
         let selected = place.selected.filter(|store| self.store(*store).is_some());
-        if selected.is_some() && selected != self.selected {
-            self.selected = selected;
+        if selected.is_some() && selected != self.stage.selected {
+            self.stage.selected = selected;
             self.inspector.clear();
         }
         // Another tab may have advanced or reset the cluster since the view state was saved.
@@ -148,6 +148,7 @@ impl State {
         let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
         let is_busy = self.pending_job().is_some()
             || self
+                .requests
                 .queries
                 .values()
                 .any(|purpose| *purpose == Purpose::Exercise);

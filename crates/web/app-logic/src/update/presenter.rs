@@ -11,8 +11,8 @@ use crate::state::{
 
 impl State {
     pub(crate) fn update_presenter(&mut self, msg: Present) -> Vec<Effect> {
-        if self.verdict == Some(Verdict::Why) && msg != Present::Leave {
-            self.verdict = None;
+        if self.findings.verdict == Some(Verdict::Why) && msg != Present::Leave {
+            self.findings.verdict = None;
         }
         let now = self.frame.as_ref().map(|frame| frame.now);
         let now = now.unwrap_or_default();
@@ -107,7 +107,10 @@ mod tests {
             (2_000, Action::Crash { store }),
             (5_000, Action::Start { store }),
         ] {
-            state.feed.record_action(VirtualTime::new(at), &action, &[]);
+            state
+                .history
+                .feed
+                .record_action(VirtualTime::new(at), &action, &[]);
         }
         state.update_presenter(Present::Enter);
         state
@@ -135,6 +138,7 @@ mod tests {
             store: StoreId::new(2),
         };
         state
+            .history
             .feed
             .record_action(VirtualTime::new(9_500), &crash, &[]);
         let sent = state.pause_at_new_headline();

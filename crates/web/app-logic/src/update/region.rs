@@ -36,10 +36,10 @@ impl State {
                 adjacent.map_or_else(Vec::new, |region| self.show_region(region))
             }
             RegionMsg::TypeKey(text) => {
-                self.forms.split_key = text;
+                self.dialogs.forms.split_key = text;
                 Vec::new()
             }
-            RegionMsg::Split => match self.split_action(&self.forms.split_key) {
+            RegionMsg::Split => match self.split_action(&self.dialogs.forms.split_key) {
                 Ok(action) => self.act(action),
                 Err(_) => Vec::new(),
             },

@@ -27,11 +27,11 @@ impl State {
         match msg {
             SearchMsg::Type(text) => {
                 let is_long_enough = text.trim().chars().count() >= MIN_QUERY_CHARS;
-                self.forms.search = Search {
+                self.dialogs.forms.search = Search {
                     text: text.clone(),
                     at: 0,
                 };
-                self.finder.text = text;
+                self.dialogs.finder.text = text;
                 if is_long_enough {
                     let mut effects = self.query_finder();
                     effects.extend(self.fetch_lessons());
@@ -39,9 +39,9 @@ impl State {
                     return effects;
                 }
             }
-            SearchMsg::Choose(at) => self.forms.search.at = at,
+            SearchMsg::Choose(at) => self.dialogs.forms.search.at = at,
             SearchMsg::Lookup(text) => {
-                self.finder.text = text;
+                self.dialogs.finder.text = text;
                 self.overlay = Some(Overlay::Finder);
                 return self.query_finder();
             }

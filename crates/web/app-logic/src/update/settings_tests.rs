@@ -123,7 +123,13 @@ fn latency_range_applies_when_both_bounds_are_valid() {
 fn form_shows_effective_value() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
-    let shown = |state: &State| state.forms.settings.text("loss_permille", state.settings());
+    let shown = |state: &State| {
+        state
+            .dialogs
+            .forms
+            .settings
+            .text("loss_permille", state.settings())
+    };
     let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(shown(&state), "200");
     // The setting was refused, so the old value is shown again.
@@ -140,6 +146,7 @@ fn form_shows_effective_value() {
     // The setting was accepted, so the field shows the cluster's value again.
     type_setting(&mut state, "loss_permille", "200");
     let id = state
+        .requests
         .pending_actions
         .last()
         .expect("action should be pending")

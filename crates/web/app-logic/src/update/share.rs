@@ -17,7 +17,7 @@ pub(super) fn encode_link(run: &[u8]) -> Option<String> {
 impl State {
     /// Creates a share link that opens the run at the displayed time.
     pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
-        (self.share.link, self.share.copied) = (None, None);
+        (self.dialogs.share.link, self.dialogs.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
         if self.scene_and_time().is_some() {
             // A link to a built-in scene needs only its id and the time, so no recording is
@@ -25,7 +25,9 @@ impl State {
             return Vec::new();
         }
         // Drop any pending link request, because it refers to a different moment.
-        self.queries.retain(|_, purpose| *purpose != Purpose::Share);
+        self.requests
+            .queries
+            .retain(|_, purpose| *purpose != Purpose::Share);
         let is_live = self.past.is_none();
         vec![self.request_job(Purpose::Share, ReplayJob::Share { is_live })]
     }
@@ -59,7 +61,7 @@ impl State {
             return;
         }
         match result.map(|result| encode_link(&result.link)) {
-            Ok(Some(link)) => self.share.link = Some(link),
+            Ok(Some(link)) => self.dialogs.share.link = Some(link),
             Ok(None) => {
                 self.overlay = None;
                 self.notify(PageNotice::TooLong);

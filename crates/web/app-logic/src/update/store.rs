@@ -41,7 +41,7 @@ impl State {
             StoreMsg::InjectBugHere(name) => {
                 let store = match self.overlay {
                     Some(Overlay::StoreMenu(store, ..)) => Some(store),
-                    _ => self.selected,
+                    _ => self.stage.selected,
                 };
                 store.map_or_else(Vec::new, |store| self.act(Action::Rule { store, name }))
             }
@@ -64,27 +64,27 @@ impl State {
 
     fn select_store(&mut self, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
         self.overlay = None;
-        match (self.partition.tool, store) {
+        match (self.stage.partition.tool, store) {
             (_, None) => Vec::new(),
             (Tool::Partition, Some(store)) => {
-                if !self.partition.far_side.remove(&store) {
-                    self.partition.far_side.insert(store);
+                if !self.stage.partition.far_side.remove(&store) {
+                    self.stage.partition.far_side.insert(store);
                 }
                 Vec::new()
             }
             (Tool::Voters, Some(store)) => {
-                if !self.partition.voters.remove(&store) {
-                    self.partition.voters.insert(store);
+                if !self.stage.partition.voters.remove(&store) {
+                    self.stage.partition.voters.insert(store);
                 }
                 Vec::new()
             }
             (Tool::Select, Some(store)) => {
-                if self.selected != Some(store) {
+                if self.stage.selected != Some(store) {
                     self.inspector.clear();
                     self.inspector.open(self.inspector.tab);
                 }
-                self.selected = Some(store);
-                self.verdict = None;
+                self.stage.selected = Some(store);
+                self.findings.verdict = None;
                 if self.window.small {
                     self.dock.panel = Panel::Inspect;
                 }
@@ -93,18 +93,25 @@ impl State {
         }
     }
 
+    /// Whether the layout includes the inspector, and no other panel replaces it.
+    pub(crate) fn shows_inspector(&self) -> bool {
+        if self.presenter.on || self.shows_welcome() {
+            return false;
+        }
+        match self.setup.embed {
+            true => self.setup.options.shows(Part::Inspector),
+            false if self.shown_verdict().is_some() => false,
+            false if self.window.small => self.dock.panel == Panel::Inspect,
+            false => self.demo.comparison.is_none(),
+        }
+    }
+
     /// Sends the inspector's queries that are due.
     pub(crate) fn poll_inspector(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (Some(store), Some(frame)) = (self.selected, &self.frame) else {
+        let (Some(store), Some(frame)) = (self.stage.selected, &self.frame) else {
             return Vec::new();
         };
-        let has_inspector = !self.presenter.on && !self.shows_welcome();
-        let shown = has_inspector
-            && match self.setup.embed {
-                true => self.setup.options.shows(Part::Inspector),
-                false => !self.window.small || self.dock.panel == Panel::Inspect,
-            };
-        if !shown || self.phase != Phase::Open {
+        if !self.shows_inspector() || self.phase != Phase::Open {
             return Vec::new();
         }
         let alive = |status: &ProcessStatus| u64::from(is_alive(status));

@@ -223,7 +223,10 @@ fn partition_separates_selected_stores() {
     ];
     assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
     assert_eq!(
-        (state.partition.tool, state.partition.far_side.len()),
+        (
+            state.stage.partition.tool,
+            state.stage.partition.far_side.len()
+        ),
         (Tool::Select, 0)
     );
 }
@@ -266,7 +269,7 @@ fn rejected_command_shows_error_in_form() {
 #[test]
 fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut state = opened_page();
-    assert_eq!(state.selected, Some(StoreId::new(1)));
+    assert_eq!(state.stage.selected, Some(StoreId::new(1)));
     state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
     let effects = state.update(Event::Msg(Msg::Store(StoreMsg::Tab(Tab::Storage))), 5_000.0);
     assert_eq!(state.overlay, None);
@@ -358,7 +361,10 @@ fn opening_panel_closes_verdict_in_small_layout() {
         );
         dispatch(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
         let card = (!small).then_some(Verdict::History);
-        assert_eq!((state.verdict, state.dock.panel), (card, Panel::Client));
+        assert_eq!(
+            (state.findings.verdict, state.dock.panel),
+            (card, Panel::Client)
+        );
     }
 }
 
@@ -452,7 +458,7 @@ fn store_is_shown_as_late_only_after_threshold() {
 fn feed_reports_store_lag_exceeding_election_timeout() {
     let mut state = opened_page();
     let lateness = |state: &State| {
-        let lines = state.feed.lines.iter();
+        let lines = state.history.feed.lines.iter();
         let late = lines.filter(|line| matches!(line.what, What::Late(_)));
         late.map(|line| line.at.get()).collect::<Vec<_>>()
     };
@@ -476,9 +482,7 @@ fn feed_reports_store_lag_exceeding_election_timeout() {
     }
 }
 
-#[test]
-fn violation_banner_stays_after_closing_details() {
-    let mut state = opened_page();
+fn receive_violation(state: &mut State) {
     let violation = Violation {
         invariant: Invariant::ElectionSafety,
         store: StoreId::new(1),
@@ -492,7 +496,28 @@ fn violation_banner_stays_after_closing_details() {
         message: String::new(),
         trace: Vec::new(),
     };
-    receive(&mut state, FromConductor::Violated(violation.into()));
+    receive(state, FromConductor::Violated(violation.into()));
+}
+
+#[test]
+fn covered_inspector_is_not_polled_until_it_reappears() {
+    let mut state = opened_page();
+    receive_violation(&mut state);
+    assert_eq!(state.update(Event::Tick, 5_000.0), []);
+    let effects = state.update(Event::Msg(Msg::Close), 5_000.0);
+    assert!(matches!(
+        sent_messages(&effects)[..],
+        [ToConductor::Query {
+            query: Query::Store(_),
+            ..
+        }]
+    ));
+}
+
+#[test]
+fn violation_banner_stays_after_closing_details() {
+    let mut state = opened_page();
+    receive_violation(&mut state);
     let mut stopped = frame(2_000);
     stopped.pace.running = false;
     receive_frame(&mut state, stopped.clone());
@@ -500,7 +525,7 @@ fn violation_banner_stays_after_closing_details() {
         &mut state,
         Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))),
     );
-    assert_eq!(state.verdict, None);
+    assert_eq!(state.findings.verdict, None);
     assert!(state.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.
     stopped.now = VirtualTime::new(3_000);

@@ -68,7 +68,7 @@ impl State {
                 self.go_to(self.seek_target(until, false))
             }
             TimeMsg::ChooseUntil(until) => {
-                self.until = Some(until);
+                self.dialogs.until = Some(until);
                 Vec::new()
             }
             TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),
@@ -92,13 +92,13 @@ impl State {
         };
         let known = match until.event {
             UntilEvent::Violation => {
-                let moment = self.violation.as_ref().map(|found| found.moment);
+                let moment = self.findings.violation.as_ref().map(|found| found.moment);
                 moment.filter(|moment| is_beyond(moment.at))
             }
             // Only these infrequent events are listed individually in the feed.
             UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
                 let before = Default::default();
-                let lines = self.feed.lines.iter();
+                let lines = self.history.feed.lines.iter();
                 let lines = lines.skip_while(|line| Some(line.at) > now);
                 let mut lines = lines.take_while(|line| !matches!(line.what, What::Skipped(_)));
                 lines.find_map(|line| match &line.what {
@@ -255,7 +255,7 @@ mod tests {
         now.facts_skipped = 1;
         now.facts.clear();
         let mut state = state;
-        state.feed.record(&now);
+        state.history.feed.record(&now);
         assert!(is_searched(&state, leader));
     }
 

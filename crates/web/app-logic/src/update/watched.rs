@@ -69,7 +69,7 @@ impl State {
             return Vec::new();
         };
         past.played_ms = None;
-        self.selected = server.or(self.selected);
+        self.stage.selected = server.or(self.stage.selected);
         self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
     }
 
@@ -99,8 +99,9 @@ impl State {
         let Some(run) = self.watched.take() else {
             return Vec::new();
         };
-        self.queries.retain(|id, _| *id < run.request_id);
-        self.pending_actions
+        self.requests.queries.retain(|id, _| *id < run.request_id);
+        self.requests
+            .pending_actions
             .retain(|action| action.request_id < run.request_id);
         self.notices
             .retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
@@ -145,8 +146,8 @@ impl State {
     /// state right after that action.
     pub(super) fn on_frames_reloaded(&mut self, result: ReplayResult) {
         self.drop_applied_actions();
-        self.feed.reset();
-        self.timeline.reset();
+        self.history.feed.reset();
+        self.history.timeline.reset();
         self.load_history(&result.frames, &result.happenings);
         if let Some(frame) = result.frame {
             self.extend_run(&frame);
@@ -158,17 +159,17 @@ impl State {
     pub(super) fn on_server_frame(&mut self, frame: &Frame, violation: Option<Box<Violation>>) {
         let end = self.past.as_ref().map(|past| past.live.now);
         if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {
-            self.feed.record(frame);
-            self.timeline.record(frame);
-            self.timeline.add_marks(&self.feed);
+            self.history.feed.record(frame);
+            self.history.timeline.record(frame);
+            self.history.timeline.add_marks(&self.history.feed);
             self.extend_run(frame);
         }
         let Some(violation) = violation else {
             return;
         };
         // The servers can keep running, so report each violation only once.
-        if self.violation.as_deref() != Some(&*violation) {
-            self.violation = Some(Rc::from(violation));
+        if self.findings.violation.as_deref() != Some(&*violation) {
+            self.findings.violation = Some(Rc::from(violation));
             if let Some(past) = &mut self.past {
                 past.played_ms = None;
             }
@@ -231,7 +232,7 @@ impl State {
             end.since(begin)
         };
         let moment = self.shown_key_moment().and_then(|moment| moment.server);
-        self.selected = moment.or(self.selected);
+        self.stage.selected = moment.or(self.stage.selected);
         if let Some(past) = &mut self.past {
             self.dock.viewport.set_right_edge(end.min(past.live.now));
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
@@ -460,7 +461,7 @@ mod tests {
     #[test]
     fn selection_is_sent_to_worker_before_seek() {
         let mut state = page_with_watched_run(None);
-        state.selected = None;
+        state.stage.selected = None;
         state.sync_lab_worker();
         let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
         let select = StageRequest::Select(Some(StoreId::new(2)));
@@ -486,8 +487,8 @@ mod tests {
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
         state.select_tool(Tool::Partition);
         close_run_from_lab(&mut state);
-        assert_eq!(state.pending_actions, []);
-        assert_eq!(state.partition.tool, Tool::Select);
+        assert_eq!(state.requests.pending_actions, []);
+        assert_eq!(state.stage.partition.tool, Tool::Select);
     }
 
     #[test]

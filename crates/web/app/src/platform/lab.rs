@@ -1,6 +1,8 @@
 //! Browser integration for the *Run your own Raft* page: its worker, its lazily fetched assets, and
 //! focus management.
 
+use std::rc::Rc;
+
 use lab_protocol::{FromLab, ToLab};
 use wasm_bindgen::JsValue;
 use yew::{AttrValue, Callback};
@@ -83,7 +85,7 @@ pub fn may_contain_frame(replies: &[FromLab]) -> bool {
 #[derive(Default)]
 pub struct Assets {
     pub style: AttrValue,
-    pub locale: Option<Locale>,
+    pub locale: Option<Rc<Locale>>,
     /// Whether the last download failed.
     pub has_failed: bool,
     requested: Option<Lang>,
@@ -114,7 +116,7 @@ impl Assets {
         self.has_failed = files.is_none();
         if let Some([style, texts @ ..]) = files {
             self.style = style.clone().into();
-            self.locale = Some(Locale::parse(lang, &texts.join("\n")));
+            self.locale = Some(Rc::new(Locale::parse(lang, &texts.join("\n"))));
         }
     }
 }

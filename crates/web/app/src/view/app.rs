@@ -1,5 +1,7 @@
 //! The root component, which holds the state, handles events and renders the page.
 
+use std::rc::Rc;
+
 use js_sys::{ArrayBuffer, Uint8Array};
 use lab_protocol::{StageRequest, ToLab};
 use protocol::{
@@ -29,7 +31,12 @@ use crate::{
         page::Overlay,
     },
     update::{COURSE_FILES, ClusterMsg, Effect, Event as PageEvent, Msg, PageMsg},
-    view::{context::ViewContext, embed, own_log::chosen_files_handler, render_page},
+    view::{
+        context::{Ui, ViewContext},
+        embed,
+        own_log::chosen_files_handler,
+        render_page,
+    },
 };
 
 /// The interval between frame requests while virtual time runs, in real milliseconds.
@@ -91,7 +98,7 @@ pub enum AppMsg {
 /// The root component.
 pub struct App {
     state: State,
-    locale: Locale,
+    locale: Rc<Locale>,
     /// Whether the deferred translations have been requested.
     has_deferred_texts: bool,
     /// Whether the checker translations have been requested for the current language.
@@ -102,6 +109,8 @@ pub struct App {
     is_loading_locale: bool,
     fetched: Callback<(Lang, Option<String>)>,
     page: Callback<PageEvent>,
+    /// Created once, because a new callback would invalidate every memoized component.
+    send: Callback<Msg>,
     to_lesson: Callback<ToLesson>,
     link: Link,
     finder: Helper<symptoms::Question, symptoms::Answer>,
@@ -144,7 +153,7 @@ impl Component for App {
         let lesson = |answer: Result<_, _>| answer.unwrap_or_else(FromLesson::Refused);
         let mut app = Self {
             state: State::new(setup, theme, lang),
-            locale: app_logic::i18n::english(),
+            locale: Rc::new(app_logic::i18n::english()),
             has_deferred_texts: false,
             has_checker_texts: false,
             terms: None,
@@ -159,6 +168,7 @@ impl Component for App {
             lab: lab::Worker::new(page.clone()),
             lab_assets: lab::Assets::default(),
             lab_focus: lab::Focus::default(),
+            send: page.reform(PageEvent::Msg),
             page,
             to_lesson: ctx.link().callback(AppMsg::Lesson),
             host_window: None,
@@ -212,7 +222,7 @@ impl Component for App {
             }
             AppMsg::More(lang, Some(text)) => {
                 if lang == self.locale.lang {
-                    self.locale.add_source(&text);
+                    self.locale = Rc::new(self.locale.with_source(&text));
                 }
                 true
             }
@@ -248,7 +258,7 @@ impl Component for App {
             AppMsg::Locale(lang, text) => {
                 self.is_loading_locale = false;
                 if let Some(text) = text.filter(|_| lang == self.state.appearance.lang) {
-                    self.locale = Locale::parse(lang, &text);
+                    self.locale = Rc::new(Locale::parse(lang, &text));
                     (self.has_deferred_texts, self.has_checker_texts) = (false, false);
                 }
                 true
@@ -262,19 +272,18 @@ impl Component for App {
         }
     }
 
-    fn view(&self, ctx: &Context<Self>) -> Html {
+    fn view(&self, _: &Context<Self>) -> Html {
         if self.is_loading_locale {
             return Html::default();
         }
-        let send = ctx
-            .link()
-            .callback(|msg: Msg| AppMsg::Page(PageEvent::Msg(msg)));
         render_page(ViewContext {
             state: &self.state,
-            locale: &self.locale,
+            ui: Ui {
+                locale: &self.locale,
+                send: &self.send,
+            },
             terms: self.terms.as_ref(),
             lab: &self.lab_assets,
-            send: &send,
         })
     }
 
@@ -403,6 +412,8 @@ impl App {
     fn frame_interval_ms(&self, frame: &Frame) -> i32 {
         let is_new = frame.pace.real_ms < NEW_CLUSTER_AGE_MS && self.state.leader().is_none();
         let is_full = frame.facts_skipped > 0 || frame.arrived.len() == MAX_FRAME_ARRIVALS;
+        // A workload fills frames at any frame rate, so more frames would only cost more CPU.
+        let is_full = is_full && frame.load.running.is_none();
         let is_reduced = self.painter.prefers_reduced_motion();
         match is_full || (is_new && !is_reduced) {
             true => FAST_FRAME_INTERVAL_MS,
@@ -593,7 +604,7 @@ impl App {
     /// Switches the language: immediately for English, otherwise once the locale file has loaded.
     fn set_language(&mut self, lang: Lang) {
         if lang == Lang::En {
-            self.locale = app_logic::i18n::english();
+            self.locale = Rc::new(app_logic::i18n::english());
             (self.has_deferred_texts, self.has_checker_texts) = (false, false);
         } else {
             let fetched = self.fetched.clone();
@@ -679,7 +690,7 @@ impl App {
         };
         browser::set_root_attribute("data-view", view);
         browser::set_root_attribute("data-cluster", self.state.setup.cluster.as_str());
-        if let Some(disks) = &self.state.disks {
+        if let Some(disks) = &self.state.storage.disks {
             browser::set_root_attribute("data-disks", variants::disk_kind_name(disks));
         }
     }
@@ -702,7 +713,7 @@ impl App {
 
     fn paint(&mut self) {
         // The stages of compared runs are not animated.
-        if self.state.comparison.is_some() {
+        if self.state.demo.comparison.is_some() {
             return;
         }
         self.painter.paint(browser::now_ms());

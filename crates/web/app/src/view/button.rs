@@ -4,24 +4,27 @@ use yew::prelude::*;
 
 use crate::{
     update::Msg,
-    view::{context::ViewContext, icons::icon},
+    view::{
+        context::{Ui, ViewContext},
+        icons::icon,
+    },
 };
 
 /// A button labeled with the text for `key`. The icon name may be empty.
-pub fn button(
-    cx: ViewContext<'_>,
+pub fn button<'a>(
+    cx: impl Into<Ui<'a>>,
     class: &'static str,
     id: &'static str,
     icon_name: &'static str,
     key: &str,
     msg: impl Into<Msg>,
 ) -> Html {
-    button_with_disabled(cx, false, class, id, icon_name, key, msg)
+    button_with_disabled(cx.into(), false, class, id, icon_name, key, msg)
 }
 
 /// Like `button`, but the button is disabled if `disabled` is true.
-pub fn button_with_disabled(
-    cx: ViewContext<'_>,
+pub fn button_with_disabled<'a>(
+    cx: impl Into<Ui<'a>>,
     disabled: bool,
     class: &'static str,
     id: &'static str,
@@ -29,6 +32,7 @@ pub fn button_with_disabled(
     key: &str,
     msg: impl Into<Msg>,
 ) -> Html {
+    let cx = cx.into();
     render_button(
         cx,
         disabled,
@@ -39,14 +43,15 @@ pub fn button_with_disabled(
 }
 
 /// An icon-only button. `text` is its tooltip and accessible name.
-pub fn icon_button(
-    cx: ViewContext<'_>,
+pub fn icon_button<'a>(
+    cx: impl Into<Ui<'a>>,
     class: &'static str,
     id: &'static str,
     icon_name: &'static str,
     text: String,
     msg: impl Into<Msg>,
 ) -> Html {
+    let cx = cx.into();
     let label = (String::new(), Some(text));
     render_button(cx, false, (class, id.into(), icon_name), label, msg.into())
 }
@@ -58,17 +63,18 @@ pub fn labeled_button(
     label: String,
     msg: Msg,
 ) -> Html {
-    render_button(cx, false, names, (label, None), msg)
+    render_button(cx.ui, false, names, (label, None), msg)
 }
 
 /// A full-width button with a title and a description. `keys` holds their locale keys.
-pub fn row_button(
-    cx: ViewContext<'_>,
+pub fn row_button<'a>(
+    cx: impl Into<Ui<'a>>,
     id: &'static str,
     icon_name: &'static str,
     keys: (&str, &str),
     msg: Msg,
 ) -> Html {
+    let cx = cx.into();
     html! {
         <button type="button" class="wl-row" data-testid={id} onclick={cx.on(msg)}>
             { icon(icon_name) }
@@ -79,7 +85,7 @@ pub fn row_button(
 }
 
 fn render_button(
-    cx: ViewContext<'_>,
+    cx: Ui<'_>,
     disabled: bool,
     (class, id, icon_name): (&'static str, AttrValue, &str),
     (label, title): (String, Option<String>),

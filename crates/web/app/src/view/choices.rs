@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::{
     update::Msg,
-    view::context::{ViewContext, bool_attr},
+    view::context::{Ui, ViewContext, bool_attr},
 };
 
 /// One radio button in a group.
@@ -21,13 +21,14 @@ pub struct Choice {
 }
 
 /// Renders a group of radio buttons. `disabled` disables all of them.
-pub fn render_radio_group(
-    cx: ViewContext<'_>,
+pub fn render_radio_group<'a>(
+    cx: impl Into<Ui<'a>>,
     class: &'static str,
     label: String,
     disabled: bool,
     all: Vec<Choice>,
 ) -> Html {
+    let cx = cx.into();
     // The Tab key reaches only the selected button, or the first one if none is selected.
     let stop = all
         .iter()

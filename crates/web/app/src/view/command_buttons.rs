@@ -4,14 +4,15 @@ use types::{frame::StoreFrame, id::StoreId, store::Region};
 use yew::prelude::*;
 
 use super::{
-    context::{ViewContext, bool_attr},
+    context::{Ui, ViewContext, bool_attr},
     icons::icon,
+    memo::PureComponent,
     overlay::menu,
     stage::header::on_click,
     why,
 };
 use crate::{
-    commands::{self, Command, CommandView, Definition, DisabledReason},
+    commands::{self, Command, Definition, DisabledReason},
     update::Msg,
 };
 
@@ -19,10 +20,10 @@ use crate::{
 /// embed does not allow the command.
 pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
-    if is_hidden(&view) {
+    let reason = view.availability.as_ref().err();
+    if reason == Some(&DisabledReason::NotAllowed) {
         return Html::default();
     }
-    let reason = view.availability.as_ref().err();
     let id = format!("menu-{}", view.id);
     let label = cx.t(view.label);
     let msg = reason.is_none().then_some(Msg::Run(command));
@@ -44,54 +45,82 @@ pub fn global_menu_entries(cx: ViewContext<'_>, commands: &[&'static Definition]
 
 /// Renders a labeled button for `command`. If the command is disabled, the tooltip shows why.
 pub fn button(cx: ViewContext<'_>, command: Command) -> Html {
-    button_with_message(cx, command, Msg::Run(command))
-}
-
-fn button_with_message(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html {
-    let view = cx.state.command(command);
-    if is_hidden(&view) {
-        return Html::default();
-    }
-    let class = classes!("btn", "sm", view.question.map(|_| "danger"));
-    html! {
-        <button type="button" {class} data-testid={format!("do-{}", view.id)}
-            aria-disabled={bool_attr(view.availability.is_err())} title={tooltip(cx, &view)}
-            onclick={on_click(cx, msg)}>
-            { icon(view.icon) }<span>{ cx.t(view.label) }</span>
-        </button>
-    }
+    cx.memo(CommandButton::new(cx, command, Style::Labeled))
 }
 
 /// Renders an icon-only toolbar button for `command`. The button appears pressed if `on` is set.
 pub fn tool_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
-    let view = cx.state.command(command);
-    if is_hidden(&view) {
-        return Html::default();
-    }
-    let title = tooltip(cx, &view);
-    html! {
-        <button type="button" class={classes!("ib", on.then_some("on"))}
-            data-testid={format!("do-{}", view.id)}
-            aria-disabled={bool_attr(view.availability.is_err())} aria-label={title.clone()} {title}
-            aria-pressed={on.then_some("true")}
-            onclick={on_click(cx, Msg::Run(command))}>
-            { icon(view.icon) }
-        </button>
+    cx.memo(CommandButton::new(cx, command, Style::Tool { on }))
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Style {
+    Labeled,
+    /// Like `Labeled`, but resolves the store on click, because the selection may have changed
+    /// since the last render.
+    OnSelected,
+    Tool {
+        on: bool,
+    },
+}
+
+#[derive(PartialEq)]
+struct CommandButton {
+    command: Command,
+    style: Style,
+    id: &'static str,
+    icon: &'static str,
+    label: &'static str,
+    shortcut: &'static str,
+    is_destructive: bool,
+    disabled: Option<DisabledReason>,
+}
+
+impl CommandButton {
+    fn new(cx: ViewContext<'_>, command: Command, style: Style) -> Self {
+        let view = cx.state.command(command);
+        Self {
+            command,
+            style,
+            id: view.id,
+            icon: view.icon,
+            label: view.label,
+            shortcut: view.shortcut,
+            is_destructive: view.question.is_some(),
+            disabled: view.availability.err(),
+        }
     }
 }
 
-/// Whether the command is hidden because the embed does not allow it.
-fn is_hidden(view: &CommandView) -> bool {
-    view.availability == Err(DisabledReason::NotAllowed)
-}
-
-/// The tooltip text: the command's label, followed by its shortcut or the reason it is disabled.
-fn tooltip(cx: ViewContext<'_>, view: &CommandView) -> String {
-    let label = cx.t(view.label);
-    match (&view.availability, view.shortcut) {
-        (Err(why), _) => format!("{label}: {}", cx.t(why.key())),
-        (Ok(_), "") => label,
-        (Ok(_), shortcut) => format!("{label} ({shortcut})"),
+impl PureComponent for CommandButton {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let label = cx.t(self.label);
+        let title = match (self.disabled, self.shortcut) {
+            // An embed hides the commands that it does not allow.
+            (Some(DisabledReason::NotAllowed), _) => return Html::default(),
+            (Some(why), _) => format!("{label}: {}", cx.t(why.key())),
+            (None, "") => label.clone(),
+            (None, shortcut) => format!("{label} ({shortcut})"),
+        };
+        let msg = match self.style {
+            Style::OnSelected => Msg::RunOnSelected(self.command),
+            Style::Labeled | Style::Tool { .. } => Msg::Run(self.command),
+        };
+        let is_tool = matches!(self.style, Style::Tool { .. });
+        let on = self.style == Style::Tool { on: true };
+        let class = match is_tool {
+            true => classes!("ib", on.then_some("on")),
+            false => classes!("btn", "sm", self.is_destructive.then_some("danger")),
+        };
+        html! {
+            <button type="button" {class} data-testid={format!("do-{}", self.id)}
+                aria-disabled={bool_attr(self.disabled.is_some())}
+                aria-label={is_tool.then(|| title.clone())} {title}
+                aria-pressed={on.then_some("true")} onclick={on_click(cx, msg)}>
+                { icon(self.icon) }
+                if !is_tool { <span>{ label }</span> }
+            </button>
+        }
     }
 }
 
@@ -102,10 +131,9 @@ fn render_command_group(
     common: &[Command],
     more: &[Command],
 ) -> Html {
-    // Resolve the store on click, because the selection may have changed since the last render.
-    let here = |command: &Command| button_with_message(cx, *command, Msg::RunOnSelected(*command));
+    let button = |command: &Command| cx.memo(CommandButton::new(cx, *command, Style::OnSelected));
     let buttons = |commands: &[Command]| -> Html {
-        html! { <div>{ for commands.iter().map(here) }</div> }
+        html! { <div>{ for commands.iter().map(button) }</div> }
     };
     html! {
         <div class="command-group" role="group" aria-label={title.clone()}>

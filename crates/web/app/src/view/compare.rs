@@ -13,9 +13,9 @@ use crate::{
 
 /// Renders the comparison, if one is open.
 pub fn render_comparison(cx: ViewContext<'_>) -> Option<Html> {
-    let comparison = cx.state.comparison.as_deref()?;
+    let comparison = cx.state.demo.comparison.as_deref()?;
     let [with_bug, correct] = &comparison.runs;
-    let bug = cx.state.shown_bug.as_ref();
+    let bug = cx.state.demo.shown_bug.as_ref();
     let title = bug.map(|bug| bug.texts(cx.locale).0);
     Some(html! {
         <main class="compare" data-testid="compare">
@@ -79,7 +79,7 @@ fn render_difference(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let say = |(run, fact): (&ComparedRun, &Option<FactFrame>)| {
         let frame = run.state.frame.as_deref();
         let description = fact.as_ref().zip(frame).map(|(fact, frame)| {
-            let text = cx.format(&facts::describe(fact, frame, &run.state.feed.peers));
+            let text = cx.format(&facts::describe(fact, frame, &run.state.history.feed.peers));
             html! { <><b>{ fact.store.to_string() }</b>{ " " }{ text }</> }
         });
         description.unwrap_or_else(|| html! { { cx.t("compare-nothing") } })

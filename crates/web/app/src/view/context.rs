@@ -1,5 +1,7 @@
 //! The rendering context: state, localized text, and a callback for user actions.
 
+use std::{ops::Deref, rc::Rc};
+
 use types::id::StoreId;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -11,22 +13,56 @@ use crate::{
     update::Msg,
 };
 
-/// The context passed to every view function.
+/// The context of the view functions that read the page's state.
 #[derive(Clone, Copy)]
 pub struct ViewContext<'a> {
     /// The state to show.
     pub state: &'a State,
-    /// The translations for the current language.
-    pub locale: &'a Locale,
+    pub ui: Ui<'a>,
     /// The glossary, or `None` until the user first opens a glossary tooltip.
     pub terms: Option<&'a Locale>,
     /// The style sheet and translations of the *Run your own Raft* page.
     pub lab: &'a Assets,
+}
+
+impl ViewContext<'_> {
+    /// The name shown next to a user action: "You", or a neutral name in recordings and lessons.
+    #[must_use]
+    pub fn actor_name(&self) -> String {
+        let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
+        self.t(if is_prepared {
+            "feed-someone"
+        } else {
+            "feed-you"
+        })
+    }
+}
+
+impl<'a> Deref for ViewContext<'a> {
+    type Target = Ui<'a>;
+
+    fn deref(&self) -> &Ui<'a> {
+        &self.ui
+    }
+}
+
+impl<'a> From<ViewContext<'a>> for Ui<'a> {
+    fn from(cx: ViewContext<'a>) -> Self {
+        cx.ui
+    }
+}
+
+/// The context of memoized components, which must not read the page's state. Both fields are
+/// compared by pointer, so replacing either one renders every component again.
+#[derive(Clone, Copy)]
+pub struct Ui<'a> {
+    /// The translations for the current language.
+    pub locale: &'a Rc<Locale>,
     /// Dispatches user actions.
     pub send: &'a Callback<Msg>,
 }
 
-impl ViewContext<'_> {
+impl Ui<'_> {
     /// Returns the translation for the locale key `key`.
     #[must_use]
     pub fn t(&self, key: &str) -> String {
@@ -43,17 +79,6 @@ impl ViewContext<'_> {
     #[must_use]
     pub fn format(&self, sentence: &Message) -> String {
         self.locale.translate(sentence)
-    }
-
-    /// The name shown next to a user action: "You", or a neutral name in recordings and lessons.
-    #[must_use]
-    pub fn actor_name(&self) -> String {
-        let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
-        self.t(if is_prepared {
-            "feed-someone"
-        } else {
-            "feed-you"
-        })
     }
 
     /// A listener that sends `msg`.

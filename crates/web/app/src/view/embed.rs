@@ -39,7 +39,7 @@ const LOG_COLUMNS: u64 = 14;
 pub fn render_embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
     // The scene provides the default title and caption.
-    let scene = options.scenario.or(cx.state.scene);
+    let scene = options.scenario.or(cx.state.demo.scene);
     let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
     let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
     let title = options.title.clone().or_else(of_file).or_else(of_scene);

@@ -8,11 +8,12 @@ use crate::{
         decimals::px,
         explanation::{CommitStatus, EntryExplanation, Explanation, Topic},
     },
-    view::context::ViewContext,
+    view::context::{Ui, ViewContext},
 };
 
 /// Renders the glossary term `key`, which shows its explanation on hover, focus or touch.
-pub fn glossary_term(cx: ViewContext<'_>, key: &'static str) -> Html {
+pub fn glossary_term<'a>(cx: impl Into<Ui<'a>>, key: &'static str) -> Html {
+    let cx = cx.into();
     let text = cx.t(key);
     html! {
         <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ text }</span>

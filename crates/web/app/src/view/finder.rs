@@ -22,7 +22,7 @@ use crate::{
 
 /// Renders the finder dialog.
 pub fn render_finder(cx: ViewContext<'_>) -> Html {
-    let finder = &cx.state.finder;
+    let finder = &cx.state.dialogs.finder;
     let typed = cx.send.reform(|event: InputEvent| {
         let field = event.target_dyn_into::<HtmlTextAreaElement>();
         let text = field.map(|field| field.value()).unwrap_or_default();
@@ -157,7 +157,7 @@ fn render_symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
 }
 
 fn render_symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
-    let is_open = cx.state.finder.symptom == Some(nth);
+    let is_open = cx.state.dialogs.finder.symptom == Some(nth);
     let piece = |piece: &Piece| match piece.is_marked && found.is_pasted {
         true => html! { <mark>{ piece.text.clone() }</mark> },
         false => html! { { piece.text.clone() } },
@@ -190,7 +190,8 @@ fn render_cause_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
             }
             <ul>{ for causes.map(|(nth, one)| render_cause(cx, nth, one, has_several)) }</ul>
             <div class="fi-checklist-end">
-                if cx.state.finder.demonstrable_causes().len() > 1 && !cx.state.setup.embed {
+                if cx.state.dialogs.finder.demonstrable_causes().len() > 1
+                    && !cx.state.setup.embed {
                     { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn sm",
                         "finder-guess", "", "finder-guess", FinderMsg::Guess) }
                 }
@@ -201,13 +202,13 @@ fn render_cause_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
 }
 
 fn render_cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) -> Html {
-    let is_open = cx.state.finder.cause == Some(nth);
+    let is_open = cx.state.dialogs.finder.cause == Some(nth);
     let id = cause.id.clone();
     html! {
         <li class="fi-cause">
             <label class="tick">
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
-                    checked={cx.state.finder.ruled_out.contains(&cause.id)}
+                    checked={cx.state.dialogs.finder.ruled_out.contains(&cause.id)}
                     onchange={cx.on_toggle(move |on| FinderMsg::RuleOut(id.clone(), on))} />
                 <b>{ render_code_spans(&cause.title) }</b>
             </label>
@@ -228,7 +229,7 @@ fn render_cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) 
 
 fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let is_everywhere = cause.demo.as_ref().is_some_and(|demo| demo.is_everywhere);
-    let shows = match (&cx.state.finder.waiting, is_everywhere) {
+    let shows = match (&cx.state.dialogs.finder.waiting, is_everywhere) {
         (Some((_, demo)), _) => match cx.state.resolve_target_store(demo.target) {
             Err(why) => cx.tr("finder-waits", [("why", cx.t(why.key()).into())]),
             Ok(_) => String::new(),
@@ -300,7 +301,7 @@ fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
             }
             <button type="button" class="btn" data-testid="finder-show"
                 onclick={cx.on(FinderMsg::Show)}>
-                if cx.state.finder.waiting.is_some() { { icon("hourglass") } }
+                if cx.state.dialogs.finder.waiting.is_some() { { icon("hourglass") } }
                 { cx.t("finder-show") }
             </button>
         </>
@@ -310,7 +311,7 @@ fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
 /// Renders a button that plays a course test that fails with the bug. It is used for causes that
 /// have no demo steps.
 fn render_test_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
-    let course = cx.state.finder.shown_course();
+    let course = cx.state.dialogs.finder.shown_course();
     let test = course.and_then(|course| cx.state.find_test_for_bug(&cause.bug, course));
     html! {
         if let Some(nth) = test {
@@ -331,7 +332,7 @@ pub fn render_code_spans(text: &str) -> Html {
 
 /// Renders the steps of the active bug demo in their own row, or nothing if no demo is active.
 pub fn render_demo_guide(cx: ViewContext<'_>) -> Html {
-    let Some(guide) = &cx.state.finder.guide else {
+    let Some(guide) = &cx.state.dialogs.finder.guide else {
         return Html::default();
     };
     let is_done = guide.done >= guide.demo.steps.len();

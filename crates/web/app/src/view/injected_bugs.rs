@@ -10,7 +10,11 @@ use crate::{
     },
     state::is_alive,
     update::StoreMsg,
-    view::{context::ViewContext, icons::icon, select::Select},
+    view::{
+        context::{Ui, ViewContext},
+        icons::icon,
+        select::Select,
+    },
 };
 
 /// Renders a dropdown of all injectable bugs, with the selected bug's symptom below it.
@@ -61,11 +65,11 @@ fn is_bug_change_pending(store: &StoreFrame, chosen: Option<&str>) -> bool {
 }
 
 /// Renders the badge that marks a store with an injected bug.
-pub fn render_bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn render_bug_badge(cx: Ui<'_>, store: &StoreFrame) -> Html {
     let Some(name) = store
         .rules_in_force
         .as_ref()
-        .filter(|_| is_alive(&store.life) && !cx.state.is_guessing_bug())
+        .filter(|_| is_alive(&store.life))
     else {
         return Html::default();
     };

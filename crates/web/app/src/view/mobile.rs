@@ -103,7 +103,7 @@ fn render_panel(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
-    let is_partitioning = cx.state.partition.tool == Tool::Partition;
+    let is_partitioning = cx.state.stage.partition.tool == Tool::Partition;
     html! {
         <footer class="mo-bar">
             if !cx.state.should_hide_verdicts() { { verdict::render_check_chips(cx) } }

@@ -1,5 +1,5 @@
 //! The UI components. Only [`app::App`] and the submissions page hold application state. The other
-//! views are functions that render that state as HTML.
+//! views are functions that lay out that state and select the props of [memoized](memo) components.
 
 pub mod app;
 pub mod button;
@@ -18,6 +18,7 @@ pub mod inspector;
 pub mod lab;
 pub mod lecture;
 pub mod lesson;
+pub mod memo;
 pub mod mobile;
 pub mod overlay;
 pub mod own_log;

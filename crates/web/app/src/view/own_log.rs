@@ -13,7 +13,7 @@ use crate::{
     update::{LabMsg, Msg, OwnLogMsg, PastMsg, SearchMsg},
     view::{
         button::{button, button_with_disabled, row_button},
-        context::ViewContext,
+        context::{Ui, ViewContext},
         finder::render_code_spans,
         icons::icon,
         overlay::dialog,
@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// Renders the button that opens the log dialog.
-pub fn open_button(cx: ViewContext<'_>) -> Html {
+pub fn open_button<'a>(cx: impl Into<Ui<'a>>) -> Html {
     let keys = ("own-log-title", "own-log-more");
     row_button(cx, "own-log-open", "file", keys, Msg::Open(Overlay::OwnLog))
 }
@@ -44,7 +44,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let open = chosen_files_handler(cx.send);
     let chosen =
         Callback::from(move |event: Event| browser::read_chosen_files(&event, open.clone()));
-    let log = &cx.state.own_log;
+    let log = &cx.state.dialogs.own_log;
     let percent = log.answer.as_ref().map_or(0, |answer| answer.percent);
     let content = html! {
         <div class="dg-body ol">

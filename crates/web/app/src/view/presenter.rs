@@ -95,7 +95,7 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
                     ],
                 );
             }
-            let what = cx.format(&facts::describe(fact, frame, &cx.state.feed.peers));
+            let what = cx.format(&facts::describe(fact, frame, &cx.state.history.feed.peers));
             cx.tr(
                 "present-store",
                 [("store", store.into()), ("what", what.into())],
@@ -129,7 +129,14 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         let chosen = region.region.peer(*candidate)?.store.to_string();
         (*of == term && chosen == leader && fact.store.to_string() != leader).then_some(fact.store)
     };
-    let mut voters: Vec<_> = cx.state.feed.lines.iter().filter_map(vote).collect();
+    let mut voters: Vec<_> = cx
+        .state
+        .history
+        .feed
+        .lines
+        .iter()
+        .filter_map(vote)
+        .collect();
     voters.sort_unstable();
     voters.dedup();
     let last = voters.pop()?.to_string();

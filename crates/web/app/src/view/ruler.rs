@@ -23,15 +23,17 @@ use crate::{
     update::{Msg, RegionMsg},
     view::{
         command_buttons,
-        context::{ViewContext, bool_attr, join_store_names, store_id_attr},
+        context::{Ui, ViewContext, bool_attr, join_store_names, store_id_attr},
         icons::{icon, role_icon},
+        memo::PureComponent,
         overlay::{menu, region},
     },
 };
 
 /// Formats a region's key range for display.
 #[must_use]
-pub fn format_key_range(cx: ViewContext<'_>, region: &Region) -> String {
+pub fn format_key_range<'a>(cx: impl Into<Ui<'a>>, region: &Region) -> String {
+    let cx = cx.into();
     if region.start.is_empty() && region.end.is_empty() {
         return cx.t("region-all-keys");
     }
@@ -107,13 +109,18 @@ fn render_region_list(cx: ViewContext<'_>, frame: &Frame) -> Html {
         event.prevent_default();
         send.emit(Msg::Region(RegionMsg::ShowAdjacent { next: is_next }));
     });
+    let total_size = frame.regions.iter().filter_map(|item| item.size).sum();
+    let segment = |item: &RegionFrame| {
+        let segment = RegionSegment::new(cx, frame, item, total_size);
+        cx.keyed_memo(item.region.id.get(), segment)
+    };
     let tight = (frame.regions.len() > 12).then_some("is-tight");
     html! {
         <div class={classes!("ru-track", tight)} role="listbox" tabindex="0"
             data-testid="region-list"
             aria-label={cx.t("ruler-label")} aria-orientation="horizontal"
             aria-activedescendant={region_element_id(frame.region.id)} onkeydown={walk}>
-            { for frame.regions.iter().map(|item| render_region_segment(cx, frame, item)) }
+            { for frame.regions.iter().map(segment) }
         </div>
     }
 }
@@ -122,10 +129,49 @@ fn region_element_id(region: RegionId) -> String {
     format!("region-{}", region.get())
 }
 
-fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Html {
-    let region = &item.region;
-    let selected = region.id == frame.region.id;
-    let leader = item.leader.filter(|leader| is_leader_alive(cx, *leader));
+#[derive(PartialEq)]
+struct RegionSegment {
+    region: Region,
+    is_selected: bool,
+    leader: Option<StoreId>,
+    /// The names of the stores that have a learner.
+    learners: String,
+    color: &'static str,
+    size: Option<u64>,
+    /// The size at which a region splits, or 0 if regions do not split.
+    max_size: u64,
+    /// The relative width. It is rounded, so that the growth of one region rarely affects others.
+    flex_grow: String,
+}
+
+impl RegionSegment {
+    fn new(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame, total_size: u64) -> Self {
+        let region = &item.region;
+        let learners = item.learners.iter().filter_map(|peer| region.peer(*peer));
+        let share = item.size.unwrap_or(0) as f64 / total_size.max(1) as f64;
+        Self {
+            region: region.clone(),
+            is_selected: region.id == frame.region.id,
+            leader: item.leader.filter(|leader| is_leader_alive(cx, *leader)),
+            learners: join_store_names(learners.map(|peer| peer.store)),
+            color: cx.state.region_class(region.id),
+            size: item.size,
+            max_size: frame.settings.region_max_bytes,
+            // Add a minimum width for small regions.
+            flex_grow: decimals(1.0 + share * frame.regions.len() as f64, 2),
+        }
+    }
+}
+
+impl PureComponent for RegionSegment {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        render_region_segment(cx, self)
+    }
+}
+
+fn render_region_segment(cx: Ui<'_>, item: &RegionSegment) -> Html {
+    let (region, learners) = (&item.region, &item.learners);
+    let (selected, leader) = (item.is_selected, item.leader);
     let (start, end) = truncated_key_bounds(region);
     let led = leader.map_or_else(|| cx.t("nobody"), |leader| leader.to_string());
     let name = cx.tr(
@@ -138,13 +184,9 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
             ("epoch", region.epoch.to_string().into()),
         ],
     );
-    let color = cx.state.region_class(region.id);
-    let learners = item.learners.iter().filter_map(|peer| region.peer(*peer));
-    let learners = join_store_names(learners.map(|peer| peer.store));
     html! {
-        <div class={classes!("ru-seg", color, selected.then_some("is-sel"))}
-            style={format!("flex-grow:{}", decimals(relative_width(frame, item), 2))}
-            key={region.id.get()} id={region_element_id(region.id)}
+        <div class={classes!("ru-seg", item.color, selected.then_some("is-sel"))}
+            style={format!("flex-grow:{}", item.flex_grow)} id={region_element_id(region.id)}
             role="option" data-testid="region"
             aria-selected={bool_attr(selected)} title={name.clone()}
             data-region={region.id.get().to_string()} data-start={display_bytes(&region.start)}
@@ -178,7 +220,7 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
                     <span class="ru-ep">{ region.epoch.to_string() }</span>
                 </div>
             </div>
-            { render_size_bar(frame, item) }
+            { render_size_bar(item) }
             if !region.start.is_empty() {
                 <span class="ru-key" aria-hidden="true">{ start }</span>
             }
@@ -186,16 +228,9 @@ fn render_region_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame)
     }
 }
 
-/// The relative width of a region: its share of all bytes, plus a minimum for small regions.
-fn relative_width(frame: &Frame, item: &RegionFrame) -> f64 {
-    let all: u64 = frame.regions.iter().filter_map(|item| item.size).sum();
-    let share = item.size.unwrap_or(0) as f64 / all.max(1) as f64;
-    1.0 + share * frame.regions.len() as f64
-}
-
 /// Renders a bar that shows a region's size relative to the split threshold.
-fn render_size_bar(frame: &Frame, item: &RegionFrame) -> Html {
-    let limit = frame.settings.region_max_bytes;
+fn render_size_bar(item: &RegionSegment) -> Html {
+    let limit = item.max_size;
     let Some(bytes) = item.size.filter(|_| limit > 0) else {
         return Html::default();
     };
@@ -263,33 +298,51 @@ pub fn render_region_chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     };
     let here = cx.state.regions_on(store);
     let is_crowded = frame.stores.len() > COMPACT_LAYOUT_THRESHOLD;
-    let chip = |&(id, leads): &(RegionId, bool)| {
-        let selected = (id == frame.region.id).then_some("is-sel");
-        if is_crowded {
-            let leads = leads.then_some("is-led");
-            return html! {
-                <i class={classes!("bit", cx.state.region_class(id), selected, leads)}></i>
-            };
-        }
+    let digits = |id: RegionId| id.get().checked_ilog10().unwrap_or(0) as usize + 1;
+    let shown = match is_crowded {
+        true => MAX_REGION_BARS,
+        false => count_fitting_chips(here.iter().map(|(id, leads)| (digits(*id), *leads))),
+    };
+    let chip = |&(id, leads): &(RegionId, bool)| (id, leads, cx.state.region_class(id));
+    cx.memo(RegionChips {
+        chips: here.iter().take(shown).map(chip).collect(),
+        hidden: here.len().saturating_sub(shown),
+        selected: frame.region.id,
+        is_crowded,
+    })
+}
+
+#[derive(PartialEq)]
+struct RegionChips {
+    /// Each region, whether the store is its leader, and the CSS class of its color.
+    chips: Vec<(RegionId, bool, &'static str)>,
+    /// The number of regions that do not fit.
+    hidden: usize,
+    selected: RegionId,
+    is_crowded: bool,
+}
+
+impl PureComponent for RegionChips {
+    fn render(&self, _: Ui<'_>) -> Html {
+        let chip = |&(id, leads, color): &(RegionId, bool, &'static str)| {
+            let selected = (id == self.selected).then_some("is-sel");
+            if self.is_crowded {
+                let leads = leads.then_some("is-led");
+                return html! { <i class={classes!("bit", color, selected, leads)}></i> };
+            }
+            html! {
+                <span class={classes!("chip", color, selected)} data-testid="chip">
+                    if leads { { role_icon(Role::Leader) } }
+                    { id.get() }
+                </span>
+            }
+        };
         html! {
-            <span class={classes!("chip", cx.state.region_class(id), selected)} data-testid="chip">
-                if leads { { role_icon(Role::Leader) } }
-                { id.get() }
+            <span class="chips" aria-hidden="true">
+                { for self.chips.iter().map(chip) }
+                if self.hidden > 0 { <span class="mut">{ format!("+{}", self.hidden) }</span> }
             </span>
         }
-    };
-    let fit = count_fitting_chips(
-        here.iter()
-            .map(|(id, leads)| (id.to_string().len() - 1, *leads)),
-    );
-    let shown = if is_crowded { MAX_REGION_BARS } else { fit };
-    html! {
-        <span class="chips" aria-hidden="true">
-            { for here.iter().take(shown).map(chip) }
-            if here.len() > shown {
-                <span class="mut">{ format!("+{}", here.len() - shown) }</span>
-            }
-        </span>
     }
 }
 

@@ -24,7 +24,7 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
     if !cx.state.has_run_heading() {
         return finder::render_demo_guide(cx);
     }
-    match (cx.state.scene, &cx.state.shown_bug) {
+    match (cx.state.demo.scene, &cx.state.demo.shown_bug) {
         (Some(scene), _) => html! {
             <section class="guide is-run" data-testid="scene"
                 aria-label={cx.t("run-label")}>
@@ -60,7 +60,7 @@ pub fn scene_caption(cx: ViewContext<'_>) -> Option<String> {
         return caption.or_else(|| goal.map(task));
     }
     // An embed runs its scene on the live cluster, so the scene's name comes from the URL options.
-    let scene = cx.state.scene.or(cx.state.setup.options.scenario)?;
+    let scene = cx.state.demo.scene.or(cx.state.setup.options.scenario)?;
     let end = match cx.state.scene_part()? {
         ScenePart::Before => return None,
         ScenePart::Subject => "text",
@@ -92,7 +92,7 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
                 if !cx.state.window.small {
                     { button(cx, "btn sm", "bug-compare", "", "compare-open", PastMsg::Compare) }
                 }
-                if bug.has_bug && cx.state.violation.is_some() {
+                if bug.has_bug && cx.state.findings.violation.is_some() {
                     { button_with_disabled(cx, cx.state.is_searching_schedule(), "btn sm",
                         "bug-schedule", "", "shown-bug-schedule", PastMsg::OtherSchedule) }
                 }
@@ -138,7 +138,7 @@ fn render_quiz(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
 
 /// Renders a button that returns to the dialog from which the current run was opened, if any.
 pub fn back_to_dialog_button(cx: ViewContext<'_>) -> Html {
-    let from = cx.state.opened_from.as_ref();
+    let from = cx.state.demo.opened_from.as_ref();
     from.map_or_else(Html::default, |from| back_button(cx, from))
 }
 

@@ -14,7 +14,7 @@ use crate::{
     state::{page::Overlay, search::match_score},
     update::{LessonMsg, Msg, PastMsg, PlayTest, SearchMsg},
     view::{
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
         icons::icon,
     },
 };
@@ -47,7 +47,8 @@ struct Hit {
 }
 
 /// The button that opens the search. It looks like the search field.
-pub fn open_button(cx: ViewContext<'_>) -> Html {
+pub fn open_button<'a>(cx: impl Into<Ui<'a>>) -> Html {
+    let cx = cx.into();
     html! {
         <button type="button" class="findbox" data-testid="search-open"
             aria-keyshortcuts="Control+K Meta+K"
@@ -73,14 +74,21 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     ];
     let all: Vec<&Hit> = groups.iter().flat_map(|(_, hits)| hits).collect();
     let count = all.len();
-    let at = cx.state.forms.search.at.min(count.saturating_sub(1));
+    let at = cx
+        .state
+        .dialogs
+        .forms
+        .search
+        .at
+        .min(count.saturating_sub(1));
     // While the query is empty, Enter does nothing unless the user has selected a result with the
     // arrow keys.
-    let is_chosen = at > 0 || !cx.state.forms.search.text.trim().is_empty();
+    let is_chosen = at > 0 || !cx.state.dialogs.forms.search.text.trim().is_empty();
     let chosen = all.get(at).filter(|_| is_chosen);
     let chosen = chosen.and_then(|hit| hit.msg.clone());
-    let is_waiting = cx.state.finder.is_query_pending();
-    let is_empty = count == 0 && !cx.state.forms.search.text.trim().is_empty() && !is_waiting;
+    let is_waiting = cx.state.dialogs.finder.is_query_pending();
+    let is_empty =
+        count == 0 && !cx.state.dialogs.forms.search.text.trim().is_empty() && !is_waiting;
     let (mut lists, mut first) = (Vec::new(), 0);
     for (title, hits) in groups {
         lists.push(render_group(cx, title, &hits, first, at));
@@ -96,7 +104,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
                     aria-controls="search-list" aria-autocomplete="list"
                     aria-activedescendant={(count > 0).then(|| format!("hit-{at}"))}
                     aria-label={cx.t("search-hint")} placeholder={cx.t("search-hint")}
-                    value={cx.state.forms.search.text.clone()}
+                    value={cx.state.dialogs.forms.search.text.clone()}
                     oninput={cx.on_input(SearchMsg::Type)}
                     onkeydown={on_keydown(cx, at, count, chosen)} onpaste={on_paste(cx)} />
                 <kbd>{ "Esc" }</kbd>
@@ -129,7 +137,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
                 data-runnable={bool_attr(matches!(hit.msg, Some(Msg::Run(_))))}
                 onclick={click.reform(|_: MouseEvent| ())}>
                 { icon(hit.icon_name) }
-                <b>{ highlight_match(&hit.text, &cx.state.forms.search.text) }</b>
+                <b>{ highlight_match(&hit.text, &cx.state.dialogs.forms.search.text) }</b>
                 <span>{ hit.more.clone() }</span>
                 if is_on && hit.msg.is_some() {
                     <kbd>{ "Enter" }</kbd>
@@ -150,9 +158,12 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
 /// The commands that best match the query. Enabled commands come first. Ties favor the selected
 /// store.
 fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
-    let query = cx.state.forms.search.text.trim();
+    let query = cx.state.dialogs.forms.search.text.trim();
     let mut stores = cx.state.stores();
-    if let Some(at) = stores.iter().position(|id| Some(*id) == cx.state.selected) {
+    if let Some(at) = stores
+        .iter()
+        .position(|id| Some(*id) == cx.state.stage.selected)
+    {
         let selected = stores.remove(at);
         stores.insert(0, selected);
     }
@@ -168,7 +179,7 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         let store = command.store();
         let about = store.map(|store| store.to_string()).unwrap_or_default();
         // Shortcuts act on the selected store, so do not show them for other stores.
-        let has_key = store.is_none() || store == cx.state.selected;
+        let has_key = store.is_none() || store == cx.state.stage.selected;
         let misses = match_score(query, &format!("{text} {about} {}", view.id))?;
         let rank = (view.availability.is_err(), misses, nth);
         let (msg, more) = match view.availability {
@@ -209,7 +220,7 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
 
 /// The built-in scenes that match the query.
 fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
-    let query = cx.state.forms.search.text.trim();
+    let query = cx.state.dialogs.forms.search.text.trim();
     let hit = |id: &'static str| {
         let text = cx.t(&format!("scene-{id}"));
         match_score(query, &text).filter(|_| !query.is_empty())?;
@@ -228,7 +239,7 @@ fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
 
 /// The lessons whose title or paper reference matches the query.
 fn search_lessons(cx: ViewContext<'_>) -> Vec<Hit> {
-    let query = cx.state.forms.search.text.trim();
+    let query = cx.state.dialogs.forms.search.text.trim();
     let hit = |(nth, lesson): (usize, &Entry)| {
         let (text, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.paper));
         match_score(query, &format!("{text} {paper}")).filter(|_| !query.is_empty())?;
@@ -247,7 +258,7 @@ fn search_lessons(cx: ViewContext<'_>) -> Vec<Hit> {
 
 /// The matching course tests.
 fn search_course_tests(cx: ViewContext<'_>) -> Vec<Hit> {
-    let query = cx.state.forms.search.text.trim();
+    let query = cx.state.dialogs.forms.search.text.trim();
     let hit = |(nth, test): (usize, &CourseTest)| {
         let names = format!("{} {}", test.name, test.other_names.join(" "));
         match_score(query, &names).filter(|_| !query.is_empty())?;
@@ -268,8 +279,8 @@ fn search_course_tests(cx: ViewContext<'_>) -> Vec<Hit> {
 /// The symptoms that match the query. If the user must select a course first, returns a single
 /// result that opens the symptom finder.
 fn search_symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
-    let finder = &cx.state.finder;
-    let query = &cx.state.forms.search.text;
+    let finder = &cx.state.dialogs.finder;
+    let query = &cx.state.dialogs.forms.search.text;
     let is_current = !query.trim().is_empty() && finder.text == *query;
     let Some(answer) = finder.answer.as_ref().filter(|_| is_current) else {
         return Vec::new();

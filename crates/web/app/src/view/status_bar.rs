@@ -6,7 +6,13 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{format::group_digits, variants},
-    view::{context::ViewContext, explanation, icons::icon, verdict},
+    view::{
+        context::{Ui, ViewContext},
+        explanation,
+        icons::icon,
+        memo::PureComponent,
+        verdict,
+    },
 };
 
 /// Renders the status bar.
@@ -60,29 +66,45 @@ fn render_operation_counts(cx: ViewContext<'_>, frame: &Frame) -> Html {
         let is = |state: &OperationState| variants::operation_state_name(state) == name;
         operations.iter().filter(|one| is(&one.state)).count()
     };
-    let cell = |id: &'static str, name: &str, key: &str, always: bool| {
-        let number = count(name);
+    // A frame has only the newest operations, and their ids count from 1.
+    let is_partial = operations.first().is_some_and(|oldest| oldest.id.get() > 1);
+    cx.memo(OperationCounts {
+        counts: OPERATION_STATES.map(count),
+        newest: is_partial.then_some(operations.len()),
+    })
+}
+
+const OPERATION_STATES: [&str; 5] = ["open", "done", "failed", "unknown", "never-sent"];
+
+#[derive(PartialEq)]
+struct OperationCounts {
+    /// The number of operations in each of [`OPERATION_STATES`].
+    counts: [usize; 5],
+    /// How many operations are counted, if older ones are left out.
+    newest: Option<usize>,
+}
+
+impl PureComponent for OperationCounts {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let cell = |(name, number): (&str, usize)| {
+            html! {
+                <span class={classes!("st-part", format!("is-{name}"))}
+                    data-testid={format!("ops-{name}")} data-value={number.to_string()}
+                    hidden={number == 0 && !matches!(name, "open" | "done")}>
+                    <b>{ number }</b>{ cx.t(&format!("operation-{name}")) }
+                </span>
+            }
+        };
+        let scope = match self.newest {
+            Some(count) => cx.tr("status-yours-last", [("count", count.into())]),
+            None => cx.t("status-yours"),
+        };
         html! {
-            <span class={classes!("st-part", format!("is-{name}"))} data-testid={id}
-                data-value={number.to_string()} hidden={!always && number == 0}>
-                <b>{ number }</b>{ cx.t(key) }
+            <span class="st-cell ops-cell">
+                { icon("client") }<span data-testid="ops-scope">{ scope }</span>
+                { for OPERATION_STATES.into_iter().zip(self.counts).map(cell) }
             </span>
         }
-    };
-    // A frame has only the newest operations, and their ids count from 1.
-    let scope = match operations.first().is_some_and(|oldest| oldest.id.get() > 1) {
-        true => cx.tr("status-yours-last", [("count", operations.len().into())]),
-        false => cx.t("status-yours"),
-    };
-    html! {
-        <span class="st-cell ops-cell">
-            { icon("client") }<span data-testid="ops-scope">{ scope }</span>
-            { cell("ops-open", "open", "operation-open", true) }
-            { cell("ops-done", "done", "operation-done", true) }
-            { cell("ops-failed", "failed", "operation-failed", false) }
-            { cell("ops-unknown", "unknown", "operation-unknown", false) }
-            { cell("ops-never-sent", "never-sent", "operation-never-sent", false) }
-        </span>
     }
 }
 
@@ -100,7 +122,7 @@ fn render_workload_operation_count(cx: ViewContext<'_>, frame: &Frame) -> Html {
 }
 
 fn render_disk_kind(cx: ViewContext<'_>) -> Html {
-    let Some(kind) = &cx.state.disks else {
+    let Some(kind) = &cx.state.storage.disks else {
         return Html::default();
     };
     let (class, icon_name, key) = match kind {

@@ -35,7 +35,7 @@ pub fn render_check_chips(cx: ViewContext<'_>) -> Html {
                 { render_stalled_replica_chip(cx, frame) }
                 { render_linearizability_chip(cx, &frame.checks.history) }
             }
-            if is_live || cx.state.violation.is_some() {
+            if is_live || cx.state.findings.violation.is_some() {
                 { render_invariants_chip(cx, frame) }
             }
         </span>
@@ -54,7 +54,7 @@ struct Chip {
 }
 
 fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
-    let open = chip.opens.is_some() && cx.state.verdict == chip.opens;
+    let open = chip.opens.is_some() && cx.state.findings.verdict == chip.opens;
     let msg = chip
         .opens
         .map_or(Msg::Page(PageMsg::ShowVerdict(None)), |value| {
@@ -73,7 +73,7 @@ fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
 
 /// Renders a warning chip if a replica has stopped catching up even though no fault blocks it.
 fn render_stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
-    let Some(stall) = cx.state.stalls.longest_stall(frame.now) else {
+    let Some(stall) = cx.state.history.stalls.longest_stall(frame.now) else {
         return Html::default();
     };
     let seconds = frame.now.since(stall.since) / 1_000_000;
@@ -113,6 +113,7 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let broken = checks.broken.as_ref().map(|broken| broken.invariant);
     let shown = cx
         .state
+        .findings
         .violation
         .as_ref()
         .filter(|_| cx.state.past.is_some());
@@ -140,7 +141,12 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
             text,
             title: cx.t("checks-explained"),
             count: checks.checked,
-            opens: cx.state.violation.is_some().then_some(Verdict::Invariant),
+            opens: cx
+                .state
+                .findings
+                .violation
+                .is_some()
+                .then_some(Verdict::Invariant),
         },
     )
 }
@@ -188,7 +194,7 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
         (Verdict::Invariant, _) => Some(violation::render_panel(
             cx,
             frame,
-            cx.state.violation.as_deref()?,
+            cx.state.findings.violation.as_deref()?,
         )),
         (Verdict::History, HistoryVerdict::Broken(unplaced)) => {
             Some(render_non_linearizable_panel(cx, unplaced.as_ref()))

@@ -92,7 +92,7 @@ fn render_causes(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> H
             ),
             What::Fact(fact) => (
                 fact.store.to_string(),
-                facts::describe(fact, frame, &cx.state.feed.peers),
+                facts::describe(fact, frame, &cx.state.history.feed.peers),
             ),
             What::Late(_) | What::Skipped(_) => return Html::default(),
         };

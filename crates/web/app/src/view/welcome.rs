@@ -7,7 +7,14 @@ use crate::{
     commands,
     state::{page::Overlay, welcome::FirstStep},
     update::{LessonMsg, Msg, PageMsg, PastMsg, TimeMsg},
-    view::{button::row_button, context::ViewContext, icons::icon, lab, own_log},
+    view::{
+        button::row_button,
+        context::{Ui, ViewContext},
+        icons::icon,
+        lab,
+        memo::PureComponent,
+        own_log,
+    },
 };
 
 /// Renders the welcome card, or returns `None` if it is not shown.
@@ -15,9 +22,27 @@ pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
     if !cx.state.shows_welcome() {
         return None;
     }
-    let stores = cx.state.stores().len();
+    Some(cx.memo(Welcome {
+        stores: cx.state.stores().len(),
+        step: cx.state.suggested_first_step(),
+    }))
+}
+
+#[derive(PartialEq)]
+struct Welcome {
+    stores: usize,
+    step: FirstStep,
+}
+
+impl PureComponent for Welcome {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        render_card(cx, self.stores, self.step)
+    }
+}
+
+fn render_card(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
     let close = cx.t("close");
-    Some(html! {
+    html! {
         <aside class="welcome" data-testid="welcome" aria-label={cx.t("welcome-label")}>
             <div class="wl-card">
                 <button type="button" class="ib sm wl-close" data-testid="welcome-close"
@@ -25,7 +50,7 @@ pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
                     onclick={cx.on(PageMsg::ShowVerdict(None))}>{ icon("x") }</button>
                 <h2>{ cx.t("welcome-title") }</h2>
                 <p>{ cx.tr("welcome-text", [("stores", stores.into())]) }</p>
-                { render_suggested_action(cx, stores) }
+                { render_suggested_action(cx, stores, step) }
                 { row_button(cx, "welcome-finder", "warn", ("finder-title", "welcome-finder-more"),
                     Msg::Open(Overlay::Finder)) }
                 { lab::open_button(cx) }
@@ -35,11 +60,12 @@ pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
                 { own_log::open_button(cx) }
             </div>
         </aside>
-    })
+    }
 }
 
 /// Renders the list of built-in scenes.
-pub fn render_scene_list(cx: ViewContext<'_>) -> Html {
+pub fn render_scene_list<'a>(cx: impl Into<Ui<'a>>) -> Html {
+    let cx = cx.into();
     let scene = |id: &'static str| {
         let run = OtherRun::Scene(id.to_owned());
         html! {
@@ -56,8 +82,7 @@ pub fn render_scene_list(cx: ViewContext<'_>) -> Html {
 }
 
 /// Renders a suggested first action, based on the state of the cluster.
-fn render_suggested_action(cx: ViewContext<'_>, stores: usize) -> Html {
-    let step = cx.state.suggested_first_step();
+fn render_suggested_action(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
     let (name, text, more, button) = match step {
         FirstStep::Wait => (
             "wait",

@@ -19,13 +19,17 @@ use crate::{
     state::{is_alive, page::Verdict, why::Why},
     update::{PageMsg, PastMsg},
     view::{
-        button::icon_button, context::ViewContext, explanation, icons::icon,
+        button::icon_button,
+        context::{Ui, ViewContext},
+        explanation,
+        icons::icon,
         stage::header::on_click,
     },
 };
 
 /// The *Why?* button for `topic`.
-pub fn render_why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
+pub fn render_why_button<'a>(cx: impl Into<Ui<'a>>, topic: WhyTopic) -> Html {
+    let cx = cx.into();
     html! {
         <button type="button" class="why-ask" data-testid="why-this"
             onclick={on_click(cx, PastMsg::WhyTopic(topic))}>{ cx.t("why-ask") }</button>
@@ -34,7 +38,7 @@ pub fn render_why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
 
 /// Renders the *Why?* panel in place of the inspector, or returns `None` if it is closed.
 pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
-    let why = cx.state.why.as_ref()?;
+    let why = cx.state.findings.why.as_ref()?;
     let frame = cx.state.frame.as_deref()?;
     let reasons = match &why.reasons {
         None => html! { <p class="in-note">{ cx.t("why-wait") }</p> },
@@ -71,8 +75,8 @@ pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
 
 /// The last sentence of the *Why?* answer, or `None` if the panel is closed.
 pub fn conclusion_text(cx: ViewContext<'_>) -> Option<String> {
-    let why = cx.state.why.as_ref();
-    let why = why.filter(|_| cx.state.verdict == Some(Verdict::Why))?;
+    let why = cx.state.findings.why.as_ref();
+    let why = why.filter(|_| cx.state.findings.verdict == Some(Verdict::Why))?;
     let (frame, reasons) = (cx.state.frame.as_deref()?, why.reasons.as_ref()?);
     describe_topic_status(cx, frame, why, reasons).or_else(|| {
         let (actor, text, ..) = describe_event(cx, frame, reasons.last()?);
@@ -217,7 +221,7 @@ fn describe_event(
             fact.store.to_string(),
             format!(
                 "{}{}",
-                cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
+                cx.format(&facts::describe(fact, frame, &cx.state.history.feed.peers)),
                 describe_log_comparison(cx, &fact.fact.body)
             ),
             fact.at,

@@ -139,7 +139,7 @@ fn read_only_shortcuts_work_while_viewing_past() {
     ));
     receive(&mut state, seek_result(seeks[0].0, 4_000));
     let shortcut = |key: &str| {
-        let mut all = state.commands(state.selected.as_slice()).into_iter();
+        let mut all = state.commands(state.stage.selected.as_slice()).into_iter();
         let command = all.find(|command| state.command(*command).shortcut == key)?;
         state.availability(command).ok()
     };
@@ -226,7 +226,7 @@ fn log_scene_expands_dock_in_short_window() {
     let mut state = page_with_scene();
     state.window.low = true;
     for (scene, is_folded) in [("election", true), ("figure-8", false)] {
-        state.scene = Some(scene);
+        state.demo.scene = Some(scene);
         assert_eq!(state.is_dock_collapsed(), is_folded, "{scene}");
     }
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
@@ -366,7 +366,7 @@ fn run_loaded_after_navigating_away_is_ignored() {
 #[test]
 fn playback_does_not_close_comparison() {
     let mut state = page_with_scene_at(400_000);
-    state.shown_bug = Some(ShownBug {
+    state.demo.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
         demo: symptoms::demo("half_commits", i18n::Lang::En)
@@ -393,5 +393,5 @@ fn playback_does_not_close_comparison() {
     });
     receive(&mut state, FromConductor::Replay { id, result });
     state.update(Event::AdvancePlayback, 100.0);
-    assert!(state.comparison.is_some());
+    assert!(state.demo.comparison.is_some());
 }

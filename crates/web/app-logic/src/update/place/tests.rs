@@ -105,7 +105,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let mut before = paused_frame(5_000);
     (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
     let mut old = open_page(before.clone());
-    (old.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
+    (old.stage.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
 
     let mut state = load_page(&[], old.view_state());
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
@@ -132,7 +132,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
         }
     );
     assert_eq!(
-        (state.selected, state.inspector.tab, state.dock.panel),
+        (state.stage.selected, state.inspector.tab, state.dock.panel),
         (Some(S3), Tab::Log, Panel::Client)
     );
 
@@ -183,7 +183,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
     assert_eq!(
-        (find_replay_job(&messages), state.selected),
+        (find_replay_job(&messages), state.stage.selected),
         (None, Some(StoreId::new(1)))
     );
 }

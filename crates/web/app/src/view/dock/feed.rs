@@ -1,12 +1,17 @@
 //! The event feed. Repeated events are collapsed into one line.
 
 use protocol::Goal;
-use types::{frame::WhyTopic, id::StoreId, time::VirtualTime, view::FactBody};
+use types::{
+    frame::WhyTopic,
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+    view::FactBody,
+};
 use yew::prelude::*;
 
 use crate::{
     i18n::{
-        Arg, Message, facts,
+        Arg, facts,
         format::{format_seconds, group_digits},
         variants,
     },
@@ -14,7 +19,8 @@ use crate::{
     update::{DockMsg, Msg, PastMsg},
     view::{
         button::button,
-        context::{ViewContext, store_id_attr, term_class},
+        context::{Ui, ViewContext, store_id_attr, term_class},
+        memo::PureComponent,
         select::Select,
         why,
     },
@@ -68,7 +74,7 @@ pub fn render_filters(cx: ViewContext<'_>) -> Html {
 /// Renders the event feed, newest first.
 pub fn render_feed(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
-    let lines = cx.state.feed.lines.iter();
+    let lines = cx.state.history.feed.lines.iter();
     let mut lines = lines
         .filter(|line| line.matches(filter) && !cx.state.reveals_bug(&line.what))
         .peekable();
@@ -97,62 +103,90 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
-    let show = cx.on(PastMsg::GoTo(Goal::Time(line.at)));
-    match &line.what {
+    let mut item = FeedItem {
+        at: line.at,
+        ..FeedItem::default()
+    };
+    item.text = match &line.what {
         What::Fact(fact) => {
-            let term = facts::term(&fact.fact.body).map(term_class);
-            let text = match &line.repeats {
-                Some(repeats) => repeated_event_text(cx, line, repeats),
-                None => cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
-            };
+            let (body, region) = (&fact.fact.body, fact.fact.region);
             let count = line.repeats.as_ref().map_or(1, |repeats| repeats.count);
-            html! {
-                <li key={line.number} data-testid="fact" onclick={show}
-                    data-store={fact.store.get().to_string()} data-count={count.to_string()}
-                    data-fact={facts::variant_name(&fact.fact.body)}>
-                    { render_time(cx, line.at) }
-                    <i class={classes!("fd-dot", term)} aria-hidden="true"></i>
-                    <b>{ fact.store.to_string() }</b>
-                    <span>
-                        if frame.regions.len() > 1 && fact.fact.affected_region().is_some() {
-                            <em class={classes!("fd-region",
-                                cx.state.region_class(fact.fact.region))}>
-                                { fact.fact.region.to_string() }
-                            </em>
-                        }
-                        { text }
-                        if fact.fact.body.is_explainable() && fact.fact.region == frame.region.id
-                            && fact.at <= frame.now {
-                            { " " }
-                            { why::render_why_button(
-                                cx,
-                                WhyTopic::Report(fact.store, fact.fact.cause),
-                            ) }
-                        }
-                    </span>
-                </li>
+            (item.id, item.store) = (Some("fact"), Some(fact.store));
+            item.fact = Some((facts::variant_name(body), count));
+            item.dot = facts::term(body).map(term_class);
+            if frame.regions.len() > 1 && fact.fact.affected_region().is_some() {
+                item.region = Some((region, cx.state.region_class(region)));
+            }
+            if body.is_explainable() && region == frame.region.id && fact.at <= frame.now {
+                item.topic = Some(WhyTopic::Report(fact.store, fact.fact.cause));
+            }
+            match &line.repeats {
+                Some(repeats) => repeated_event_text(cx, line, repeats),
+                None => cx.format(&facts::describe(fact, frame, &cx.state.history.feed.peers)),
             }
         }
-        What::Action(action) => render_user_action(cx, line, &variants::describe_action(action)),
-        What::Links { blocked, unblocked } => render_user_action(
-            cx,
-            line,
-            &variants::describe_link_change(blocked, unblocked),
-        ),
-        What::Late(store) => html! {
-            <li key={line.number} data-testid="late" data-store={store.get().to_string()}
-                onclick={show}>
-                { render_time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i>
-                <b>{ store.to_string() }</b>
-                <span>{ cx.t("feed-late") }</span>
+        What::Action(action) => cx.format(&variants::describe_action(action)),
+        What::Links { blocked, unblocked } => {
+            cx.format(&variants::describe_link_change(blocked, unblocked))
+        }
+        What::Late(store) => {
+            (item.id, item.store) = (Some("late"), Some(*store));
+            cx.t("feed-late")
+        }
+        What::Skipped(count) => {
+            item.class = Some("is-skipped");
+            cx.tr("feed-skipped", [("count", Arg::Count(*count))])
+        }
+    };
+    if matches!(line.what, What::Action(_) | What::Links { .. }) {
+        (item.id, item.class) = (Some("your-action"), Some("is-your-action"));
+        (item.dot, item.actor) = (Some("you"), cx.actor_name());
+    }
+    cx.keyed_memo(line.number, item)
+}
+
+#[derive(Default, PartialEq)]
+struct FeedItem {
+    at: VirtualTime,
+    /// The test id.
+    id: Option<&'static str>,
+    class: Option<&'static str>,
+    /// The CSS class that colors the dot.
+    dot: Option<&'static str>,
+    store: Option<StoreId>,
+    /// The name that is shown if there is no store.
+    actor: String,
+    /// The kind of fact, and how many times it occurred.
+    fact: Option<(&'static str, u64)>,
+    /// The affected region, and the CSS class of its color.
+    region: Option<(RegionId, &'static str)>,
+    text: String,
+    topic: Option<WhyTopic>,
+}
+
+impl PureComponent for FeedItem {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let name = self
+            .store
+            .map_or_else(|| self.actor.clone(), |store| store.to_string());
+        html! {
+            <li class={self.class} data-testid={self.id}
+                data-store={self.store.map(|store| store.get().to_string())}
+                data-count={self.fact.map(|(_, count)| count.to_string())}
+                data-fact={self.fact.map(|(kind, _)| kind)}
+                onclick={cx.on(PastMsg::GoTo(Goal::Time(self.at)))}>
+                { render_time(cx, self.at) }
+                <i class={classes!("fd-dot", self.dot)} aria-hidden="true"></i>
+                <b>{ name }</b>
+                <span>
+                    if let Some((region, color)) = self.region {
+                        <em class={classes!("fd-region", color)}>{ region.to_string() }</em>
+                    }
+                    { self.text.clone() }
+                    if let Some(topic) = self.topic { { " " }{ why::render_why_button(cx, topic) } }
+                </span>
             </li>
-        },
-        What::Skipped(count) => html! {
-            <li key={line.number} class="is-skipped" onclick={show}>
-                { render_time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i><b></b>
-                <span>{ cx.tr("feed-skipped", [("count", Arg::Count(*count))]) }</span>
-            </li>
-        },
+        }
     }
 }
 
@@ -180,7 +214,7 @@ fn repeated_event_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> S
             ],
         );
     }
-    let text = cx.format(&facts::describe(last, frame, &cx.state.feed.peers));
+    let text = cx.format(&facts::describe(last, frame, &cx.state.history.feed.peers));
     let until = format_seconds(last.at.get());
     cx.tr(
         "feed-repeated",
@@ -193,22 +227,11 @@ fn repeated_event_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> S
 }
 
 /// Renders an event's timestamp. Clicking anywhere in the event's line seeks to that time.
-fn render_time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
+fn render_time(cx: Ui<'_>, at: VirtualTime) -> Html {
     html! {
         <button type="button" class="fd-time" data-testid="feed-moment"
             data-at={at.get().to_string()} title={cx.t("feed-show")}>
             { format_seconds(at.get()) }
         </button>
-    }
-}
-
-fn render_user_action(cx: ViewContext<'_>, line: &Line, text: &Message) -> Html {
-    html! {
-        <li key={line.number} class="is-your-action" data-testid="your-action"
-            onclick={cx.on(PastMsg::GoTo(Goal::Time(line.at)))}>
-            { render_time(cx, line.at) }<i class="fd-dot you" aria-hidden="true"></i>
-            <b>{ cx.actor_name() }</b>
-            <span>{ cx.format(text) }</span>
-        </li>
     }
 }

@@ -17,15 +17,16 @@ use crate::{
     i18n::format::format_seconds,
     platform::measure,
     state::{
-        decimals::{decimals, px},
+        decimals::{decimals, push_decimals, px},
         timeline::{ProcessState, RegionRole, Trace, Track},
         viewport::{ViewportChange, tick_interval},
     },
     update::{DockMsg, Msg, PastMsg},
     view::{
         button::icon_button,
-        context::{ViewContext, bool_attr, term_class},
+        context::{Ui, ViewContext, bool_attr, term_class},
         dock::{load, log, marks},
+        memo::PureComponent,
     },
 };
 
@@ -77,7 +78,7 @@ impl<'a> View<'a> {
 
     /// The x coordinate of an instant, in pixels.
     pub(super) fn x(&self, at: VirtualTime) -> f64 {
-        (at.get() as f64 - self.origin.get() as f64) / 1e6 * self.scale
+        x_coordinate(at, self.origin, self.scale)
     }
 
     /// The left and right x coordinates of a time span, clipped to the drawn area. If `end` is
@@ -109,36 +110,73 @@ impl<'a> View<'a> {
     }
 }
 
+fn x_coordinate(at: VirtualTime, origin: VirtualTime, scale: f64) -> f64 {
+    (at.get() as f64 - origin.get() as f64) / 1e6 * scale
+}
+
 /// Renders the scroll and zoom buttons, and a note if some messages are missing from the timeline.
 pub fn render_controls(cx: ViewContext<'_>) -> Html {
-    let button = |id: &'static str, icon_name: &'static str, key: &str, change: ViewportChange| {
-        let msg = DockMsg::Viewport(change);
-        icon_button(cx, "ib sm", id, icon_name, cx.t(key), msg)
-    };
-    let zoom = |by| ViewportChange::Zoom(by, 0.0);
-    let note = (!cx.state.timeline.has_all_messages()).then(|| cx.t("timeline-too-fast"));
-    html! {
-        <>
-            <span class="dk-sub grow" title={note.clone()}>{ note }</span>
-            <span class="ln-tools" role="group" aria-label={cx.t("timeline-view")}>
-                { button("timeline-back", "earlier", "timeline-back", ViewportChange::Back(240.0)) }
-                { button("timeline-smaller", "minus", "timeline-smaller", zoom(0.5)) }
-                { button("timeline-larger", "plus", "timeline-larger", zoom(2.0)) }
-                { render_live_button(cx) }
-            </span>
-        </>
+    cx.memo(Controls {
+        is_incomplete: !cx.state.history.timeline.has_all_messages(),
+        live_button: render_live_button(cx),
+    })
+}
+
+#[derive(PartialEq)]
+struct Controls {
+    is_incomplete: bool,
+    live_button: Html,
+}
+
+impl PureComponent for Controls {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let button =
+            |id: &'static str, icon_name: &'static str, key: &str, change: ViewportChange| {
+                let msg = DockMsg::Viewport(change);
+                icon_button(cx, "ib sm", id, icon_name, cx.t(key), msg)
+            };
+        let back = ViewportChange::Back(240.0);
+        let zoom = |by| ViewportChange::Zoom(by, 0.0);
+        let note = self.is_incomplete.then(|| cx.t("timeline-too-fast"));
+        html! {
+            <>
+                <span class="dk-sub grow" title={note.clone()}>{ note }</span>
+                <span class="ln-tools" role="group" aria-label={cx.t("timeline-view")}>
+                    { button("timeline-back", "earlier", "timeline-back", back) }
+                    { button("timeline-smaller", "minus", "timeline-smaller", zoom(0.5)) }
+                    { button("timeline-larger", "plus", "timeline-larger", zoom(2.0)) }
+                    { self.live_button.clone() }
+                </span>
+            </>
+        }
     }
 }
 
 /// Renders the button that scrolls the timeline back to the current time.
 fn render_live_button(cx: ViewContext<'_>) -> Html {
-    html! {
-        <button type="button" class="btn sm ln-live" data-testid="timeline-live"
-            aria-pressed={bool_attr(cx.state.dock.viewport.end().is_none())}
-            disabled={cx.state.dock.viewport.is_default()}
-            onclick={cx.on(DockMsg::Viewport(ViewportChange::Live))}>
-            { cx.t(if cx.state.shows_recording() { "timeline-end" } else { "timeline-live" }) }
-        </button>
+    cx.memo(LiveButton {
+        is_pressed: cx.state.dock.viewport.end().is_none(),
+        is_disabled: cx.state.dock.viewport.is_default(),
+        is_recording: cx.state.shows_recording(),
+    })
+}
+
+#[derive(PartialEq)]
+struct LiveButton {
+    is_pressed: bool,
+    is_disabled: bool,
+    is_recording: bool,
+}
+
+impl PureComponent for LiveButton {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        html! {
+            <button type="button" class="btn sm ln-live" data-testid="timeline-live"
+                aria-pressed={bool_attr(self.is_pressed)} disabled={self.is_disabled}
+                onclick={cx.on(DockMsg::Viewport(ViewportChange::Live))}>
+                { cx.t(if self.is_recording { "timeline-end" } else { "timeline-live" }) }
+            </button>
+        }
     }
 }
 
@@ -200,10 +238,16 @@ fn render_svg_container(cx: ViewContext<'_>, height: f64, content: Html) -> Html
 
 /// Draws the axis, leader bands, lanes, messages and marks.
 fn render_timeline_layers(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
+    let axis = Axis {
+        origin: view.origin,
+        scale: view.scale,
+        height,
+        labeled: (!view.is_live).then_some([view.frame.now, view.edge]),
+    };
     let [below, above] = render_messages(cx, view);
     html! {
         <>
-            { render_axis(view, height) }
+            { cx.memo(axis) }
             { render_leader_bands(cx, view) }
             { below }
             { for view.frame.stores.iter().map(|store| render_lane(cx, view, store)) }
@@ -339,36 +383,49 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     }
 }
 
-/// Renders the time axis with its tick labels and vertical grid lines.
-fn render_axis(view: &View<'_>, height: f64) -> Html {
-    let step = tick_interval(view.scale, 76.0);
-    let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
-    let first =
-        (view.origin.get() as f64 - DRAWN_WIDTH_LEFT_PX / view.scale * 1e6).max(0.0) as u64 / step;
-    let count = ((DRAWN_WIDTH_LEFT_PX + DRAWN_WIDTH_RIGHT_PX) / view.scale * 1e6) as u64 / step + 2;
-    let ticks = (first..=first + count).map(|nth| VirtualTime::new(nth * step));
-    let ticks: Vec<VirtualTime> = ticks
-        .filter(|at| view.x(*at) < DRAWN_WIDTH_RIGHT_PX)
-        .collect();
-    let line = |at: &VirtualTime| format!("M{} 16V{}", px(view.x(*at)), px(height));
-    let lines: String = ticks.iter().map(line).collect();
-    let label = |at: &VirtualTime| {
-        let text = format_seconds(at.get());
-        let text = text[..text.len() - (3 - digits)]
-            .trim_end_matches('.')
-            .to_owned();
-        html! { <text class="ln-tick" x={px(view.x(*at))} y="12">{ text }</text> }
-    };
-    // Omit tick labels that would overlap the time label of the playhead or of the right edge.
-    let is_free = |at: &&VirtualTime| {
-        let is_near = |other| (view.x(**at) - view.x(other)).abs() < MIN_TICK_LABEL_GAP;
-        view.is_live || !(is_near(view.frame.now) || is_near(view.edge))
-    };
-    html! {
-        <>
-            <path class="ln-grid" d={lines} />
-            { for ticks.iter().filter(is_free).map(label) }
-        </>
+/// The time axis with its tick labels and vertical grid lines.
+#[derive(PartialEq)]
+struct Axis {
+    origin: VirtualTime,
+    scale: f64,
+    height: f64,
+    /// The times of the playhead and the right edge, or `None` while the timeline scrolls.
+    labeled: Option<[VirtualTime; 2]>,
+}
+
+impl PureComponent for Axis {
+    fn render(&self, _: Ui<'_>) -> Html {
+        let x = |at| x_coordinate(at, self.origin, self.scale);
+        let step = tick_interval(self.scale, 76.0);
+        let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
+        let first = (self.origin.get() as f64 - DRAWN_WIDTH_LEFT_PX / self.scale * 1e6).max(0.0)
+            as u64
+            / step;
+        let count =
+            ((DRAWN_WIDTH_LEFT_PX + DRAWN_WIDTH_RIGHT_PX) / self.scale * 1e6) as u64 / step + 2;
+        let ticks = (first..=first + count).map(|nth| VirtualTime::new(nth * step));
+        let ticks: Vec<VirtualTime> = ticks.filter(|at| x(*at) < DRAWN_WIDTH_RIGHT_PX).collect();
+        let line = |at: &VirtualTime| format!("M{} 16V{}", px(x(*at)), px(self.height));
+        let lines: String = ticks.iter().map(line).collect();
+        let label = |at: &VirtualTime| {
+            let text = format_seconds(at.get());
+            let text = text[..text.len() - (3 - digits)]
+                .trim_end_matches('.')
+                .to_owned();
+            html! { <text class="ln-tick" x={px(x(*at))} y="12">{ text }</text> }
+        };
+        // Omit tick labels that would overlap the time label of the playhead or the right edge.
+        let is_free = |at: &&VirtualTime| {
+            let is_near = |other| (x(**at) - x(other)).abs() < MIN_TICK_LABEL_GAP;
+            self.labeled
+                .is_none_or(|[now, edge]| !(is_near(now) || is_near(edge)))
+        };
+        html! {
+            <>
+                <path class="ln-grid" d={lines} />
+                { for ticks.iter().filter(is_free).map(label) }
+            </>
+        }
     }
 }
 
@@ -450,7 +507,7 @@ impl LeaderBand {
 fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
     let mut bands = Vec::new();
     for store in view.frame.stores.iter().map(|store| store.id) {
-        let timeline = &cx.state.timeline;
+        let timeline = &cx.state.history.timeline;
         let track = timeline.role(view.frame.region.id, store);
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
             // End the band early if the leader's store crashed or stopped.
@@ -476,7 +533,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
 
 /// Renders the lane that shows one store's history.
 fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
-    let timeline = &cx.state.timeline;
+    let timeline = &cx.state.history.timeline;
     let Some(y) = view.y(store.id) else {
         return Html::default();
     };
@@ -571,7 +628,7 @@ struct Paths {
 /// they are returned as a separate first layer, which is drawn behind the lanes.
 fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
-    for trace in cx.state.timeline.traces() {
+    for trace in cx.state.history.timeline.traces() {
         let (line, from) = message_line_style(trace.message.kind);
         let span = (view.scale >= from).then(|| line_endpoints(view, trace));
         let Some((a, b)) = span.flatten() else {
@@ -579,20 +636,26 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
         };
         let is_routine = matches!(line, 0 | 3) && !trace.is_lost;
         let paths = match trace.is_complete {
-            _ if is_routine && cx.state.timeline.has_workload_at(trace.message.sent) => &mut busy,
+            _ if is_routine
+                && cx
+                    .state
+                    .history
+                    .timeline
+                    .has_workload_at(trace.message.sent) =>
+            {
+                &mut busy
+            }
             true => &mut all,
             false => &mut some,
         };
-        paths.lines[line].push_str(&format!("M{} {}L{} {}", px(a.0), px(a.1), px(b.0), px(b.1)));
+        push_point(&mut paths.lines[line], 'M', a);
+        push_point(&mut paths.lines[line], 'L', b);
         if trace.is_lost {
-            let (x, y) = (b.0 - 3.0, b.1 - 3.0);
-            paths
-                .lost
-                .push_str(&format!("M{} {}l6 6m0 -6l-6 6", px(x), px(y)));
+            push_point(&mut paths.lost, 'M', (b.0 - 3.0, b.1 - 3.0));
+            paths.lost.push_str("l6 6m0 -6l-6 6");
         } else if trace.end.is_some() && line < 3 {
-            paths
-                .arrived
-                .push_str(&format!("M{} {}h0", px(b.0), px(b.1)));
+            push_point(&mut paths.arrived, 'M', b);
+            paths.arrived.push_str("h0");
         }
     }
     let above = html! {
@@ -605,6 +668,14 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
         html! { <g class="ln-msgs is-load">{ busy.render() }</g> },
         above,
     ]
+}
+
+/// Appends an SVG path command. It runs thousands of times per frame, so it does not allocate.
+fn push_point(path: &mut String, command: char, (x, y): (f64, f64)) {
+    path.push(command);
+    push_decimals(path, x, 1);
+    path.push(' ');
+    push_decimals(path, y, 1);
 }
 
 impl Paths {

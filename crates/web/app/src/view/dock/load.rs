@@ -27,7 +27,7 @@ const MAX_LATENCY_LOG2_MS: f64 = 12.0;
 /// The height of the graphs in pixels, or 0 before the first workload.
 #[must_use]
 pub fn graphs_height(cx: ViewContext<'_>) -> f64 {
-    match cx.state.timeline.load_samples().is_empty() {
+    match cx.state.history.timeline.load_samples().is_empty() {
         true => 0.0,
         false => TOTAL_HEIGHT,
     }
@@ -36,14 +36,14 @@ pub fn graphs_height(cx: ViewContext<'_>) -> f64 {
 /// The last sample that was complete at the shown moment, unless the workload had ended by then.
 fn current_sample(cx: ViewContext<'_>) -> Option<&LoadSample> {
     let current = cx.state.frame.as_ref()?.now.get() / SAMPLE_INTERVAL_US;
-    let mut samples = cx.state.timeline.load_samples().iter();
+    let mut samples = cx.state.history.timeline.load_samples().iter();
     let sample = samples.rfind(|sample| sample.number < current)?;
     (sample.number + 1 == current).then_some(sample)
 }
 
 /// Renders the values at the shown moment, to the left of the graphs.
 pub(super) fn render_current_values(cx: ViewContext<'_>) -> Html {
-    if cx.state.timeline.load_samples().is_empty() {
+    if cx.state.history.timeline.load_samples().is_empty() {
         return Html::default();
     }
     let label = |id: &'static str, key: &str, value: Option<u64>, unit: &str| {
@@ -69,7 +69,7 @@ pub(super) fn render_current_values(cx: ViewContext<'_>) -> Html {
 /// The graph titles, drawn over the oldest bars. If the workload runs below the requested rate, the
 /// reason replaces the first title. `top` is the bottom edge of the lanes.
 pub(super) fn render_graph_titles(cx: ViewContext<'_>, top: f64) -> Html {
-    if cx.state.timeline.load_samples().is_empty() {
+    if cx.state.history.timeline.load_samples().is_empty() {
         return Html::default();
     }
     let name = |class: &'static str, key: &str, y: f64| {
@@ -98,7 +98,14 @@ pub(super) fn render_graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> H
     let is_visible = |sample: &&LoadSample| {
         view.is_drawn(begin(sample.number)) || view.is_drawn(begin(sample.number + 1))
     };
-    let samples = || cx.state.timeline.load_samples().iter().filter(is_visible);
+    let samples = || {
+        cx.state
+            .history
+            .timeline
+            .load_samples()
+            .iter()
+            .filter(is_visible)
+    };
     let (mut max_done, mut max_batch) = (1, 1);
     for sample in samples() {
         max_done = sample.done.max(max_done);

@@ -1,12 +1,10 @@
 //! The log matrix: one row per store, showing which Raft log entries match, are missing or
 //! conflict.
 
-use std::collections::HashMap;
-
 use types::{
     frame::{Frame, LoggedOperation, StoreFrame, WhyTopic},
     id::StoreId,
-    raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Role, Term},
+    raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Role},
     store::Command,
     verdict::Invariant,
 };
@@ -19,12 +17,14 @@ use crate::{
         explanation::Topic,
         is_alive,
         log::{Slot, slot},
+        store_state::without_timestamps,
     },
     update::PastMsg,
     view::{
-        context::{ViewContext, bool_attr, term_class},
+        context::{Ui, ViewContext, bool_attr, term_class},
         explanation,
         icons::{icon, role_icon},
+        memo::PureComponent,
         stage::joint,
     },
 };
@@ -38,17 +38,18 @@ const LEFT_MARGIN: f64 = 75.0;
 const HEADER_HEIGHT: f64 = 36.0;
 
 /// The visible columns, and the data shared by all rows.
+#[derive(PartialEq)]
 struct Window {
     first: u64,
     last: u64,
     /// The width of a column, in pixels.
     column: f64,
-    /// The values written through the client form, keyed by the position of their log entries.
-    values: HashMap<LogPosition, String>,
+    /// The values written through the client form, with the positions of their log entries.
+    values: Vec<(LogPosition, String)>,
     lane: f64,
     /// The distance of a cell from the top of its row, and its height, in pixels.
     cell: (f64, f64),
-    terms: HashMap<u64, Term>,
+    leader_entries: Vec<EntryBrief>,
     /// The store that violated an invariant and the index of the offending entry, if any.
     broken: Option<(Option<StoreId>, u64)>,
 }
@@ -80,14 +81,8 @@ impl Window {
             true => (WIDE_CELL_WIDTH, wide_columns),
             false => (CELL_WIDTH, columns),
         };
-        let terms: HashMap<u64, Term> = cx
-            .state
-            .leader()
-            .map(|leader| leader.entries.iter())
-            .into_iter()
-            .flatten()
-            .map(|entry| (entry.index.get(), entry.term))
-            .collect();
+        let leader = cx.state.leader();
+        let leader_entries = leader.map_or_else(Vec::new, |leader| leader.entries.clone());
         let lane = row_height(cx);
         let cell = if lane < 32.0 {
             (1.5, 15.0)
@@ -101,8 +96,8 @@ impl Window {
             values,
             lane,
             cell,
-            broken: violation_cell(cx, &terms).or(entry.map(|index| (None, index.get()))),
-            terms,
+            broken: violation_cell(cx, &leader_entries).or(entry.map(|index| (None, index.get()))),
+            leader_entries,
         })
     }
 
@@ -126,7 +121,7 @@ impl Window {
 }
 
 /// The values written through the client form in the shown region, truncated to fit a cell.
-fn client_values(frame: &Frame) -> HashMap<LogPosition, String> {
+fn client_values(frame: &Frame) -> Vec<(LogPosition, String)> {
     let value_of = |logged: &LoggedOperation| {
         let mut operations = frame.operations.iter();
         let operation = operations.find(|operation| operation.id == logged.operation)?;
@@ -165,9 +160,15 @@ const fn char_width(c: char) -> u32 {
     }
 }
 
+/// Whether `log` has an entry from another term at the index of `entry`.
+fn conflicts(log: &[EntryBrief], entry: &EntryBrief) -> bool {
+    log.iter()
+        .any(|other| other.index == entry.index && other.term != entry.term)
+}
+
 fn violation_cell(
     cx: ViewContext<'_>,
-    terms: &HashMap<u64, Term>,
+    leader_entries: &[EntryBrief],
 ) -> Option<(Option<StoreId>, u64)> {
     let (index, violation) = (cx.state.violated_index()?, cx.state.visible_violation()?);
     if violation.invariant != Invariant::LogMatching {
@@ -175,10 +176,7 @@ fn violation_cell(
     }
     // Log Matching violations are detected at an entry that both logs share. Highlight the last
     // entry up to that index at which the logs differ.
-    let differs = |entry: &&EntryBrief| {
-        let other = terms.get(&entry.index.get());
-        entry.index <= index && other.is_some_and(|term| *term != entry.term)
-    };
+    let differs = |entry: &&EntryBrief| entry.index <= index && conflicts(leader_entries, entry);
     let store = cx.state.store(violation.store)?;
     let last = store.entries.iter().rev().find(differs);
     let index = last.map_or(index, |entry| entry.index);
@@ -188,7 +186,7 @@ fn violation_cell(
 /// The height of a row, in pixels.
 #[must_use]
 pub fn row_height(cx: ViewContext<'_>) -> f64 {
-    let has_graphs = !cx.state.timeline.load_samples().is_empty();
+    let has_graphs = !cx.state.history.timeline.load_samples().is_empty();
     match cx.state.stores().len() {
         _ if has_graphs && cx.state.window.small => 20.0,
         0..=5 if !cx.state.presenter.on => 32.0,
@@ -198,13 +196,6 @@ pub fn row_height(cx: ViewContext<'_>) -> f64 {
 
 /// The panel's header with the legend, for a matrix of `columns` columns.
 pub fn render_header(cx: ViewContext<'_>, columns: u64) -> Html {
-    let mark = |class: &'static str, key: &'static str| {
-        html! {
-            <span class="lg">
-                <i class={classes!("sw", class)}></i>{ explanation::glossary_term(cx, key) }
-            </span>
-        }
-    };
     let region = cx.state.frame.as_ref().map(|frame| {
         let has_values = Window::new(cx, columns).is_some_and(|window| window.column > CELL_WIDTH);
         cx.tr(
@@ -216,15 +207,32 @@ pub fn render_header(cx: ViewContext<'_>, columns: u64) -> Html {
             [("region", frame.region.id.to_string().into())],
         )
     });
-    html! {
-        <>
-            <h2>{ cx.t("log-title") }</h2>
-            <span class="dk-sub grow">{ region.unwrap_or_default() }</span>
-            { mark("com", "log-committed") }
-            { mark("unc", "log-not-committed") }
-            { mark("dot", "log-match") }
-            { mark("nxt", "log-next") }
-        </>
+    cx.memo(Header(region.unwrap_or_default()))
+}
+
+/// The panel's header, with its subtitle.
+#[derive(PartialEq)]
+struct Header(String);
+
+impl PureComponent for Header {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let mark = |class: &'static str, key: &'static str| {
+            html! {
+                <span class="lg">
+                    <i class={classes!("sw", class)}></i>{ explanation::glossary_term(cx, key) }
+                </span>
+            }
+        };
+        html! {
+            <>
+                <h2>{ cx.t("log-title") }</h2>
+                <span class="dk-sub grow">{ self.0.clone() }</span>
+                { mark("com", "log-committed") }
+                { mark("unc", "log-not-committed") }
+                { mark("dot", "log-match") }
+                { mark("nxt", "log-next") }
+            </>
+        }
     }
 }
 
@@ -233,14 +241,67 @@ pub fn render_matrix(cx: ViewContext<'_>, columns: u64) -> Html {
     let (Some(frame), Some(window)) = (&cx.state.frame, Window::new(cx, columns)) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
-    let rows = frame.stores.len() as f64;
+    let lacks = |index| {
+        let lacks = cx.state.missing_majorities(LogIndex::new(index));
+        lacks.filter(|(old, new)| *old || *new)
+    };
+    let row = |store: &StoreFrame| Row {
+        store: without_timestamps(store),
+        progress: known_progress(cx, store.id),
+    };
+    cx.memo(Matrix {
+        columns,
+        rows: frame.stores.iter().map(row).collect(),
+        selected: cx.state.stage.selected,
+        is_joint: cx.state.joint().is_some(),
+        missing_majorities: (window.first..=window.last).map(lacks).collect(),
+        window,
+    })
+}
+
+#[derive(PartialEq)]
+struct Matrix {
+    /// The width, in columns of normal width.
+    columns: u64,
+    window: Window,
+    rows: Vec<Row>,
+    selected: Option<StoreId>,
+    is_joint: bool,
+    /// The result of [`Self::lacks`] for each visible column.
+    missing_majorities: Vec<Option<(bool, bool)>>,
+}
+
+#[derive(PartialEq)]
+struct Row {
+    store: StoreFrame,
+    /// The leader's `match` and `next` indexes for this store.
+    progress: Option<(LogIndex, LogIndex)>,
+}
+
+impl Matrix {
+    /// During joint consensus, returns `(old, new)`: whether the visible entry at `index` still
+    /// lacks a majority of the old voters, and of the new voters. `None` if it lacks neither.
+    fn lacks(&self, index: u64) -> Option<(bool, bool)> {
+        self.missing_majorities[(index - self.window.first) as usize]
+    }
+}
+
+impl PureComponent for Matrix {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        render_rows(cx, self)
+    }
+}
+
+fn render_rows(cx: Ui<'_>, matrix: &Matrix) -> Html {
+    let (window, columns) = (&matrix.window, matrix.columns);
+    let rows = matrix.rows.len() as f64;
     let width = LEFT_MARGIN + (columns as f64 + 1.0) * CELL_WIDTH;
     let height = HEADER_HEIGHT + rows * window.lane + 4.0;
     html! {
         <div class="lm-scroll" role="group" aria-label={cx.t("log-title")} tabindex="0"
             style={format!("--lane:{}px", px(window.lane))}>
             <div class="lm-labels">
-                { for frame.stores.iter().map(|store| render_row_label(cx, store)) }
+                { for matrix.rows.iter().map(|row| render_label(&row.store, matrix.selected)) }
             </div>
             <svg class="lm" width={px(width)} height={px(height)} role="img"
                 onclick={on_entry_click(cx)}
@@ -253,12 +314,12 @@ pub fn render_matrix(cx: ViewContext<'_>, columns: u64) -> Html {
                     <rect class="lm-broken" x={px(window.x(index))} y="1" rx="3"
                         width={px(window.column)} height={px(height - 2.0)} />
                 }
-                { render_axis(cx, &window, &frame.stores) }
-                { for frame.stores.iter().enumerate().map(|(at, store)| {
+                { render_axis(cx, matrix) }
+                { for matrix.rows.iter().enumerate().map(|(at, row)| {
                     let y = HEADER_HEIGHT + at as f64 * window.lane;
                     html! {
                         <g transform={format!("translate(0 {})", px(y))}>
-                            { render_row(cx, &window, store) }
+                            { render_row(cx, window, row) }
                         </g>
                     }
                 }) }
@@ -269,7 +330,7 @@ pub fn render_matrix(cx: ViewContext<'_>, columns: u64) -> Html {
 
 /// A click listener for the whole matrix that sends a *Why?* query for the clicked entry. The
 /// inspector has a button for each entry.
-fn on_entry_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
+fn on_entry_click(cx: Ui<'_>) -> Callback<MouseEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: MouseEvent| {
         if let Some(Topic::Entry(store, index)) = explain::clicked_topic(&event) {
@@ -280,8 +341,12 @@ fn on_entry_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
 
 /// Renders a row's label: the store's name and an icon for its role or status.
 pub fn render_row_label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+    render_label(store, cx.state.stage.selected)
+}
+
+fn render_label(store: &StoreFrame, selected: Option<StoreId>) -> Html {
     let alive = is_alive(&store.life);
-    let selected = (cx.state.selected == Some(store.id)).then_some("is-sel");
+    let selected = (selected == Some(store.id)).then_some("is-sel");
     let symbol = if alive && store.peer.is_none() {
         html! { <span class="st is-none">{ icon("r-none") }</span> }
     } else if alive {
@@ -296,19 +361,17 @@ pub fn render_row_label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
-    let kinds: HashMap<u64, EntryKind> = stores
-        .iter()
-        .flat_map(|store| &store.entries)
-        .map(|entry| (entry.index.get(), entry.kind))
-        .collect();
+fn render_axis(cx: Ui<'_>, matrix: &Matrix) -> Html {
+    let window = &matrix.window;
+    let entries = || matrix.rows.iter().flat_map(|row| &row.store.entries);
     // Label only every other column once indexes have four digits, which do not fit a column.
     let every = if window.last > 999 { 2 } else { 1 };
     let tick = |index: u64| {
         let x = window.x(index) + window.column / 2.0;
-        let symbol = match kinds.get(&index) {
-            _ if missing_majorities(cx, index).is_some() => {
-                render_missing_majority_bracket(cx, window, index)
+        let entry = entries().rfind(|entry| entry.index.get() == index);
+        let symbol = match entry.map(|entry| entry.kind) {
+            _ if matrix.lacks(index).is_some() => {
+                render_missing_majority_bracket(cx, matrix, index)
             }
             Some(EntryKind::NoOp) => html! {
                 <g class="lm-kind" transform={format!("translate({} 25)", px(x))}>
@@ -336,7 +399,7 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
     html! {
         <>
             <text class="lm-idx l" x="2" y="13">{ cx.t("log-before") }</text>
-            if cx.state.joint().is_some() {
+            if matrix.is_joint {
                 <text class="lm-idx l" x="2" y="27">{ cx.t("joint-lacks") }</text>
             }
             { for (window.first..=window.last).map(tick) }
@@ -344,24 +407,18 @@ fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> H
     }
 }
 
-/// During joint consensus, returns `(old, new)`: whether the entry at `index` still lacks a
-/// majority of the old voters, and of the new voters. Returns `None` if it lacks neither.
-fn missing_majorities(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
-    let lacks = cx.state.missing_majorities(LogIndex::new(index));
-    lacks.filter(|(old, new)| *old || *new)
-}
-
 /// Renders a bracket over consecutive entries that are waiting for the same joint consensus
 /// majorities. Renders nothing unless `index` is the first of those entries.
 ///
 /// A label can be wider than a column. Entries that lack one majority always precede those that
 /// lack both, so the two labels extend away from the boundary between them.
-fn render_missing_majority_bracket(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
-    let lacks = missing_majorities(cx, index);
-    if index > window.first && missing_majorities(cx, index - 1) == lacks {
+fn render_missing_majority_bracket(cx: Ui<'_>, matrix: &Matrix, index: u64) -> Html {
+    let window = &matrix.window;
+    let lacks = matrix.lacks(index);
+    if index > window.first && matrix.lacks(index - 1) == lacks {
         return Html::default();
     }
-    let entries = (index..=window.last).take_while(|next| missing_majorities(cx, *next) == lacks);
+    let entries = (index..=window.last).take_while(|next| matrix.lacks(*next) == lacks);
     let left = window.x(index) + 2.0;
     let right = window.x(index + entries.count() as u64) - 2.0;
     let (x, anchor) = match lacks {
@@ -378,7 +435,8 @@ fn render_missing_majority_bracket(cx: ViewContext<'_>, window: &Window, index: 
     }
 }
 
-fn render_row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+fn render_row(cx: Ui<'_>, window: &Window, row: &Row) -> Html {
+    let store = &row.store;
     let column = |index: u64| match slot(store, LogIndex::new(index)) {
         Slot::Entry(entry) => render_cell(window, store, &entry),
         Slot::Compacted => Html::default(),
@@ -395,14 +453,14 @@ fn render_row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html 
             { render_earlier_entries(cx, window, store) }
             { for (window.first..=window.last).map(column) }
             { render_commit_line(window, store) }
-            { render_progress(cx, window, store) }
+            { row.progress.map(|progress| render_progress(window, progress)) }
         </g>
     }
 }
 
 /// Renders the entries before the first column. Compacted entries are hatched, even inside the
 /// visible columns, because a snapshot replaced them.
-fn render_earlier_entries(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+fn render_earlier_entries(cx: Ui<'_>, window: &Window, store: &StoreFrame) -> Html {
     let compacted = store.truncated.index.get().min(window.last);
     let earlier = (window.first - 1).min(store.last.index.get());
     let last = compacted.max(earlier);
@@ -434,7 +492,7 @@ fn render_earlier_entries(cx: ViewContext<'_>, window: &Window, store: &StoreFra
 fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
     let index = entry.index.get();
     let committed = entry.index <= store.commit;
-    let contradicts = { window.terms.get(&index) }.is_some_and(|term| *term != entry.term);
+    let contradicts = conflicts(&window.leader_entries, entry);
     let on_disk = entry.index <= store.durable;
     let class = classes!(
         "lm-c",
@@ -447,9 +505,7 @@ fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html 
         index: entry.index,
         term: entry.term,
     };
-    let value = (window.column > CELL_WIDTH)
-        .then(|| window.values.get(&position))
-        .flatten();
+    let value = window.values.iter().find(|(at, _)| *at == position);
     html! {
         <g class={class} data-testid="cell" data-about="entry"
             data-store={store.id.get().to_string()} data-index={index.to_string()}
@@ -464,7 +520,7 @@ fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html 
                 }
                 { entry.term.get() }
             </text>
-            if let Some(value) = value {
+            if let Some((_, value)) = value.filter(|_| window.column > CELL_WIDTH) {
                 <text class="lm-value" x={px(window.x(index) + 26.0)}
                     y={window.baseline()}>{ value.clone() }</text>
             }
@@ -484,26 +540,28 @@ fn render_commit_line(window: &Window, store: &StoreFrame) -> Html {
     html! { <path class="lm-commit" d={format!("M{} {}V{}", px(x), px(from), px(to))} /> }
 }
 
-/// Renders the leader's progress for this store: `match` as a dot and `next` as a chevron.
-fn render_progress(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+/// The leader's `match` and `next` indexes for `store`, if it knows them.
+fn known_progress(cx: ViewContext<'_>, store: StoreId) -> Option<(LogIndex, LogIndex)> {
     let known = cx
         .state
         .leader()
-        .filter(|leader| leader.id != store.id && leader.role == Role::Leader)
+        .filter(|leader| leader.id != store && leader.role == Role::Leader)
         // The leader stops tracking a removed member, but emits no event when it does.
-        .filter(|_| cx.state.is_member(store.id))
-        .and_then(|leader| leader.progress.iter().find(|(id, ..)| *id == store.id));
+        .filter(|_| cx.state.is_member(store))
+        .and_then(|leader| leader.progress.iter().find(|(id, ..)| *id == store));
     // A `match` index of 0 means that a new leader does not know the follower's progress yet.
     let known = known.filter(|(_, matched, _)| *matched > LogIndex::ZERO);
-    let Some((_, matched, next)) = known else {
-        return Html::default();
-    };
+    known.map(|(_, matched, next)| (*matched, *next))
+}
+
+/// Renders the leader's progress for a store: `match` as a dot and `next` as a chevron.
+fn render_progress(window: &Window, (matched, next): (LogIndex, LogIndex)) -> Html {
     let y = window.lane - 4.0;
     let middle = |index: LogIndex| {
         let column = index.get() as f64 - window.first as f64;
         (LEFT_MARGIN + (column + 0.5) * window.column).max(LEFT_MARGIN - 6.0)
     };
-    let (from, to) = (middle(*matched), middle(*next));
+    let (from, to) = (middle(matched), middle(next));
     let dot = window.is_visible(matched.get()).then(|| {
         html! { <circle class="lm-match" cx={px(from)} cy={px(y)} r="2.8" /> }
     });

@@ -13,12 +13,16 @@ use yew::prelude::*;
 
 use crate::{
     commands,
-    i18n::{facts, variants},
+    i18n::{Message, facts, variants},
     state::{
         decimals::px,
         feed::{Line, What},
     },
-    view::{context::ViewContext, dock::lanes::View},
+    view::{
+        context::{Ui, ViewContext},
+        dock::lanes::View,
+        memo::PureComponent,
+    },
 };
 
 /// The y coordinate of cluster-wide marks, above the lanes.
@@ -35,7 +39,7 @@ struct Mark {
 
 /// Renders the marks in the visible time range. User actions are drawn dark.
 pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
-    let marks = cx.state.timeline.marks().iter();
+    let marks = cx.state.history.timeline.marks().iter();
     let visible = marks.filter(|line| view.is_drawn(line.at) && !cx.state.reveals_bug(&line.what));
     visible
         .filter_map(|line| render_mark(cx, view, line))
@@ -94,7 +98,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
             };
             (
                 mark,
-                facts::describe(fact, frame, &cx.state.feed.peers),
+                facts::describe(fact, frame, &cx.state.history.feed.peers),
                 "ln-mark",
             )
         }
@@ -113,15 +117,41 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
     let y = mark
         .store
         .map_or(Some(CLUSTER_MARK_Y), |store| view.y(store))?;
-    let place = format!("translate({} {})", px(view.x(line.at)), px(y));
-    let who = mark.store.map(|store| store.to_string());
-    Some(html! {
-        <g {class} key={line.number} transform={place} data-testid="timeline-mark">
-            <title>{ format!("{} {}", who.unwrap_or_default(), cx.format(&text)) }</title>
-            <circle r="8" />
-            <use href={format!("#i-{}", mark.icon_name)} x="-5.5" y="-5.5" width="11" height="11" />
-        </g>
-    })
+    let icon = MarkIcon {
+        at: (view.x(line.at), y),
+        class,
+        store: mark.store,
+        icon_name: mark.icon_name,
+        text,
+    };
+    Some(cx.keyed_memo(line.number, icon))
+}
+
+#[derive(PartialEq)]
+struct MarkIcon {
+    at: (f64, f64),
+    class: &'static str,
+    store: Option<StoreId>,
+    icon_name: &'static str,
+    text: Message,
+}
+
+impl PureComponent for MarkIcon {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let place = format!("translate({} {})", px(self.at.0), px(self.at.1));
+        let who = self
+            .store
+            .map(|store| store.to_string())
+            .unwrap_or_default();
+        html! {
+            <g class={self.class} transform={place} data-testid="timeline-mark">
+                <title>{ format!("{who} {}", cx.format(&self.text)) }</title>
+                <circle r="8" />
+                <use href={format!("#i-{}", self.icon_name)} x="-5.5" y="-5.5" width="11"
+                    height="11" />
+            </g>
+        }
+    }
 }
 
 fn fact_icon(body: &FactBody) -> &'static str {

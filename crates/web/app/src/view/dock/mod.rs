@@ -16,8 +16,9 @@ use crate::{
     update::DockMsg,
     view::{
         command_buttons,
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
         icons::icon,
+        memo::PureComponent,
     },
 };
 
@@ -29,6 +30,7 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
     let folded = cx.state.is_dock_collapsed();
     let lanes = cx.state.stores().len();
     let (panel, controls) = match cx.state.dock.panel {
+        _ if folded => (Html::default(), render_note(String::new())),
         Panel::Client => {
             let workload = command_buttons::button(cx, commands::WORKLOAD.command());
             (
@@ -49,10 +51,10 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
                 px(load::graphs_height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
-                    { render_tabs(cx) }
-                    { if folded { render_note(String::new()) } else { controls } }
+                    { cx.memo(Tabs(cx.state.dock.panel)) }
+                    { controls }
                 </div>
-                if !folded { { panel } }
+                { panel }
             </div>
             <div class="dk-log">
                 <div class="dk-head">
@@ -67,24 +69,30 @@ pub fn render_dock(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn render_tabs(cx: ViewContext<'_>) -> Html {
-    let shown = match cx.state.dock.panel {
-        panel @ (Panel::Client | Panel::Events) => panel,
-        Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => Panel::Timeline,
-    };
-    let tab = |panel: Panel, id: &'static str, text: String| {
-        let on = panel == shown;
+/// The tab list, with the selected panel.
+#[derive(PartialEq)]
+struct Tabs(Panel);
+
+impl PureComponent for Tabs {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let shown = match self.0 {
+            panel @ (Panel::Client | Panel::Events) => panel,
+            Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => Panel::Timeline,
+        };
+        let tab = |panel: Panel, id: &'static str, text: String| {
+            let on = panel == shown;
+            html! {
+                <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
+                    onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
+            }
+        };
         html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
-                onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
+            <div class="tabs dk-tabs" role="tablist" aria-label={cx.t("panels-label")}>
+                { tab(Panel::Timeline, "dock-timeline", cx.t("timeline-title")) }
+                { tab(Panel::Client, "dock-client", cx.t("client-title")) }
+                { tab(Panel::Events, "dock-events", cx.t("feed-title")) }
+            </div>
         }
-    };
-    html! {
-        <div class="tabs dk-tabs" role="tablist" aria-label={cx.t("panels-label")}>
-            { tab(Panel::Timeline, "dock-timeline", cx.t("timeline-title")) }
-            { tab(Panel::Client, "dock-client", cx.t("client-title")) }
-            { tab(Panel::Events, "dock-events", cx.t("feed-title")) }
-        </div>
     }
 }
 

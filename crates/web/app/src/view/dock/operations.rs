@@ -1,6 +1,7 @@
 //! The client's operations and their states.
 
 use types::{
+    action::OperationId,
     frame::{OperationFrame, OperationState, WhyTopic},
     store::CommandResult,
 };
@@ -15,7 +16,8 @@ use crate::{
     update::PastMsg,
     view::{
         button::button,
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
+        memo::PureComponent,
     },
 };
 
@@ -37,19 +39,43 @@ pub fn render_operations(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
-    let state = variants::operation_state_name(&op.state);
-    let command = variants::command_text(&op.command);
-    html! {
-        <li class={classes!("op", format!("is-{state}"))} key={op.id.get()}
-            data-testid="operation" data-kind={command_name(&op.command)} data-state={state}>
-            <i class="op-dot" aria-hidden="true"></i>
-            <code title={command.clone()}>{ truncate(&command, 64) }</code>
-            <span class="op-state">{ cx.t(variants::operation_state_key(&op.state)) }</span>
-            { render_result(cx, op) }
-            <small>{ describe_operation(cx, op) }</small>
-            { button(cx, "why-ask", "why-operation", "", "why-ask",
-                PastMsg::WhyTopic(WhyTopic::Operation(op.id))) }
-        </li>
+    let item = OperationItem {
+        id: op.id,
+        kind: command_name(&op.command),
+        command: variants::command_text(&op.command),
+        state: variants::operation_state_name(&op.state),
+        state_key: variants::operation_state_key(&op.state),
+        result: describe_result(cx, op),
+        details: describe_operation(cx, op),
+    };
+    cx.keyed_memo(op.id.get(), item)
+}
+
+#[derive(PartialEq)]
+struct OperationItem {
+    id: OperationId,
+    kind: &'static str,
+    command: String,
+    state: &'static str,
+    state_key: &'static str,
+    result: Option<(String, bool)>,
+    details: String,
+}
+
+impl PureComponent for OperationItem {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        html! {
+            <li class={classes!("op", format!("is-{}", self.state))}
+                data-testid="operation" data-kind={self.kind} data-state={self.state}>
+                <i class="op-dot" aria-hidden="true"></i>
+                <code title={self.command.clone()}>{ truncate(&self.command, 64) }</code>
+                <span class="op-state">{ cx.t(self.state_key) }</span>
+                if let Some((text, found)) = &self.result { { render_result(cx, text, *found) } }
+                <small>{ self.details.clone() }</small>
+                { button(cx, "why-ask", "why-operation", "", "why-ask",
+                    PastMsg::WhyTopic(WhyTopic::Operation(self.id))) }
+            </li>
+        }
     }
 }
 
@@ -70,14 +96,15 @@ fn describe_operation(cx: ViewContext<'_>, op: &OperationFrame) -> String {
     format!("{when}{asked}{took}")
 }
 
-fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
-    let (text, found) = match &op.state {
-        OperationState::Open => return Html::default(),
+/// The operation's result, and whether it is data that the operation read.
+fn describe_result(cx: ViewContext<'_>, op: &OperationFrame) -> Option<(String, bool)> {
+    Some(match &op.state {
+        OperationState::Open => return None,
         OperationState::Done { result, .. } => match result {
             CommandResult::Put
             | CommandResult::Delete
             | CommandResult::Append
-            | CommandResult::Batch => return Html::default(),
+            | CommandResult::Batch => return None,
             CommandResult::CompareAndSet { swapped: true, .. } => {
                 (cx.t("operation-swapped"), false)
             }
@@ -111,14 +138,17 @@ fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
         }
         OperationState::Unknown { .. } => (cx.t("operation-unknown-explained"), false),
         OperationState::NeverSent { .. } => (cx.t("operation-never-sent-explained"), false),
-    };
+    })
+}
+
+fn render_result(cx: Ui<'_>, text: &str, found: bool) -> Html {
     html! {
         <span class={if found { "op-result is-value" } else { "op-result" }}
-            data-testid="operation-result" data-found={bool_attr(found)} title={text.clone()}>
-            if let Some(part) = find_duplicate_append(&text).filter(|_| found) {
+            data-testid="operation-result" data-found={bool_attr(found)} title={text.to_owned()}>
+            if let Some(part) = find_duplicate_append(text).filter(|_| found) {
                 <mark>{ cx.tr("operation-twice", [("part", part.to_owned().into())]) }</mark>{ " " }
             }
-            { text }
+            { text.to_owned() }
         </span>
     }
 }

@@ -5,10 +5,15 @@ use yew::prelude::*;
 
 use crate::{
     update::PastMsg,
-    view::{context::ViewContext, explanation},
+    view::{
+        context::{Ui, ViewContext},
+        explanation,
+        memo::PureComponent,
+    },
 };
 
 /// A name-value pair.
+#[derive(PartialEq)]
 pub struct Field {
     /// The field's id, used in HTML attributes.
     pub id: &'static str,
@@ -66,27 +71,32 @@ impl Field {
     }
 }
 
-/// Renders the fields in two columns, or in one column if `single_column` is set.
-pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
-    let line = |field: Field| {
+impl PureComponent for Field {
+    fn render(&self, cx: Ui<'_>) -> Html {
         html! {
-            <div data-testid="field" data-field={field.id} data-value={field.value}>
-                <dt>{ explanation::glossary_term(cx, field.key) }</dt>
+            <div data-testid="field" data-field={self.id} data-value={self.value.clone()}>
+                <dt>{ explanation::glossary_term(cx, self.key) }</dt>
                 <dd>
-                    if let Some(topic) = field.topic {
+                    if let Some(topic) = self.topic {
                         <button type="button" class="why-ask" title={cx.t("why-ask")}
-                            data-testid={format!("why-{}", field.id)}
-                            onclick={cx.on(PastMsg::WhyTopic(topic))}>{ field.shown }</button>
+                            data-testid={format!("why-{}", self.id)}
+                            onclick={cx.on(PastMsg::WhyTopic(topic))}>
+                            { self.shown.clone() }
+                        </button>
                     } else {
-                        { field.shown }
+                        { self.shown.clone() }
                     }
                 </dd>
             </div>
         }
-    };
+    }
+}
+
+/// Renders the fields in two columns, or in one column if `single_column` is set.
+pub fn render_fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
     html! {
         <dl class={classes!("kv", single_column.then_some("one"))}>
-            { for list.into_iter().map(line) }
+            { for list.into_iter().map(|field| cx.memo(field)) }
         </dl>
     }
 }

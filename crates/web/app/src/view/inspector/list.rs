@@ -42,7 +42,7 @@ pub fn render_virtual_list(
     // Give each list its own Yew key, so that switching lists recreates the element and resets its
     // scroll position.
     let region = cx.state.region().map(|region| region.id);
-    let key = format!("{id} {:?} {region:?}", cx.state.selected);
+    let key = format!("{id} {:?} {region:?}", cx.state.stage.selected);
     let above = range.start as f64 * ROW_HEIGHT;
     let below = (count - range.end) as f64 * ROW_HEIGHT;
     html! {

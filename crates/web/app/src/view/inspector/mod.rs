@@ -23,15 +23,16 @@ use crate::{
     view::{
         button::button,
         command_buttons,
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
         icons::icon,
+        memo::PureComponent,
         stage::store_card::{role_label, store_icon},
     },
 };
 
 /// Renders the inspector.
 pub fn render_inspector(cx: ViewContext<'_>) -> Html {
-    let Some(id) = cx.state.selected else {
+    let Some(id) = cx.state.stage.selected else {
         return html! {
             <aside class="insp" aria-label={cx.t("inspector-label")}>
                 <p class="empty">{ cx.t("inspector-empty") }</p>
@@ -54,7 +55,7 @@ pub fn render_inspector(cx: ViewContext<'_>) -> Html {
                     { render_role(cx, store) }{ render_crash_or_start_button(cx, store) }
                 }
             </div>
-            { render_tabs(cx) }
+            { cx.memo(Tabs(cx.state.inspector.tab)) }
             if let Some(store) = store {
                 { render_selected_tab(cx, store) }{ render_footer(cx, store) }
             }
@@ -102,26 +103,33 @@ fn render_crash_or_start_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html
     }
 }
 
-fn render_tabs(cx: ViewContext<'_>) -> Html {
-    let open = cx.state.inspector.tab;
-    let tab = |tab: Tab| {
-        let id = match tab {
-            Tab::Store => "tab-store",
-            Tab::Raft => "tab-raft",
-            Tab::Log => "tab-log",
-            Tab::Storage => "tab-storage",
-            Tab::Data => "tab-data",
+/// The tab list, with the selected tab.
+#[derive(PartialEq)]
+struct Tabs(Tab);
+
+impl PureComponent for Tabs {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let open = self.0;
+        let tab = |tab: Tab| {
+            let id = match tab {
+                Tab::Store => "tab-store",
+                Tab::Raft => "tab-raft",
+                Tab::Log => "tab-log",
+                Tab::Storage => "tab-storage",
+                Tab::Data => "tab-data",
+            };
+            html! {
+                <button type="button" role="tab" data-testid={id}
+                    aria-selected={bool_attr(tab == open)}
+                    tabindex={if tab == open { "0" } else { "-1" }}
+                    onclick={cx.on(StoreMsg::Tab(tab))}>{ cx.t(id) }</button>
+            }
         };
         html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(tab == open)}
-                tabindex={if tab == open { "0" } else { "-1" }}
-                onclick={cx.on(StoreMsg::Tab(tab))}>{ cx.t(id) }</button>
+            <div class="tabs" role="tablist" aria-label={cx.t("inspector-label")}>
+                { for Tab::ALL.into_iter().map(tab) }
+            </div>
         }
-    };
-    html! {
-        <div class="tabs" role="tablist" aria-label={cx.t("inspector-label")}>
-            { for Tab::ALL.into_iter().map(tab) }
-        </div>
     }
 }
 

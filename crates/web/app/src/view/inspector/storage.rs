@@ -36,7 +36,7 @@ pub fn render_storage_tab(
     let Some(rows) = rows else {
         return render_loading_skeleton();
     };
-    let place = match &cx.state.disks {
+    let place = match &cx.state.storage.disks {
         Some(DiskKind::Memory { .. }) => cx.t("disks-memory"),
         Some(DiskKind::Simulated) => cx.t("disks-simulated"),
         Some(DiskKind::IndexedDb) | None => "IndexedDB".to_owned(),

@@ -13,7 +13,7 @@ use crate::{
     view::{
         button::{icon_button, row_button},
         command_buttons,
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
         dock::{lanes, log},
         icons::{icon, logo},
         ruler, search, stage, topbar,
@@ -36,7 +36,7 @@ static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
 ];
 
 /// Renders the button that opens *Run your own Raft*.
-pub fn open_button(cx: ViewContext<'_>) -> Html {
+pub fn open_button<'a>(cx: impl Into<Ui<'a>>) -> Html {
     let keys = ("own-raft-title", "own-raft-more");
     let open = Msg::Run(commands::OWN_RAFT.command());
     row_button(cx, "own-raft-open", "play", keys, open)
@@ -95,10 +95,10 @@ fn render_server_controls(cx: ViewContext<'_>) -> Html {
             |one: &&'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
         html! { <div><b>{ store.to_string() }</b>{ for commands.iter().map(button) }</div> }
     };
-    let drawing = cx.state.partition.tool == Tool::Partition;
+    let drawing = cx.state.stage.partition.tool == Tool::Partition;
     html! {
         <section class="own-hand" data-testid="own-hand" aria-label={cx.t("own-hand-label")}>
-            { for cx.state.selected.map(on_server) }
+            { for cx.state.stage.selected.map(on_server) }
             <form onsubmit={cx.on_submit(LabMsg::SendCommand)} autocomplete="off">
                 if has_regions {
                     { command_buttons::button(cx, commands::SPLIT.command()) }
@@ -116,7 +116,7 @@ fn render_server_controls(cx: ViewContext<'_>) -> Html {
                 { command_buttons::tool_button(cx, commands::PARTITION.command(), drawing) }
                 { command_buttons::tool_button(cx, commands::HEAL.command(), false) }
             </form>
-            if let Some(broken) = &cx.state.violation {
+            if let Some(broken) = &cx.state.findings.violation {
                 <p role="alert" data-testid="own-broken">
                     { icon("warn") }
                     { cx.tr("own-hand-broken", [

@@ -21,13 +21,19 @@ pub use self::{
 use crate::{
     platform::browser,
     update::{LabMsg, Msg},
-    view::{button::labeled_button, context::ViewContext, finder::render_code_spans, icons::icon},
+    view::{
+        button::labeled_button,
+        context::{Ui, ViewContext},
+        finder::render_code_spans,
+        icons::icon,
+    },
 };
 
 /// Returns `cx` with the lab page's translations, or `None` until they have loaded.
 fn localized_context(cx: ViewContext<'_>) -> Option<ViewContext<'_>> {
     let locale = cx.lab.locale.as_ref()?;
-    Some(ViewContext { locale, ..cx })
+    let ui = Ui { locale, ..cx.ui };
+    Some(ViewContext { ui, ..cx })
 }
 
 fn render_page(cx: ViewContext<'_>) -> Html {

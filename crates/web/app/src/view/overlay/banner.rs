@@ -32,18 +32,18 @@ const MAX_OTHER_CLUSTERS: usize = 5;
 
 /// The banner below the top bar.
 pub fn render_banner(cx: ViewContext<'_>) -> Html {
-    let is_details_open = cx.state.verdict == Some(Verdict::Invariant);
+    let is_details_open = cx.state.findings.verdict == Some(Verdict::Invariant);
     if let Some(violation) = cx.state.pausing_violation().filter(|_| !is_details_open) {
         return render_violation_banner(cx, violation);
     }
     if let Some(warning) = cx.state.election_warning() {
         return render_no_leader_banner(cx, warning);
     }
-    let reason = match &cx.state.disks {
+    let reason = match &cx.state.storage.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
     };
-    let (text, more, reason) = match (&cx.state.storage, reason) {
+    let (text, more, reason) = match (&cx.state.storage.full, reason) {
         (None, None) => return render_settings_mismatch_banner(cx),
         (Some((used, _)), None) => ("banner-full", "banner-full-real", format_megabytes(used)),
         (Some((used, _)), Some(_)) => ("banner-full", "banner-full-memory", format_megabytes(used)),
@@ -59,7 +59,7 @@ pub fn render_banner(cx: ViewContext<'_>) -> Html {
                 <b>{ cx.t(text) }</b>{ " " }{ cx.t(more) }
                 <small data-testid="banner-reason">{ reason }</small>
             </span>
-            { for cx.state.storage.iter().map(|(used, chosen)|
+            { for cx.state.storage.full.iter().map(|(used, chosen)|
                 render_delete_buttons(cx, used, chosen.as_ref())) }
             { button(cx, "btn sm", "banner-retry", "", "banner-retry", ClusterMsg::Reload) }
             { button(cx, "btn sm", "banner-save", "", "banner-save", ClusterMsg::SaveDisks) }
@@ -139,7 +139,7 @@ fn render_no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Htm
 fn render_settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
     let ignored_settings = cx.state.ignored_settings();
     // The user asked for a new cluster, but the name is taken.
-    let is_taken = cx.state.setup.is_new && cx.state.resumed;
+    let is_taken = cx.state.setup.is_new && cx.state.storage.resumed;
     if ignored_settings.is_empty() && !is_taken {
         return Html::default();
     }
@@ -200,7 +200,7 @@ pub fn render_notices(cx: ViewContext<'_>) -> Html {
 
 /// The progress of a long-running job.
 fn render_job_progress(cx: ViewContext<'_>, ask: RequestId) -> Html {
-    let at = cx.state.job_at.map(|at| format_seconds(at.get()));
+    let at = cx.state.requests.job_at.map(|at| format_seconds(at.get()));
     html! {
         // Use the job id as the Yew key, so that each job gets a new element. The element appears
         // after a delay, so it is never visible for short jobs.

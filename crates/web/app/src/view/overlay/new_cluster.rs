@@ -44,7 +44,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_start_button(cx: ViewContext<'_>) -> Html {
-    let keeps = cx.state.forms.keeps_cluster;
+    let keeps = cx.state.dialogs.forms.keeps_cluster;
     let is_open = matches!(cx.state.phase, Phase::Open | Phase::CannotOpen(_));
     let is_possible = match keeps {
         true => cx.state.new_cluster_name().is_some(),
@@ -68,7 +68,7 @@ fn render_keep_cluster_checkbox(cx: ViewContext<'_>) -> Html {
         true => "dialog-keep",
         false => "dialog-separate",
     };
-    let keeps = cx.state.forms.keeps_cluster;
+    let keeps = cx.state.dialogs.forms.keeps_cluster;
     render_checkbox(cx, "keep-cluster", key, keeps, ClusterMsg::KeepCurrent)
 }
 
@@ -79,8 +79,9 @@ fn render_name_field(cx: ViewContext<'_>) -> Html {
             <span>{ cx.t("dialog-name") }<small>{ cx.t("dialog-name-help") }</small></span>
             <input type="text" class="in" data-testid="other-cluster" spellcheck="false"
                 autocapitalize="off" placeholder="cluster-…"
-                disabled={!cx.state.forms.keeps_cluster}
-                value={cx.state.forms.new_name.clone()} oninput={cx.on_input(ClusterMsg::Name)} />
+                disabled={!cx.state.dialogs.forms.keeps_cluster}
+                value={cx.state.dialogs.forms.new_name.clone()}
+                oninput={cx.on_input(ClusterMsg::Name)} />
         </label>
     }
 }

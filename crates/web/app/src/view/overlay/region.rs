@@ -122,7 +122,10 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
-    let refused = cx.state.split_action(&cx.state.forms.split_key).err();
+    let refused = cx
+        .state
+        .split_action(&cx.state.dialogs.forms.split_key)
+        .err();
     let title = cx.tr("split-title", [("region", region.id.to_string().into())]);
     let content = html! {
         <form class="dg-body" onsubmit={cx.on_submit(RegionMsg::Split)} autocomplete="off">
@@ -131,7 +134,7 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
                 <input type="text" class="in" data-testid="split-key" data-first=""
                     spellcheck="false" autocapitalize="off"
                     placeholder={cx.t("split-key-hint")} aria-label={cx.t("split-key-hint")}
-                    value={cx.state.forms.split_key.clone()}
+                    value={cx.state.dialogs.forms.split_key.clone()}
                     oninput={cx.on_input(RegionMsg::TypeKey)} />
                 <button type="submit" class="btn primary" data-testid="split-apply"
                     aria-disabled={bool_attr(refused.is_some())}>{ cx.t("split-apply") }</button>

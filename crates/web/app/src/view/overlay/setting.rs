@@ -140,7 +140,7 @@ pub fn value_label(cx: ViewContext<'_>, text: &str) -> String {
 fn render_current_value(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
     let settings = cx.state.settings();
     let now = settings.get(spec.name).map(|value| spec.format(value));
-    let shown = cx.state.forms.settings.text(spec.name, settings);
+    let shown = cx.state.dialogs.forms.settings.text(spec.name, settings);
     let is_live = spec.scope == Scope::Live && cx.state.overlay == Some(Overlay::Settings);
     match now.filter(|now| *now != shown && is_live) {
         Some(now) => html! {

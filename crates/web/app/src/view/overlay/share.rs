@@ -53,7 +53,7 @@ fn render_submission_dialog(cx: ViewContext<'_>) -> Html {
 
 /// Returns the share URL that contains the recorded run, and the equivalent embed attribute.
 fn recording_link(cx: ViewContext<'_>) -> Option<(String, String)> {
-    let link = browser::page_url_with_suffix(cx.state.share.link.as_deref()?)?;
+    let link = browser::page_url_with_suffix(cx.state.dialogs.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
 }
@@ -90,7 +90,7 @@ fn render_copy_field(
     class: &'static str,
     text: String,
 ) -> Html {
-    let (icon_name, label) = match cx.state.share.copied.as_ref() == Some(&text) {
+    let (icon_name, label) = match cx.state.dialogs.share.copied.as_ref() == Some(&text) {
         true => ("check", "share-copied"),
         false => ("double", "share-copy"),
     };

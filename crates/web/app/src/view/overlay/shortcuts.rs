@@ -26,7 +26,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let line = |(key, text): (&'static str, String)| {
         html! { <div><dt><kbd>{ key }</kbd></dt><dd>{ text }</dd></div> }
     };
-    let commands = cx.state.commands(cx.state.selected.as_slice());
+    let commands = cx.state.commands(cx.state.stage.selected.as_slice());
     let offers = commands.iter().map(|command| cx.state.command(*command));
     let commands = offers
         .filter(|offer| !offer.shortcut.is_empty())

@@ -10,28 +10,26 @@ use yew::prelude::*;
 
 use crate::{
     state::{angle, decimals::px, is_alive, store_state::is_learner},
-    view::context::{ViewContext, term_class},
+    view::{
+        context::{ViewContext, term_class},
+        stage::store_card::StoreCard,
+    },
 };
 
-/// Renders the dial of `store`, which is `132 * scale` pixels wide.
-pub fn render_dial(
-    cx: ViewContext<'_>,
-    id: StoreId,
-    store: Option<&StoreFrame>,
-    scale: f64,
-) -> Html {
-    let size = px(132.0 * scale);
-    let selected = cx.state.selected == Some(id);
+/// Renders a store's dial.
+pub(super) fn render_dial(card: &StoreCard) -> Html {
+    let (id, store) = (card.place.store, card.store.as_ref());
+    let size = px(132.0 * card.scale);
     html! {
         <svg class="dial" viewBox="-66 -66 132 132" width={size.clone()} height={size}
             aria-hidden="true">
-            if selected { <circle r="52.5" class="d-sel" /> }
-            if cx.state.store_mark(id).is_some() { <circle r="56" class="d-mark" /> }
+            if card.is_selected { <circle r="52.5" class="d-sel" /> }
+            if card.mark.is_some() { <circle r="56" class="d-mark" /> }
             <circle r="48" class="d-bg" />
             { render_timer_ring(id, store) }
             { render_role_shape(store) }
-            { render_votes(cx, store) }
-            { render_process_status_badge(cx.state.process_state(id).as_ref()) }
+            { render_votes(store, &card.voters) }
+            { render_process_status_badge(card.status.as_ref()) }
         </svg>
     }
 }
@@ -136,7 +134,7 @@ fn render_pre_candidate_shape() -> Html {
 }
 
 /// Renders one dot per voter, showing the votes that a candidate or pre-candidate has received.
-fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+fn render_votes(store: Option<&StoreFrame>, voters: &[StoreId]) -> Html {
     let is_campaigning = |store: &&StoreFrame| match store.role {
         Role::PreCandidate | Role::Candidate => is_alive(&store.life),
         Role::Follower | Role::Leader => false,
@@ -144,7 +142,6 @@ fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     let Some(store) = store.filter(is_campaigning) else {
         return Html::default();
     };
-    let voters = cx.state.voters_seen_by(store);
     let middle = (voters.len() as f64 - 1.0) / 2.0;
     let pip = |(at, voter): (usize, StoreId)| {
         let angle = (at as f64 - middle) * 0.26;
@@ -160,7 +157,7 @@ fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
                 cy={px(60.0 * angle::cos(angle))} />
         }
     };
-    voters.into_iter().enumerate().map(pip).collect()
+    voters.iter().copied().enumerate().map(pip).collect()
 }
 
 /// Whether a partition separates two stores.

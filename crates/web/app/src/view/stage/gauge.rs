@@ -1,7 +1,10 @@
 //! The gauge in the center of the stage. It shows the commit index and which voters have all
 //! committed entries.
 
-use types::{id::StoreId, raft::Term};
+use types::{
+    id::StoreId,
+    raft::{LogIndex, Term},
+};
 use yew::prelude::*;
 
 use crate::{
@@ -11,7 +14,8 @@ use crate::{
         geometry::{Geometry, Point},
     },
     view::{
-        context::{ViewContext, bool_attr, term_class},
+        context::{Ui, ViewContext, bool_attr, term_class},
+        memo::PureComponent,
         stage::joint,
     },
 };
@@ -45,39 +49,63 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     if let Some(progress) = cx.state.joint_progress() {
         return joint::render_gauge(cx, geometry, &progress);
     }
-    let commit = cx.state.commit_index();
-    let members = cx.state.voting_stores();
-    let middle = (members.len() as f64 - 1.0) / 2.0;
-    let size = gauge_scale(geometry);
-    let term = cx.state.leader().map_or(Term::ZERO, |leader| leader.term);
-    let pip = |(place, id): (usize, StoreId)| {
-        let x = (place as f64 - middle) * 25.0;
+    let voter = |id: StoreId| {
         // A member's store may be gone, or may not exist yet.
         let store = cx.state.store(id);
-        let holds = store.is_some_and(|store| cx.state.has_all_committed_entries(store));
-        let class = if holds { "q-p ok" } else { "q-p" };
+        (
+            id,
+            store.is_some_and(|store| cx.state.has_all_committed_entries(store)),
+        )
+    };
+    cx.memo(Gauge {
+        at,
+        size: gauge_scale(geometry),
+        commit: cx.state.commit_index(),
+        term: cx.state.leader().map_or(Term::ZERO, |leader| leader.term),
+        voters: cx.state.voting_stores().into_iter().map(voter).collect(),
+    })
+}
+
+#[derive(PartialEq)]
+struct Gauge {
+    at: Point,
+    size: f64,
+    commit: LogIndex,
+    term: Term,
+    /// Each voter, and whether it has all committed entries.
+    voters: Vec<(StoreId, bool)>,
+}
+
+impl PureComponent for Gauge {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let (at, size, commit, term) = (self.at, self.size, self.commit, self.term);
+        let middle = (self.voters.len() as f64 - 1.0) / 2.0;
+        let pip = |(place, &(id, holds)): (usize, &(StoreId, bool))| {
+            let x = (place as f64 - middle) * 25.0;
+            let class = if holds { "q-p ok" } else { "q-p" };
+            html! {
+                <g class={term_class(term)} data-testid="pip" data-store={id.get().to_string()}
+                    data-holds={bool_attr(holds)} transform={format!("translate({} 24)", px(x))}>
+                    <circle r="9.5" class={class} />
+                    <text class={if holds { "q-i ok" } else { "q-i" }} y="4">{ id.get() }</text>
+                </g>
+            }
+        };
+        let place = format!(
+            "translate({} {}) scale({})",
+            px(at.x),
+            px(at.y),
+            decimals(size, 2)
+        );
         html! {
-            <g class={term_class(term)} data-testid="pip" data-store={id.get().to_string()}
-                data-holds={bool_attr(holds)} transform={format!("translate({} 24)", px(x))}>
-                <circle r="9.5" class={class} />
-                <text class={if holds { "q-i ok" } else { "q-i" }} y="4">{ id.get() }</text>
+            <g class="quorum" data-testid="gauge" data-commit={commit.to_string()}
+                style={format!("--gs:{}", decimals(size, 2))}
+                transform={place}>
+                <text class="q-k" y="-26">{ cx.t("gauge-committed") }</text>
+                <text class="q-v" y="2">{ commit.get() }</text>
+                { for self.voters.iter().enumerate().map(pip) }
             </g>
         }
-    };
-    let place = format!(
-        "translate({} {}) scale({})",
-        px(at.x),
-        px(at.y),
-        decimals(size, 2)
-    );
-    html! {
-        <g class="quorum" data-testid="gauge" data-commit={commit.to_string()}
-            style={format!("--gs:{}", decimals(size, 2))}
-            transform={place}>
-            <text class="q-k" y="-26">{ cx.t("gauge-committed") }</text>
-            <text class="q-v" y="2">{ commit.get() }</text>
-            { for members.into_iter().enumerate().map(pip) }
-        </g>
     }
 }
 

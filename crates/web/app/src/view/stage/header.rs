@@ -2,7 +2,7 @@
 //! groups (islands), and the legend.
 
 use types::{
-    frame::{MessageFrame, ProcessStatus},
+    frame::ProcessStatus,
     id::StoreId,
     permission::Permission,
     raft::{MessageKind, Preset, Role},
@@ -21,9 +21,10 @@ use crate::{
     update::{Msg, NetworkMsg},
     view::{
         command_buttons,
-        context::{ViewContext, bool_attr, join_store_names},
+        context::{Ui, ViewContext, bool_attr, join_store_names},
         explanation,
         icons::{icon, role_icon},
+        memo::PureComponent,
         ruler::format_key_range,
         stage::joint,
     },
@@ -114,7 +115,7 @@ fn render_text_gauge(cx: ViewContext<'_>) -> Html {
 
 /// Renders the stage toolbar.
 pub fn render_toolbar(cx: ViewContext<'_>) -> Html {
-    let on = |tool| cx.state.partition.tool == tool;
+    let on = |tool| cx.state.stage.partition.tool == tool;
     html! {
         <div class="head-tools" role="toolbar" aria-label={cx.t("tools-label")}>
             if cx.state.setup.options.allows(Permission::Partition) {
@@ -130,9 +131,9 @@ pub fn render_toolbar(cx: ViewContext<'_>) -> Html {
 
 /// A click listener that dispatches `msg` and stops propagation, so that the stage does not also
 /// handle the click.
-pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent> {
+pub fn on_click<'a>(cx: impl Into<Ui<'a>>, msg: impl Into<Msg>) -> Callback<MouseEvent> {
     let msg = msg.into();
-    cx.send.reform(move |event: MouseEvent| {
+    cx.into().send.reform(move |event: MouseEvent| {
         event.stop_propagation();
         msg.clone()
     })
@@ -142,7 +143,7 @@ pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent
 /// voters are still in the configuration, so they affect the quorum size.
 pub fn render_wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let mark = |store: StoreId| {
-        let at = geometry.place(cx.state.ring.successor_of(store)?)?.at;
+        let at = geometry.place(cx.state.stage.ring.successor_of(store)?)?.at;
         let off = 44.0 * geometry.dial;
         Some(html! {
             <span class="gone" key={store.get()} data-testid="gone-voter"
@@ -238,83 +239,107 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
 
 /// Renders the legend for the stage's lines and shapes, with the number of messages in flight.
 pub fn render_legend(cx: ViewContext<'_>) -> Html {
-    let preset = cx.state.settings().preset;
-    let is_detailed = cx.state.should_show_details();
-    let count = |kinds: &[MessageKind]| {
-        cx.state.frame.as_ref().map_or(0, |frame| {
-            let fits = |kind: &MessageKind| kinds.contains(kind);
-            frame
-                .messages
-                .iter()
-                .filter(|message| message.region == frame.region.id && fits(&message.kind))
-                .count()
-        })
-    };
-    let kind = |class: &'static str, icon_name: &'static str, kinds: &[MessageKind]| {
-        html! {
-            <span>
-                <svg class={classes!("ln", class)} width="20" height="8" aria-hidden="true">
-                    <path d="M1 4H19" />
-                </svg>
-                { icon(icon_name) }
-                { explanation::glossary_term(cx, variants::message_key(kinds[0])) }
-                if is_detailed { <em>{ count(kinds) }</em> }
-            </span>
+    let frame = cx.state.frame.as_deref();
+    let stores = frame.map_or(&[][..], |frame| &frame.stores);
+    let (mut counts, mut others) = ([0; 5], 0);
+    for message in frame.iter().flat_map(|frame| &frame.messages) {
+        let mut kinds = LEGEND_ITEMS.iter().map(|(.., kinds)| kinds);
+        if frame.is_some_and(|frame| frame.region.id != message.region) {
+            others += 1;
+        } else if let Some(item) = kinds.position(|kinds| kinds.contains(&message.kind)) {
+            counts[item] += 1;
         }
-    };
-    let role = |role: Role| {
-        let name = explanation::glossary_term(cx, variants::role_key(role));
-        html! { <span>{ role_icon(role) }{ name }</span> }
-    };
-    let stores = cx.state.frame.iter().flat_map(|frame| &frame.stores);
-    let has_learners = stores.clone().any(is_learner);
-    let down = stores
-        .filter(|store| {
-            matches!(
-                store.life,
-                ProcessStatus::Crashed | ProcessStatus::Stopped(_)
-            )
-        })
-        .count();
-    html! {
-        <div class="head-legend">
-            <div class="lgd">
-                { kind("l-append", "append", &[
-                    MessageKind::Append, MessageKind::AppendResponse]) }
-                if preset != Preset::Mit6824 {
-                    { kind("l-heartbeat", "heartbeat", &[
-                        MessageKind::Heartbeat, MessageKind::HeartbeatResponse]) }
-                }
-                if preset == Preset::Etcd {
-                    { kind("l-vote is-pre", "vote", &[
-                        MessageKind::PreVote, MessageKind::PreVoteResponse]) }
-                }
-                { kind("l-vote", "vote", &[
-                    MessageKind::RequestVote, MessageKind::RequestVoteResponse]) }
-                { kind("l-snapshot", "snapshot", &[MessageKind::Snapshot]) }
-            </div>
-            <div class="lgd roles">
-                { render_other_region_message_count(cx) }
-                { role(Role::Leader) }{ role(Role::Follower) }{ role(Role::Candidate) }
-                if has_learners {
-                    <span>
-                        { icon("r-learner") }{ explanation::glossary_term(cx, "role-learner") }
-                    </span>
-                }
-                if preset == Preset::Etcd { { role(Role::PreCandidate) } }
-                if down > 0 { <span>{ icon("power") }{ cx.t("life-crashed") }</span> }
-            </div>
-        </div>
     }
+    let is_down = |life: &_| matches!(life, &ProcessStatus::Crashed | &ProcessStatus::Stopped(_));
+    cx.memo(Legend {
+        preset: cx.state.settings().preset,
+        counts: cx.state.should_show_details().then_some(counts),
+        others: frame
+            .filter(|frame| frame.regions.len() > 1)
+            .map(|_| others),
+        has_learners: stores.iter().any(is_learner),
+        has_crashed: stores.iter().any(|store| is_down(&store.life)),
+    })
 }
 
-/// Renders the number of in-flight messages that belong to regions other than the shown one.
-fn render_other_region_message_count(cx: ViewContext<'_>) -> Html {
-    let frame = cx.state.frame.as_ref();
-    let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
-        return Html::default();
-    };
-    let of_others = |message: &&MessageFrame| message.region != frame.region.id;
-    let count = frame.messages.iter().filter(of_others).count();
-    html! { <span><i class="ambi"></i>{ cx.t("legend-others") }<em>{ count }</em></span> }
+/// The CSS class, the icon and the message kinds of each line style in the legend.
+const LEGEND_ITEMS: [(&str, &str, &[MessageKind]); 5] = {
+    use MessageKind as Kind;
+    [
+        ("l-append", "append", &[Kind::Append, Kind::AppendResponse]),
+        (
+            "l-heartbeat",
+            "heartbeat",
+            &[Kind::Heartbeat, Kind::HeartbeatResponse],
+        ),
+        (
+            "l-vote is-pre",
+            "vote",
+            &[Kind::PreVote, Kind::PreVoteResponse],
+        ),
+        (
+            "l-vote",
+            "vote",
+            &[Kind::RequestVote, Kind::RequestVoteResponse],
+        ),
+        ("l-snapshot", "snapshot", &[Kind::Snapshot]),
+    ]
+};
+
+#[derive(PartialEq)]
+struct Legend {
+    preset: Preset,
+    /// The number of messages in flight for each of [`LEGEND_ITEMS`], if it is shown.
+    counts: Option<[usize; 5]>,
+    /// The number of messages in flight in other regions, or `None` if there is only one region.
+    others: Option<usize>,
+    has_learners: bool,
+    has_crashed: bool,
+}
+
+impl PureComponent for Legend {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let item = |index: usize| {
+            let (class, icon_name, kinds) = LEGEND_ITEMS[index];
+            let is_used = match kinds[0] {
+                MessageKind::Heartbeat => self.preset != Preset::Mit6824,
+                MessageKind::PreVote => self.preset == Preset::Etcd,
+                _ => true,
+            };
+            html! {
+                if is_used {
+                    <span>
+                        <svg class={classes!("ln", class)} width="20" height="8" aria-hidden="true">
+                            <path d="M1 4H19" />
+                        </svg>
+                        { icon(icon_name) }
+                        { explanation::glossary_term(cx, variants::message_key(kinds[0])) }
+                        if let Some(counts) = self.counts { <em>{ counts[index] }</em> }
+                    </span>
+                }
+            }
+        };
+        let role = |role: Role| {
+            let name = explanation::glossary_term(cx, variants::role_key(role));
+            html! { <span>{ role_icon(role) }{ name }</span> }
+        };
+        html! {
+            <div class="head-legend">
+                <div class="lgd">{ for (0..LEGEND_ITEMS.len()).map(item) }</div>
+                <div class="lgd roles">
+                    if let Some(count) = self.others {
+                        <span><i class="ambi"></i>{ cx.t("legend-others") }<em>{ count }</em></span>
+                    }
+                    { role(Role::Leader) }{ role(Role::Follower) }{ role(Role::Candidate) }
+                    if self.has_learners {
+                        <span>
+                            { icon("r-learner") }{ explanation::glossary_term(cx, "role-learner") }
+                        </span>
+                    }
+                    if self.preset == Preset::Etcd { { role(Role::PreCandidate) } }
+                    if self.has_crashed { <span>{ icon("power") }{ cx.t("life-crashed") }</span> }
+                </div>
+            </div>
+        }
+    }
 }

@@ -15,7 +15,7 @@ use crate::{
     },
     update::{Msg, NetworkMsg, RegionMsg},
     view::{
-        context::{ViewContext, bool_attr, join_store_names, term_class},
+        context::{Ui, ViewContext, bool_attr, join_store_names, term_class},
         explanation,
         stage::{gauge, header::on_click},
     },
@@ -68,7 +68,7 @@ pub fn render_voter_set_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html 
 /// is choosing voters, it reflects their selection. Otherwise, it reflects the configuration that
 /// the store has applied.
 pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
-    let joint = match cx.state.partition.tool {
+    let joint = match cx.state.stage.partition.tool {
         Tool::Voters => cx.state.shown_voters()?,
         Tool::Select | Tool::Partition => store_state::joint(cx.state.store(store)?)?.clone(),
     };
@@ -82,7 +82,8 @@ pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
 }
 
 /// A label for the majority that an entry lacks: of the old voters, of the new voters, or of both.
-pub fn missing_majority_label(cx: ViewContext<'_>, lacks: (bool, bool)) -> Option<String> {
+pub fn missing_majority_label<'a>(cx: impl Into<Ui<'a>>, lacks: (bool, bool)) -> Option<String> {
+    let cx = cx.into();
     let key = match lacks {
         (true, true) => "joint-both",
         (true, false) => VOTER_SET_KEYS[0],

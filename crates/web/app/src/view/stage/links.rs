@@ -16,7 +16,8 @@ use crate::{
     },
     update::Msg,
     view::{
-        context::{ViewContext, bool_attr},
+        context::{Ui, ViewContext, bool_attr},
+        memo::PureComponent,
         overlay::link,
         stage::dial::is_partitioned,
     },
@@ -65,7 +66,7 @@ pub fn render_links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let (mut lines, mut labels) = (Vec::new(), Vec::new());
     for (at, a) in stores.iter().enumerate() {
         for b in &stores[at + 1..] {
-            lines.push(render_link(cx, geometry, *a, *b));
+            lines.extend(Link::new(cx, geometry, *a, *b).map(|link| cx.memo(link)));
             labels.extend(render_override_labels(cx, geometry, *a, *b));
         }
     }
@@ -111,64 +112,90 @@ fn render_override_labels(
         .collect()
 }
 
-fn render_link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Html {
-    let Some((from, to)) = geometry.link_ends(a, b, 0.0) else {
-        return Html::default();
-    };
-    let cut = is_partitioned(cx, a, b);
-    let to_cut = cx.state.partition.tool == Tool::Partition
-        && cx.state.partition.far_side.contains(&a) != cx.state.partition.far_side.contains(&b);
-    let leads = [(a, b), (b, a)].into_iter().any(|(id, other)| {
-        cx.state.store(id).is_some_and(|store| {
-            store.peer.is_some()
-                && store.role == Role::Leader
-                && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
-                && cx.state.voters_seen_by(store).contains(&other)
+#[derive(PartialEq)]
+struct Link {
+    stores: (StoreId, StoreId),
+    ends: (Point, Point),
+    class: &'static str,
+    /// The blocked directions, as an attribute value.
+    lost: &'static str,
+    is_cut: bool,
+    can_change: bool,
+}
+
+impl Link {
+    fn new(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Option<Self> {
+        let ends = geometry.link_ends(a, b, 0.0)?;
+        let cut = is_partitioned(cx, a, b);
+        let to_cut = cx.state.stage.partition.tool == Tool::Partition
+            && cx.state.stage.partition.far_side.contains(&a)
+                != cx.state.stage.partition.far_side.contains(&b);
+        let leads = [(a, b), (b, a)].into_iter().any(|(id, other)| {
+            cx.state.store(id).is_some_and(|store| {
+                store.peer.is_some()
+                    && store.role == Role::Leader
+                    && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+                    && cx.state.voters_seen_by(store).contains(&other)
+            })
+        });
+        let down = [a, b].into_iter().any(|id| {
+            cx.state
+                .store(id)
+                .is_none_or(|store| !matches!(store.life, ProcessStatus::Up | ProcessStatus::Late))
+        });
+        let blocked = cx.state.blocked_links();
+        let there = blocked.contains(&(a, b));
+        let back = blocked.contains(&(b, a));
+        let class = match (cut, to_cut, down, leads) {
+            (true, ..) => "link is-cut",
+            _ if there || back => "link is-blocked",
+            (_, true, ..) => "link to-cut",
+            (_, _, true, _) => "link is-off",
+            (_, _, _, true) => "link is-lead",
+            _ => "link",
+        };
+        let lost = match (there, back) {
+            (true, true) => "both",
+            (true, false) => "there",
+            (false, true) => "back",
+            (false, false) => "",
+        };
+        let can_change = cx.state.stage.partition.tool == Tool::Select
+            && cx.state.watched.is_none()
+            && cx.state.setup.options.allows(Permission::Messages);
+        Some(Self {
+            stores: (a, b),
+            ends,
+            class,
+            lost,
+            is_cut: cut,
+            can_change,
         })
-    });
-    let down = [a, b].into_iter().any(|id| {
-        cx.state
-            .store(id)
-            .is_none_or(|store| !matches!(store.life, ProcessStatus::Up | ProcessStatus::Late))
-    });
-    let blocked = cx.state.blocked_links();
-    let there = blocked.contains(&(a, b));
-    let back = blocked.contains(&(b, a));
-    let class = match (cut, to_cut, down, leads) {
-        (true, ..) => "link is-cut",
-        _ if there || back => "link is-blocked",
-        (_, true, ..) => "link to-cut",
-        (_, _, true, _) => "link is-off",
-        (_, _, _, true) => "link is-lead",
-        _ => "link",
-    };
-    let lost = match (there, back) {
-        (true, true) => "both",
-        (true, false) => "there",
-        (false, true) => "back",
-        (false, false) => "",
-    };
-    let open = cx.send.reform(move |event: MouseEvent| {
-        event.stop_propagation();
-        let at = measure::pointer_position(&event);
-        Msg::Open(Overlay::LinkMenu(Links::Both(a, b), at.x, at.y))
-    });
-    let path = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
-    let can_change = cx.state.partition.tool == Tool::Select
-        && cx.state.watched.is_none()
-        && cx.state.setup.options.allows(Permission::Messages);
-    html! {
-        <>
-            if can_change {
-                <path class="link-hit" data-testid="link-hit" data-from={a.get().to_string()}
-                    data-to={b.get().to_string()} d={path.clone()} onclick={open} />
-            }
-            <path class={class} data-testid="link" data-from={a.get().to_string()}
-                data-to={b.get().to_string()} data-cut={bool_attr(cut)} data-lost={lost}
-                d={path} />
-            if lost == "there" { { render_arrow(to, from) } }
-            if lost == "back" { { render_arrow(from, to) } }
-        </>
+    }
+}
+
+impl PureComponent for Link {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        let ((a, b), (from, to), lost) = (self.stores, self.ends, self.lost);
+        let open = cx.send.reform(move |event: MouseEvent| {
+            event.stop_propagation();
+            let at = measure::pointer_position(&event);
+            Msg::Open(Overlay::LinkMenu(Links::Both(a, b), at.x, at.y))
+        });
+        let path = format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y));
+        html! {
+            <>
+                if self.can_change {
+                    <path class="link-hit" data-testid="link-hit" data-from={a.get().to_string()}
+                        data-to={b.get().to_string()} d={path.clone()} onclick={open} />
+                }
+                <path class={self.class} data-testid="link" data-from={a.get().to_string()}
+                    data-to={b.get().to_string()} data-cut={bool_attr(self.is_cut)}
+                    data-lost={lost} d={path} />
+                if lost == "there" { { render_arrow(to, from) } }
+                if lost == "back" { { render_arrow(from, to) } }
+            </>
+        }
     }
 }
 

@@ -28,11 +28,11 @@ use crate::{
 pub fn render_stage(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
     let is_split = !geometry.islands.is_empty();
-    let tool = cx.state.partition.tool;
+    let tool = cx.state.stage.partition.tool;
     let (is_partitioning, is_choosing) = (tool == Tool::Partition, tool == Tool::Voters);
     let crowded = geometry.places.len() > COMPACT_LAYOUT_THRESHOLD;
     let has_gauge = !is_split && !is_partitioning;
-    let is_drawing = cx.state.partition.line.is_some();
+    let is_drawing = cx.state.stage.partition.line.is_some();
     // Runs of the user's servers are always replays, so do not apply the style for past states.
     let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
     html! {

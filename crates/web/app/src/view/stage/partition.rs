@@ -31,7 +31,7 @@ pub fn render_side_shading(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let Some(line) = separating_line(cx) else {
         return Html::default();
     };
-    let far: Vec<StoreId> = cx.state.partition.far_side.iter().copied().collect();
+    let far: Vec<StoreId> = cx.state.stage.partition.far_side.iter().copied().collect();
     let corner = |at: &Point| format!("{},{}", px(at.x), px(at.y));
     let corners: Vec<String> = geometry
         .side_polygon(line, &far)
@@ -117,7 +117,7 @@ fn render_side_labels(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionL
 
 /// How many working links the partition would block.
 fn count_cut_links(cx: ViewContext<'_>) -> usize {
-    let is_far = |store: &StoreId| cx.state.partition.far_side.contains(store);
+    let is_far = |store: &StoreId| cx.state.stage.partition.far_side.contains(store);
     let (far, near): (Vec<_>, Vec<_>) = cx.state.stores().into_iter().partition(is_far);
     let whole = |a: StoreId| {
         near.iter()

@@ -6,6 +6,7 @@ use types::{
     action::CrashMoment,
     frame::{ProcessStatus, StoreFrame},
     id::StoreId,
+    raft::LogIndex,
     time::ClockRate,
 };
 use yew::prelude::*;
@@ -19,32 +20,109 @@ use crate::{
         is_alive,
         log::{Slot, slot},
         page::{Overlay, Tool},
-        store_state::is_learner,
+        store_state::{is_learner, without_timestamps},
         violation::Mark,
     },
     update::{Msg, StoreMsg},
     view::{
-        context::{ViewContext, bool_attr, store_id_attr, term_class},
+        context::{Ui, ViewContext, bool_attr, store_id_attr, term_class},
         icons::{icon, role_icon},
-        injected_bugs, ruler,
+        injected_bugs, lab,
+        memo::PureComponent,
+        ruler,
         stage::{dial::render_dial, joint},
     },
 };
 
 /// Renders a store's dial and card at the stage position given by `place`.
 pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
-    let id = place.store;
-    let frame = cx.state.store(id);
-    let far = cx.state.partition.far_side.contains(&id);
-    let selected = cx.state.selected == Some(id);
-    let mark = cx.state.store_mark(id);
+    let (state, id) = (cx.state, place.store);
+    let store = state.store(id);
+    let is_watched = state.watched.is_some();
+    let has_card = !geometry.room.small;
+    let has_chips = has_card && (!is_watched || state.scheduler_status().is_some());
+    let writes = &state.history.feed.writes;
+    let card = StoreCard {
+        place,
+        scale: geometry.dial,
+        width: geometry.card_width(place),
+        is_low: geometry.is_card_below_link(place),
+        is_compact: !has_card,
+        store: store.map(without_timestamps),
+        status: state.process_state(id),
+        voters: store.map_or_else(Vec::new, |store| state.voters_seen_by(store)),
+        voter_set: joint::voter_set_label(cx, id),
+        mark: state.store_mark(id),
+        violated_index: state.violated_index(),
+        tool: state.stage.partition.tool,
+        is_selected: state.stage.selected == Some(id),
+        is_far: state.stage.partition.far_side.contains(&id),
+        is_pressed: state.is_store_button_pressed(id),
+        is_watched,
+        shows_bug: !state.is_guessing_bug(),
+        is_in_memory: matches!(state.storage.disks, Some(protocol::DiskKind::Memory { .. })),
+        writes: writes.get(&id).into_iter().flatten().copied().collect(),
+        max_writes: writes.values().flatten().copied().fold(8, u32::max),
+        chips: store
+            .filter(|_| has_chips)
+            .map(|store| ruler::render_region_chips(cx, store)),
+        lab_notes: (is_watched || store.is_none())
+            .then(|| lab::render_store_notes(cx, id))
+            .flatten(),
+    };
+    cx.keyed_memo(id.get(), card)
+}
+
+#[derive(PartialEq)]
+pub(super) struct StoreCard {
+    pub(super) place: Place,
+    /// The scale factor of the dial.
+    pub(super) scale: f64,
+    /// The width of the card, in pixels.
+    width: f64,
+    is_low: bool,
+    /// Whether a short label replaces the card.
+    is_compact: bool,
+    /// The store's state, or `None` before the first frame.
+    pub(super) store: Option<StoreFrame>,
+    /// The process state, including the effect of pending actions.
+    pub(super) status: Option<ProcessStatus>,
+    /// The voters in the configuration of the store's peer.
+    pub(super) voters: Vec<StoreId>,
+    voter_set: Option<String>,
+    pub(super) mark: Option<Mark>,
+    violated_index: Option<LogIndex>,
+    tool: Tool,
+    pub(super) is_selected: bool,
+    is_far: bool,
+    is_pressed: bool,
+    /// Whether this is one of the user's own servers.
+    is_watched: bool,
+    shows_bug: bool,
+    is_in_memory: bool,
+    /// Samples of the disk writes per second, and the value of a full bar.
+    writes: Vec<u32>,
+    max_writes: u32,
+    chips: Option<Html>,
+    lab_notes: Option<Html>,
+}
+
+impl PureComponent for StoreCard {
+    fn render(&self, cx: Ui<'_>) -> Html {
+        render_button(cx, self)
+    }
+}
+
+fn render_button(cx: Ui<'_>, card: &StoreCard) -> Html {
+    let (place, frame, mark) = (card.place, card.store.as_ref(), card.mark);
+    let (id, far, selected) = (place.store, card.is_far, card.is_selected);
     let side = match place.side {
         Side::Right => "side-r",
         Side::TopRight => "side-tr",
         Side::Left => "side-l",
         Side::Below => "side-b",
     };
-    let low = geometry.is_card_below_link(place).then_some("is-low");
+    let low = card.is_low.then_some("is-low");
     let stop = |event: &MouseEvent| {
         event.stop_propagation();
         event.prevent_default();
@@ -62,14 +140,13 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
         stop(&event);
         Msg::Store(StoreMsg::CrashOrStart(id))
     });
-    let tool = cx.state.partition.tool;
     html! {
-        <button type="button" key={id.get()} data-testid="store"
+        <button type="button" data-testid="store"
             class={classes!("store", side, selected.then_some("is-sel"), far.then_some("is-far"),
                 mark.map(mark_css_class), low)}
             style={format!("transform:translate({}px,{}px);--ds:{};--card:{}px", px(place.at.x),
-                px(place.at.y), decimals(geometry.dial, 3), px(geometry.card_width(place)))}
-            aria-pressed={bool_attr(cx.state.is_store_button_pressed(id))}
+                px(place.at.y), decimals(card.scale, 3), px(card.width))}
+            aria-pressed={bool_attr(card.is_pressed)}
             data-store={id.get().to_string()} data-far={bool_attr(far)}
             data-mark={mark.map(mark_css_class)}
             data-role={frame.map(role_name)}
@@ -92,11 +169,11 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
                 store.writing.map(|cycle| cycle.to_string()).unwrap_or_default()
             })}
             onclick={pick} oncontextmenu={menu}
-            ondblclick={(tool == Tool::Select).then_some(on_double_click)}>
-            { render_dial(cx, id, frame, geometry.dial) }
-            { render_violation_entry(cx, frame) }
-            if geometry.room.small { { render_compact_label(cx, id, frame) } }
-            else { { render_card(cx, id, frame) } }
+            ondblclick={(card.tool == Tool::Select).then_some(on_double_click)}>
+            { render_dial(card) }
+            { render_violation_entry(frame, card.violated_index) }
+            if card.is_compact { { render_compact_label(cx, card) } }
+            else { { render_card(cx, card) } }
             { render_screen_reader_label(cx, frame) }
         </button>
     }
@@ -111,8 +188,7 @@ const fn mark_css_class(mark: Mark) -> &'static str {
 
 /// Renders the store's log entry at the index where the displayed violation occurred. The entry is
 /// colored by term, so that disagreeing stores stand out.
-fn render_violation_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
-    let index = cx.state.violated_index();
+fn render_violation_entry(store: Option<&StoreFrame>, index: Option<LogIndex>) -> Html {
     let Some(Slot::Entry(entry)) = store.zip(index).map(|(store, index)| slot(store, index)) else {
         return Html::default();
     };
@@ -133,7 +209,8 @@ fn role_name(store: &StoreFrame) -> &'static str {
 }
 
 /// The store's role in the shown region, or its process state if it is not running.
-pub(crate) fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
+pub(crate) fn role_label<'a>(cx: impl Into<Ui<'a>>, frame: Option<&StoreFrame>) -> String {
+    let cx = cx.into();
     match frame {
         None => cx.t("life-starting"),
         Some(store) if is_alive(&store.life) && store.peer.is_none() => cx.t("role-none"),
@@ -145,20 +222,23 @@ pub(crate) fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Str
 
 /// Renders the store's term as text for screen readers only. It follows the visible text in the
 /// button's accessible name, so that voice control users can still say what they see.
-fn render_screen_reader_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
+fn render_screen_reader_label(cx: Ui<'_>, frame: Option<&StoreFrame>) -> Html {
     let term = frame.map_or(0, |store| store.term.get());
     let text = cx.tr("store-term", [("term", term.to_string().into())]);
     html! { <span class="heard">{ text }</span> }
 }
 
 /// Renders the store's name and status below its dial. Small stages use this instead of the card.
-fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
+fn render_compact_label(cx: Ui<'_>, card: &StoreCard) -> Html {
+    let (id, frame) = (card.place.store, card.store.as_ref());
     let will_crash = frame.is_some_and(|store| store.crashes_at.is_some());
     html! {
         <span class="tag-under">
             <b>{ id.to_string() }</b>{ " " }{ role_label(cx, frame) }
             if let Some(store) = frame {
-                <span aria-hidden="true">{ injected_bugs::render_bug_badge(cx, store) }</span>
+                <span aria-hidden="true">
+                    if card.shows_bug { { injected_bugs::render_bug_badge(cx, store) } }
+                </span>
             }
             if let Some((class, text)) = frame.and_then(|store| fault_note(cx, store)) {
                 // Keep this label short: the full text for a scheduled crash would cover the dial.
@@ -166,8 +246,7 @@ fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFr
                     { if will_crash { cx.t("store-card-crash-planned") } else { text } }
                 </small>
             }
-            if let Some(store) = frame
-                .filter(|_| cx.state.store_mark(id) == Some(Mark::Difference)) {
+            if let Some(store) = frame.filter(|_| card.mark == Some(Mark::Difference)) {
                 <small>
                     { cx.t("store-card-last") }{ " " }<b>{ store.last.index.get() }</b>{ " " }
                     { cx.t("store-card-commit") }{ " " }<b>{ store.commit.get() }</b>
@@ -186,7 +265,8 @@ pub(crate) fn store_icon(store: &StoreFrame) -> Html {
     }
 }
 
-fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
+fn render_card(cx: Ui<'_>, card: &StoreCard) -> Html {
+    let (id, frame) = (card.place.store, card.store.as_ref());
     let alive = frame.is_some_and(|store| is_alive(&store.life));
     html! {
         <span class="store-card">
@@ -196,10 +276,10 @@ fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> 
                     if let Some(store) = frame.filter(|_| alive) { { store_icon(store) } }
                     if alive { { role_label(cx, frame) } }
                 </span>
-                if let Some((class, text)) = status_note(cx, frame) {
+                if let Some((class, text)) = status_note(cx, card) {
                     <span class={classes!("p-state", class)}>{ text }</span>
                 }
-                if let Some(text) = joint::voter_set_label(cx, id) {
+                if let Some(text) = card.voter_set.clone() {
                     <span class="p-state" data-testid="voter-of">{ text }</span>
                 }
             </span>
@@ -207,51 +287,42 @@ fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> 
                 <span class="p-idx" aria-hidden="true">
                     <span>{ cx.t("store-card-last") }{ " " }<b>{ store.last.index.get() }</b></span>
                     <span>{ cx.t("store-card-commit") }{ " " }<b>{ store.commit.get() }</b></span>
-                    if let Some(vote) = store.vote.filter(|_| cx.state.watched.is_some()) {
+                    if let Some(vote) = store.vote.filter(|_| card.is_watched) {
                         <span>{ cx.t("field-vote") }{ " " }<b>{ vote.to_string() }</b></span>
                     }
                 </span>
             }
-            // The disks of the user's servers are not tracked.
-            if let Some(store) = frame.filter(|_| cx.state.watched.is_none()) {
-                <span class="p-more" aria-hidden="true">
-                    { ruler::render_region_chips(cx, store) }
+            <span class="p-more" aria-hidden="true">
+                { card.chips.clone() }
+                // The disks of the user's servers are not tracked.
+                if let Some(store) = frame.filter(|_| !card.is_watched) {
                     { render_stop_reason(cx, store) }
-                    { injected_bugs::render_bug_badge(cx, store) }
-                    { render_disk_status(cx, store) }
-                </span>
-            } else {
-                <span class="p-more" aria-hidden="true">
-                    if let Some(store) = frame.filter(|_| cx.state.scheduler_status().is_some()) {
-                        { ruler::render_region_chips(cx, store) }
-                    }
-                    { crate::view::lab::render_store_notes(cx, id) }
-                </span>
-            }
+                    if card.shows_bug { { injected_bugs::render_bug_badge(cx, store) } }
+                    { render_disk_status(cx, card, store) }
+                }
+                { card.lab_notes.clone() }
+            </span>
         </span>
     }
 }
 
 /// The CSS class and the text of a note about an abnormal store state, or `None` if there is none.
-fn status_note(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static str, String)> {
-    let Some(store) = frame else {
+fn status_note(cx: Ui<'_>, card: &StoreCard) -> Option<(&'static str, String)> {
+    let Some(store) = &card.store else {
         return Some(("", cx.t("life-starting")));
     };
-    let life = cx
-        .state
-        .process_state(store.id)
-        .unwrap_or_else(|| store.life.clone());
+    let life = card.status.as_ref().unwrap_or(&store.life);
     let class = match life {
         ProcessStatus::Up => return fault_note(cx, store),
         ProcessStatus::Starting => "",
         ProcessStatus::Late | ProcessStatus::Paused => "warn",
         ProcessStatus::Crashed | ProcessStatus::Stopped(_) => "bad",
     };
-    Some((class, cx.t(variants::process_state_key(&life))))
+    Some((class, cx.t(variants::process_state_key(life))))
 }
 
 /// A note about a scheduled crash or, failing that, clock drift.
-fn fault_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
+fn fault_note(cx: Ui<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
     match store.crashes_at {
         Some(moment) => Some(("bad", cx.t(crash_trigger_key(moment)))),
         None => clock_note(cx, store),
@@ -268,7 +339,7 @@ const fn crash_trigger_key(moment: CrashMoment) -> &'static str {
 }
 
 /// A note about a slow or fast clock, or `None` if it runs at normal speed.
-fn clock_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
+fn clock_note(cx: Ui<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
     let ClockRate {
         numer: ahead,
         denom: of,
@@ -281,7 +352,7 @@ fn clock_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, 
     Some(("warn", cx.t(key)))
 }
 
-fn render_stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_stop_reason(cx: Ui<'_>, store: &StoreFrame) -> Html {
     let ProcessStatus::Stopped(stop) = &store.life else {
         return Html::default();
     };
@@ -289,7 +360,7 @@ fn render_stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! { <span class="p-stop" title={text.clone()}>{ text }</span> }
 }
 
-fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_disk_status(cx: Ui<'_>, card: &StoreCard, store: &StoreFrame) -> Html {
     if store.disk_full {
         return html! {
             <span class="p-disk is-full">
@@ -297,7 +368,7 @@ fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             </span>
         };
     }
-    if matches!(cx.state.disks, Some(protocol::DiskKind::Memory { .. })) {
+    if card.is_in_memory {
         return html! {
             <span class="p-disk ram">{ icon("memory") }<span>{ cx.t("disks-memory") }</span></span>
         };
@@ -306,7 +377,7 @@ fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class={classes!("p-disk", writing)}>
             { icon("disk") }
-            { render_write_rate_chart(cx, store.id) }
+            { render_write_rate_chart(&card.writes, card.max_writes) }
             <span>
                 { cx.tr("store-card-writes",
                     [("rate", store.writes_per_second.to_string().into())]) }
@@ -315,10 +386,7 @@ fn render_disk_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn render_write_rate_chart(cx: ViewContext<'_>, id: StoreId) -> Html {
-    let writes = &cx.state.feed.writes;
-    let samples = writes.get(&id).into_iter().flatten();
-    let most = writes.values().flatten().copied().fold(8, u32::max);
+fn render_write_rate_chart(samples: &[u32], most: u32) -> Html {
     let bar = |(at, sample): (usize, &u32)| {
         let height = 1.0 + 11.0 * f64::from(*sample) / f64::from(most);
         html! {
@@ -328,7 +396,7 @@ fn render_write_rate_chart(cx: ViewContext<'_>, id: StoreId) -> Html {
     };
     html! {
         <svg class="bars" width="44" height="12" aria-hidden="true">
-            { for samples.enumerate().map(bar) }
+            { for samples.iter().enumerate().map(bar) }
         </svg>
     }
 }
