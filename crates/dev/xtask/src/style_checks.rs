@@ -1,5 +1,5 @@
 //! Repository rules that no other tool checks: file and line lengths, lints required in the core
-//! crates, locale keys, unused CSS classes, and crate layering.
+//! crates, locale keys, unused CSS classes, crate layering, and dependency features.
 //!
 //! Each rule is a pure function over text with its own tests. One test applies all rules to the
 //! working tree, so `cargo test` finds every violation.
@@ -80,6 +80,7 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
         }
     }
     problems.extend(layering::find_problems()?);
+    problems.extend(crate::page::find_feature_mismatches()?);
     for name in CORE_CRATES {
         let dir = root.join("crates").join(name);
         let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();

@@ -6,6 +6,7 @@ mod minify;
 mod offline;
 mod raftkit;
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -137,6 +138,23 @@ fn cargo_build_command(profile: &str) -> Command {
 /// Returns the output directory of the release build.
 pub(crate) fn dist_dir() -> PathBuf {
     exec::root().join("dist")
+}
+
+/// Reports the page's dependencies that have different features in the WebAssembly tests. Each one
+/// makes the tests compile most of the page a second time.
+pub(crate) fn find_feature_mismatches() -> Result<Vec<String>> {
+    let list_features = |packages: &[&str]| -> Result<BTreeSet<String>> {
+        let mut tree = exec::cargo();
+        tree.args(["tree", "--target", WASM_TARGET, "--edges", "normal,build"]);
+        tree.args(["--prefix", "none", "--format", "{p} [{f}]"]);
+        let text = String::from_utf8(exec::run(tree.args(packages))?)?;
+        let lines = text.lines().map(|line| line.replace(" (*)", ""));
+        Ok(lines.collect())
+    };
+    let page = list_features(&["--package", "programs"])?;
+    let tests = list_features(&PROGRAM_AND_TEST_PACKAGE_ARGS)?;
+    let describe = |package| format!("{package}: enable the features that `tests` adds to it");
+    Ok(page.difference(&tests).map(describe).collect())
 }
 
 /// `cargo xtask build`: installs the missing tools, runs `trunk build --release` and adds the book.
