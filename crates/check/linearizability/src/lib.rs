@@ -79,7 +79,7 @@ mod tests;
 mod value;
 mod verdict;
 
-pub use live::{LiveHistory, LiveVerdict, MAX_PENDING, Unexplained};
+pub use live::{LiveHistory, LiveVerdict, Unexplained};
 pub use operation::{Action, History, HistoryError, MAX_OPERATIONS, Operation};
 pub use verdict::{Budget, KeyOrder, Report, Verdict};
 

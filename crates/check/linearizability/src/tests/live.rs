@@ -2,7 +2,8 @@
 
 use super::check_operations;
 use super::random::{Random, RandomHistory, inject_error};
-use crate::{Action, LiveHistory, LiveVerdict, MAX_PENDING, Operation, Verdict};
+use crate::live::{MAX_ABANDONED_BYTES, WRITE_OVERHEAD_BYTES};
+use crate::{Action, LiveHistory, LiveVerdict, Operation, Verdict};
 
 /// An operation's position, and whether the event is its return (`true`) or invocation (`false`).
 type Event = (usize, bool);
@@ -37,7 +38,7 @@ fn with_distinct_times(operations: &[Operation], events: &[Event]) -> Vec<Operat
     distinct
 }
 
-fn clear_response_fields(action: &Action) -> Action {
+pub(super) fn clear_response_fields(action: &Action) -> Action {
     match action.clone() {
         Action::Get { .. } => Action::Get { value: None },
         Action::CompareAndSet {
@@ -58,7 +59,21 @@ fn first_violation(
     is_fresh: bool,
     abandons: bool,
 ) -> Option<usize> {
-    let mut live = LiveHistory::new(is_fresh);
+    feed(
+        &mut LiveHistory::new(is_fresh),
+        operations,
+        events,
+        abandons,
+    )
+}
+
+/// Passes the events to `live`, and returns the index of the first that cannot be linearized.
+fn feed(
+    live: &mut LiveHistory,
+    operations: &[Operation],
+    events: &[Event],
+    abandons: bool,
+) -> Option<usize> {
     for (at, (number, returns)) in events.iter().enumerate() {
         let (id, operation) = (*number as u64, &operations[*number]);
         if *returns {
@@ -117,6 +132,52 @@ fn live_verdict_matches_offline_on_small_histories() {
         }
     }
     assert!(good > 1_500 && bad > 1_500, "{good} good, {bad} bad");
+}
+
+/// Longer histories exercise pruning and the merging of configurations.
+#[test]
+fn live_verdict_matches_offline_on_long_histories() {
+    let mut random = Random::new(11);
+    let (mut bad, mut missed) = (0, 0);
+    for round in 0..2_000 {
+        let shape = RandomHistory {
+            operations: 60,
+            clients: [2, 4, 16][round % 3],
+            keys: 1,
+            values: [4, 30, 1_000_000][round % 3],
+            lost: [0, 3][random.gen_below(2)],
+            max_pause: 2,
+            others: [0, 3, 10][random.gen_below(3)],
+        };
+        let mut operations = shape.generate(&mut random);
+        let events = sorted_events(&operations);
+        // Breaking ties between timestamps can make even this history non-linearizable.
+        let original = with_distinct_times(&operations, &events);
+        if is_linearizable(&original) {
+            let found = first_violation(&original, &events, false, true);
+            assert_eq!(found, None, "round {round}");
+        }
+        // Make one get return the value of a nearby get.
+        let is_get = |at: &usize| matches!(operations[*at].action, Action::Get { .. });
+        let gets: Vec<usize> = (0..operations.len()).filter(is_get).collect();
+        let victim = random.gen_below(gets.len());
+        let source = victim.saturating_sub(1 + random.gen_below(6));
+        operations[gets[victim]].action = operations[gets[source]].action.clone();
+        let distinct = with_distinct_times(&operations, &events);
+        let mut live = LiveHistory::new(true);
+        let found = feed(&mut live, &distinct, &events, round % 2 == 0);
+        if found.is_none() != is_linearizable(&distinct) {
+            // The only excuse is a response that had too many explanations.
+            let returned = events.iter().filter(|(_, returns)| *returns).count() as u64;
+            assert!(
+                found.is_none() && live.checked_count() < returned,
+                "round {round}"
+            );
+            missed += 1;
+        }
+        bad += usize::from(found.is_some());
+    }
+    assert!(bad > 300 && missed < 10, "{bad} found, {missed} missed");
 }
 
 #[test]
@@ -187,17 +248,31 @@ fn abandoned_put_is_retired_once_read() {
 }
 
 #[test]
-fn key_over_pending_limit_is_undecided_but_others_are_checked() {
+fn read_of_evicted_put_is_undecided() {
     let mut live = LiveHistory::new(true);
-    for id in 0..=MAX_PENDING as u64 {
+    let limit = MAX_ABANDONED_BYTES / WRITE_OVERHEAD_BYTES;
+    for id in 0..2 * limit as u64 {
         live.invoke(id, b"busy", put(&id.to_string()));
+        live.abandon(id);
     }
+    assert!(live.size() <= limit);
+    live.invoke(100_000, b"busy", get(None));
+    live.complete(100_000, &get(Some("0")));
     let key = b"busy".to_vec();
     assert_eq!(live.verdict(), &LiveVerdict::Undecided { key });
-    live.complete(3, &put("3"));
-    live.invoke(100, b"other", get(None));
-    live.complete(100, &get(Some("never written")));
+    live.invoke(100_001, b"other", get(None));
+    live.complete(100_001, &get(Some("never written")));
     assert!(matches!(live.verdict(), LiveVerdict::Broken(_)));
+}
+
+#[test]
+fn abandoned_gets_use_no_memory() {
+    let mut live = LiveHistory::new(true);
+    for id in 0..100 {
+        live.invoke(id, b"k", get(None));
+        live.abandon(id);
+    }
+    assert_eq!(live.size(), 1);
 }
 
 #[test]
@@ -214,13 +289,14 @@ fn detects_read_of_canceled_put() {
 }
 
 #[test]
-fn live_check_terminates_at_maximum_concurrency() {
+fn search_gives_up_on_many_identical_appends() {
     let mut live = LiveHistory::new(true);
-    for id in 0..MAX_PENDING as u64 - 1 {
-        live.invoke(id, b"k", put(&id.to_string()));
+    for id in 0..30 {
+        let value = b"x".to_vec();
+        live.invoke(id, b"k", Action::Append { value });
     }
     live.invoke(50, b"k", get(None));
-    live.complete(50, &get(Some("never written")));
+    live.complete(50, &get(Some(&"x".repeat(31))));
     assert_ne!(live.verdict(), &LiveVerdict::Linearizable);
 }
 

@@ -4,6 +4,7 @@ mod brute;
 mod costs;
 mod injected;
 mod live;
+mod live_load;
 mod random;
 mod recorded;
 mod recordings;

@@ -25,8 +25,10 @@ const MAX_RETAINED_OPERATIONS: usize = 1_024;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct HistoryChecker {
     live: LiveHistory,
-    /// Operations that may still receive a reply.
+    /// Operations that are waiting for a reply.
     open: BTreeMap<(ClientId, OperationId), OpenOperation>,
+    /// Operations that timed out but may still receive a reply.
+    abandoned: BTreeMap<(ClientId, OperationId), OpenOperation>,
     /// The most recently completed operations, in completion order, each with its
     /// [`OpenOperation::numbers`].
     completed: VecDeque<(Range<u64>, HistoryOp)>,
@@ -39,7 +41,6 @@ struct OpenOperation {
     /// The IDs of this operation in the linearizability checker, one for each key that it accesses.
     numbers: Range<u64>,
     placed: HistoryOp,
-    is_abandoned: bool,
 }
 
 impl HistoryChecker {
@@ -50,6 +51,7 @@ impl HistoryChecker {
         Self {
             live: LiveHistory::new(is_fresh),
             open: BTreeMap::new(),
+            abandoned: BTreeMap::new(),
             completed: VecDeque::new(),
             next: 0,
         }
@@ -93,7 +95,6 @@ impl HistoryChecker {
         let open = OpenOperation {
             numbers: first..self.next,
             placed,
-            is_abandoned: false,
         };
         self.open.insert((client, operation), open);
     }
@@ -105,25 +106,24 @@ impl HistoryChecker {
         let shown = MAX_FRAME_OPERATIONS as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));
         let old = (client, OperationId::ZERO)..=(client, oldest);
-        let evicted = self.open.extract_if(old, |_, open| open.is_abandoned);
-        evicted.for_each(drop);
+        self.abandoned.extract_if(old, |_, _| true).for_each(drop);
     }
 
     fn on_return(&mut self, id: (ClientId, OperationId), state: &OperationState) {
         let result = match state {
             OperationState::Open => return,
             OperationState::Unknown { .. } => {
-                if let Some(open) = self.open.get_mut(&id) {
-                    open.is_abandoned = true;
+                if let Some(open) = self.open.remove(&id) {
                     let numbers = open.numbers.clone();
                     numbers.for_each(|number| self.live.abandon(number));
+                    self.abandoned.insert(id, open);
                 }
                 return;
             }
             OperationState::Failed { .. } | OperationState::NeverSent { .. } => None,
             OperationState::Done { result, .. } => Some(result),
         };
-        let Some(open) = self.open.remove(&id) else {
+        let Some(open) = self.open.remove(&id).or_else(|| self.abandoned.remove(&id)) else {
             return;
         };
         match result {
@@ -165,7 +165,7 @@ impl HistoryChecker {
 
     fn violation_verdict(&self, unexplained: &Unexplained) -> HistoryVerdict {
         let find_operation = |number: &u64| {
-            let open = self.open.values();
+            let open = self.open.values().chain(self.abandoned.values());
             let open = open.map(|open| (&open.numbers, &open.placed));
             let completed = self.completed.iter();
             let completed = completed.map(|(numbers, placed)| (numbers, placed));
