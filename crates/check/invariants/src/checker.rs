@@ -27,7 +27,7 @@ pub struct ConvergenceInput<'a> {
 ///
 /// The cost of an observation is proportional to its entry count and the number of voters. Only a
 /// peer start takes time proportional to the log length. Entries are discarded once every peer has
-/// compacted them, both in memory and on disk.
+/// compacted them, both in memory and on disk, or has fallen far behind.
 ///
 /// Only the first [`Violation`] is meaningful, since later ones may be caused by it.
 #[derive(Debug, Clone, Default)]
@@ -222,6 +222,11 @@ impl Checker {
             counts.add(&group.counts());
         }
         counts
+    }
+
+    #[cfg(test)]
+    pub(crate) fn only_group(&self) -> &Group {
+        self.groups.values().next().expect("no group was observed")
     }
 
     fn on_down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {

@@ -28,6 +28,9 @@ use crate::replica::{Replica, Start};
 use crate::trace::{Trace, TraceStep, summarize};
 use crate::violation::CheckResult;
 
+/// Maximum number of compacted entries that are kept for a peer that is down or far behind.
+const MAX_LAG_ENTRIES: u64 = 4_096;
+
 /// A leadership transfer in progress.
 #[derive(Debug, Clone, Copy)]
 struct Transfer {
@@ -195,16 +198,18 @@ impl Group {
         Ok(())
     }
 
-    /// Discards entries that every peer has compacted, both in memory and on disk.
+    /// Discards entries that every peer has compacted, both in memory and on disk. A peer that is
+    /// down holds back at most [`MAX_LAG_ENTRIES`], or memory would grow until it restarts.
     fn discard_compacted_entries(&mut self) {
-        let dropped = |replica: &Replica| {
+        let (mut lowest, mut highest) = (u64::MAX, 0);
+        for replica in self.replicas.values() {
             let log = replica.log.truncated().index;
-            log.min(replica.disk.log.truncated().index)
-        };
-        if let Some(floor) = self.replicas.values().map(dropped).min() {
-            self.ledger.discard_below(floor);
-            self.applied.discard_below(floor);
+            let compacted = log.min(replica.disk.log.truncated().index).get();
+            (lowest, highest) = (lowest.min(compacted), highest.max(compacted));
         }
+        let floor = LogIndex::new(lowest.max(highest.saturating_sub(MAX_LAG_ENTRIES)));
+        self.ledger.discard_below(floor);
+        self.applied.discard_below(floor);
     }
 
     fn on_sent(&mut self, store: StoreId, message: &Message) -> CheckResult {
@@ -663,5 +668,27 @@ impl Group {
             self.transfers.remove(&to);
             self.counts.transfers_completed += 1;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::raft::EntryKind;
+
+    use super::*;
+    use crate::test_cluster::{TestCluster, index};
+
+    #[test]
+    fn stalled_peer_does_not_hold_back_the_ledger() {
+        let mut cluster = TestCluster::settled();
+        for _ in 0..MAX_LAG_ENTRIES + 100 {
+            cluster.append(1, EntryKind::Normal);
+        }
+        let last = cluster.write_entry(1, &[2], EntryKind::Normal);
+        cluster.compact(1);
+        let ledger = &cluster.checker.only_group().ledger;
+        assert!(ledger.is_discarded(index(last - MAX_LAG_ENTRIES - 1)));
+        assert!(!ledger.is_discarded(index(last - MAX_LAG_ENTRIES)));
+        cluster.restart(3);
     }
 }

@@ -7,8 +7,6 @@
 //! A retried read with the same ID is checked against the first request: a response that is recent
 //! enough for that request is correct.
 
-use std::collections::VecDeque;
-
 use types::id::{PeerId, StoreId};
 use types::raft::{LogIndex, ReadEvidence, ReadId, Term};
 use types::sorted::SortedMap;
@@ -18,14 +16,16 @@ use crate::quorum::is_quorum;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// Maximum number of tracked reads. Responses to evicted reads are not checked.
-const MAX_TRACKED_READS: usize = 1 << 16;
+/// Number of reads per generation. The last two generations are tracked, and responses to older
+/// reads are not checked. Dropping a generation at once keeps eviction cheap.
+const READS_PER_GENERATION: usize = 1_024;
 
 /// Tracks the group's commit index at the time each read was requested.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Reads {
     requested: SortedMap<(PeerId, ReadId), LogIndex>,
-    in_order: VecDeque<(PeerId, ReadId)>,
+    /// The previous generation of `requested`.
+    older: SortedMap<(PeerId, ReadId), LogIndex>,
     has_evicted: bool,
     /// The term and expiry time of each lease that has served a read.
     leases: SortedMap<StoreId, (Term, VirtualTime)>,
@@ -34,17 +34,18 @@ pub(crate) struct Reads {
 impl Reads {
     /// Records a read request. `commit` is the highest committed index of the group.
     pub(crate) fn on_request(&mut self, from: PeerId, id: ReadId, commit: LogIndex) {
-        if self.requested.contains_key(&(from, id)) {
+        if self.commit_at_request((from, id)).is_some() {
             return;
         }
-        self.requested.insert((from, id), commit);
-        self.in_order.push_back((from, id));
-        if self.in_order.len() > MAX_TRACKED_READS
-            && let Some(oldest) = self.in_order.pop_front()
-        {
-            self.requested.remove(&oldest);
-            self.has_evicted = true;
+        if self.requested.len() == READS_PER_GENERATION {
+            self.has_evicted |= !self.older.is_empty();
+            self.older = std::mem::take(&mut self.requested);
         }
+        self.requested.insert((from, id), commit);
+    }
+
+    fn commit_at_request(&self, read: (PeerId, ReadId)) -> Option<&LogIndex> {
+        self.requested.get(&read).or_else(|| self.older.get(&read))
     }
 
     /// Records that the leader of `term` served a lease read.
@@ -93,7 +94,7 @@ impl Reads {
             let message = format!("{}, a {:?}, answered a read", leader.peer, leader.role);
             return Err(leader.failure(Invariant::ReadSafety, index, message));
         }
-        match self.requested.get(&(from, id)) {
+        match self.commit_at_request((from, id)) {
             Some(commit) if index < *commit => {
                 let message = format!(
                     "read {} from {from} was confirmed at {index}, but {commit} was committed \
@@ -311,10 +312,11 @@ mod tests {
     #[test]
     fn oldest_tracked_reads_are_evicted_at_limit() {
         let mut reads = Reads::default();
-        for id in 0..=MAX_TRACKED_READS as u64 {
+        for id in 0..=2 * READS_PER_GENERATION as u64 {
             reads.on_request(peer(1), ReadId(id), index(1));
         }
-        assert_eq!(reads.requested.len(), MAX_TRACKED_READS);
-        assert!(reads.has_evicted && !reads.requested.contains_key(&(peer(1), ReadId(0))));
+        let is_tracked = |id| reads.commit_at_request((peer(1), ReadId(id))).is_some();
+        assert!(reads.has_evicted && !is_tracked(0));
+        assert!(is_tracked(READS_PER_GENERATION as u64));
     }
 }

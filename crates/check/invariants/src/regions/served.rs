@@ -15,6 +15,10 @@ use types::view::{Fact, FactBody};
 use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
 
+/// Maximum number of tracked requests. An isolated leader may never reply, so all requests are
+/// dropped at this limit, and their replies are not checked.
+const MAX_TRACKED_REQUESTS: usize = 4_096;
+
 /// Pending requests and the regions of each store.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RequestTracker {
@@ -49,6 +53,9 @@ impl RequestTracker {
             if is_repeated {
                 return;
             }
+        }
+        if self.tracked.len() == MAX_TRACKED_REQUESTS {
+            self.tracked.clear();
         }
         let tracked = TrackedRequest {
             region: request.region,
@@ -159,6 +166,17 @@ mod tests {
             id: request.id,
             result: Ok(CommandResult::Get { value }),
         }
+    }
+
+    #[test]
+    fn unanswered_requests_are_bounded() {
+        let mut served = RequestTracker::default();
+        let mut request = build_get_request("a", 1, None);
+        for seq in 0..=MAX_TRACKED_REQUESTS as u64 {
+            request.id.seq = seq;
+            served.on_request(S1, &request);
+        }
+        assert!(served.tracked.len() <= MAX_TRACKED_REQUESTS);
     }
 
     /// Returns a tracker for a store whose region was split at "m" in event 5.
