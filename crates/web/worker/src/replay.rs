@@ -27,17 +27,21 @@ use crate::{
 
 /// Maximum number of frames in the overview of a recording.
 const MAX_OVERVIEW_FRAMES: u64 = 400;
-/// Number of events between saves of the checker state. After each save, the conductor can discard
-/// the events that the saved state covers.
-const CHECKPOINT_INTERVAL_EVENTS: usize = 2_048;
+/// Minimum number of events between saves of the checker state. After each save, the conductor can
+/// discard the events that the saved state covers.
+const MIN_CHECKPOINT_EVENTS: usize = 2_048;
+/// Maximum number of events between saves, which bounds the conductor's buffer.
+const MAX_CHECKPOINT_EVENTS: usize = 16_384;
+/// A larger state is saved less often, so that saving costs about this many bytes per event.
+const CHECKPOINT_BYTES_PER_EVENT: usize = 16;
 /// Interval between progress reports, in real microseconds.
 const REPORT_INTERVAL_US: u64 = 200_000;
 
 const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
 thread_local! {
-    /// Number of events checked since the checker state was last saved.
-    static EVENTS_SINCE_CHECKPOINT: Cell<usize> = const { Cell::new(0) };
+    /// Number of events to check before the checker state is saved again.
+    static EVENTS_UNTIL_CHECKPOINT: Cell<usize> = const { Cell::new(MIN_CHECKPOINT_EVENTS) };
     static LAST_REPORT_US: Cell<u64> = const { Cell::new(0) };
 }
 
@@ -122,13 +126,16 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
     for event in events {
         checker.observe(event);
     }
-    let unsaved = EVENTS_SINCE_CHECKPOINT.get() + events.len();
-    let is_due = unsaved >= CHECKPOINT_INTERVAL_EVENTS;
-    EVENTS_SINCE_CHECKPOINT.set(if is_due { 0 } else { unsaved });
+    let left = EVENTS_UNTIL_CHECKPOINT.get().saturating_sub(events.len());
+    let saved = (left == 0).then(|| codec::encode(checker));
+    EVENTS_UNTIL_CHECKPOINT.set(saved.as_ref().map_or(left, |saved| {
+        let events = saved.len() / CHECKPOINT_BYTES_PER_EVENT;
+        events.clamp(MIN_CHECKPOINT_EVENTS, MAX_CHECKPOINT_EVENTS)
+    }));
     FromReplay::Checked {
         taken: events.len() as u64,
         check: checker.check(),
-        checker: is_due.then(|| codec::encode(checker).into()),
+        checker: saved.map(Into::into),
     }
 }
 
@@ -261,6 +268,11 @@ fn run_job(
     let playback = playback.as_mut().ok_or_else(|| ReplayError::Recording {
         reason: "no recording is open".to_owned(),
     })?;
+    // Nothing waits for a background catch-up, so it reports no progress.
+    playback.set_progress_callback(match job {
+        ReplayJob::Follow => |_| {},
+        _ => report_progress,
+    });
     match *job {
         ReplayJob::Replay(moment) => {
             seek(playback, moment_to_seek_goal(moment))?;

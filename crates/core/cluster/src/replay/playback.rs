@@ -121,6 +121,7 @@ pub struct Playback<N: Node> {
     setup: N::Setup,
     keyframes: BTreeMap<Cursor, Keyframe<N>>,
     current: Option<(Cursor, Keyframe<N>)>,
+    on_progress: fn(VirtualTime),
 }
 
 impl<N: Node> Playback<N> {
@@ -133,7 +134,13 @@ impl<N: Node> Playback<N> {
             setup,
             keyframes: BTreeMap::new(),
             current: None,
+            on_progress: |_| {},
         }
+    }
+
+    /// Sets a function that a long seek calls from time to time with the time it has reached.
+    pub const fn set_progress_callback(&mut self, on_progress: fn(VirtualTime)) {
+        self.on_progress = on_progress;
     }
 
     /// Appends later chunks to the recording (see [`Recording::append_chunks`]). Keyframes are
@@ -314,8 +321,9 @@ impl<N: Node> Playback<N> {
             };
             let is_due = last_keyframe_at
                 .is_none_or(|last_keyframe_at| now.since(last_keyframe_at) >= interval);
+            drop(replayer.conductor.take_history());
             if is_due && !replayer.conductor.is_round_open() {
-                drop(replayer.conductor.take_history());
+                (self.on_progress)(now);
                 replayer
                     .machines
                     .values_mut()

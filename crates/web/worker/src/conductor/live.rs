@@ -480,7 +480,7 @@ impl Live {
             let pending = self.conductor.pending_outputs();
             return self.track_pending_io(pending, real_us);
         }
-        self.forward_history_and_check_pause();
+        self.forward_history_and_check_pause(real_us);
         if self.clock.is_running() && self.frames.visible {
             self.replay.catch_up_if_due(real_us);
         }
@@ -540,11 +540,14 @@ impl Live {
 
     /// Forwards the client history to the replay worker. Pauses virtual time if the [`Run::Until`]
     /// condition is met or an invariant is violated, and reports a violation to the page.
-    fn forward_history_and_check_pause(&mut self) {
-        self.replay.append_history(self.conductor.take_history());
+    fn forward_history_and_check_pause(&mut self, real_us: u64) {
         if self.conductor.take_stop_event_reached() {
             self.apply_run_command(Run::Pause);
         }
+        let is_advancing =
+            self.is_advancing() && (self.is_violated || self.conductor.violation().is_none());
+        self.replay
+            .append_history(self.conductor.take_history(), real_us, is_advancing);
         let Some(violation) = self.conductor.violation().filter(|_| !self.is_violated) else {
             return;
         };

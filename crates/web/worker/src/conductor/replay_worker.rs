@@ -4,7 +4,7 @@
 use std::{collections::VecDeque, rc::Weak};
 
 use bytes::Bytes;
-use cluster::{History, HistoryEvent};
+use cluster::{History, HistoryEvent, UI_CLIENT};
 use port::Client;
 use protocol::{FromConductor, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::sorted::SortedSet;
@@ -16,7 +16,9 @@ use crate::wire::{FromReplay, JobRecording, ToReplay};
 
 /// Maximum number of client history events buffered for the replay worker. If the checker falls
 /// further behind, checking stops.
-const MAX_HISTORY_EVENTS: usize = 1 << 16;
+const MAX_HISTORY_EVENTS: usize = 1 << 18;
+/// How often a workload's history is sent to the worker, in real microseconds.
+const HISTORY_INTERVAL_US: u64 = 250_000;
 /// Number of worker failures after which history checking stops.
 const MAX_FAILURES: u32 = 3;
 
@@ -25,6 +27,12 @@ const MAX_FAILURES: u32 = 3;
 const FOLLOW_REQUEST_ID: RequestId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
 const FOLLOW_INTERVAL_US: u64 = 5_000_000;
+/// The worker stops following a run whose history events are closer together than this on average,
+/// in real microseconds. An operation has two events, so this is 125 operations per second.
+const MIN_FOLLOWED_EVENT_GAP_US: u64 = 4_000;
+/// Maximum size of the chunks buffered for the worker, in bytes. Beyond that, the next job reads
+/// the whole recording again.
+const MAX_BUFFERED_BYTES: usize = 2 << 20;
 
 /// Memory usage above which the replay worker evicts keyframes, in bytes.
 const MAX_MEMORY_BYTES: u32 = 150 << 20;
@@ -40,8 +48,11 @@ pub(super) struct ReplayWorker {
     recording: Loaded,
     /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
     file: Option<OtherRun>,
-    /// When the worker should next replay newly recorded events, in real microseconds.
+    /// When the worker should next replay newly recorded events, in real microseconds, or
+    /// `u64::MAX` if it no longer follows the run.
     follow_us: u64,
+    /// Number of history events since the worker last followed the run.
+    unfollowed_events: u64,
     /// Jobs waiting for the recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
     jobs: SortedSet<RequestId>,
@@ -57,6 +68,10 @@ pub(super) struct ReplayWorker {
     checked_count: usize,
     /// Whether a batch of events is being checked.
     is_checking: bool,
+    /// When the next batch of events is due, in real microseconds.
+    history_due_us: u64,
+    /// Whether unchecked events are merely waiting for the next batch, and are not reported.
+    is_on_schedule: bool,
     check: HistoryCheck,
 }
 
@@ -77,7 +92,9 @@ enum Loaded {
 struct NewChunks {
     /// Sequence number of the first chunk.
     next: u32,
-    chunks: Vec<Bytes>,
+    /// The concatenated chunks.
+    chunks: Vec<u8>,
+    count: u32,
 }
 
 impl NewChunks {
@@ -85,13 +102,10 @@ impl NewChunks {
     fn take_update(&mut self) -> JobRecording {
         let next = self.next;
         let chunks = std::mem::take(&mut self.chunks);
-        self.next += chunks.len() as u32;
+        self.next += std::mem::take(&mut self.count);
         match chunks.is_empty() {
             true => JobRecording::Known,
-            false => JobRecording::Continued {
-                next,
-                chunks: chunks.concat(),
-            },
+            false => JobRecording::Continued { next, chunks },
         }
     }
 }
@@ -107,6 +121,7 @@ impl ReplayWorker {
             recording: Loaded::None,
             file: None,
             follow_us: 0,
+            unfollowed_events: 0,
             queued: VecDeque::new(),
             jobs: SortedSet::new(),
             checker: None,
@@ -116,6 +131,8 @@ impl ReplayWorker {
             failures: 0,
             checked_count: 0,
             is_checking: false,
+            history_due_us: 0,
+            is_on_schedule: false,
             check: HistoryCheck::default(),
         }
     }
@@ -123,7 +140,9 @@ impl ReplayWorker {
     /// Returns the current result of the linearizability check.
     pub(super) fn history_check(&self) -> HistoryCheck {
         let mut check = self.check.clone();
-        check.behind = self.history.len().saturating_sub(self.checked_count) as u64;
+        if !self.is_on_schedule {
+            check.behind = self.history.len().saturating_sub(self.checked_count) as u64;
+        }
         let is_settled = matches!(check.verdict, HistoryVerdict::Broken(_));
         if !is_settled && (self.has_gap || self.failures >= MAX_FAILURES) {
             check.verdict = HistoryVerdict::Unchecked;
@@ -139,6 +158,9 @@ impl ReplayWorker {
     /// Periodically queues a job that replays newly recorded events, so that seeks can start from a
     /// nearby keyframe. Until the user first seeks, this does not start the worker. It also skips
     /// simulated clusters until then, because a page can embed many of them.
+    ///
+    /// Following doubles the cost of a run, so it stops under heavy load. It never resumes, because
+    /// replaying the backlog would block the linearizability check.
     pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
@@ -147,6 +169,12 @@ impl ReplayWorker {
         };
         let is_idle = self.jobs.is_empty() && self.queued.is_empty();
         if can_follow && is_idle && real_us >= self.follow_us {
+            let elapsed_us = real_us - self.follow_us + FOLLOW_INTERVAL_US;
+            if std::mem::take(&mut self.unfollowed_events) > elapsed_us / MIN_FOLLOWED_EVENT_GAP_US
+            {
+                self.follow_us = u64::MAX;
+                return;
+            }
             self.follow_us = real_us + FOLLOW_INTERVAL_US;
             self.enqueue(FOLLOW_REQUEST_ID, ReplayJob::Follow);
         }
@@ -187,7 +215,11 @@ impl ReplayWorker {
     /// worker has the preceding chunks.
     pub(super) fn buffer_chunk(&mut self, chunk: &Bytes) {
         if let Loaded::Reading(new) | Loaded::Own(new) = &mut self.recording {
-            new.chunks.push(chunk.clone());
+            new.chunks.extend_from_slice(chunk);
+            new.count += 1;
+        }
+        if matches!(&self.recording, Loaded::Own(new) if new.chunks.len() > MAX_BUFFERED_BYTES) {
+            self.recording = Loaded::None;
         }
     }
 
@@ -198,8 +230,12 @@ impl ReplayWorker {
 
     /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
     pub(super) fn mark_recording_loading(&mut self, next: u32) {
-        let chunks = Vec::new();
-        self.recording = Loaded::Reading(NewChunks { next, chunks });
+        let (chunks, count) = (Vec::new(), 0);
+        self.recording = Loaded::Reading(NewChunks {
+            next,
+            chunks,
+            count,
+        });
     }
 
     /// Dequeues the next job, if one can start now.
@@ -263,24 +299,36 @@ impl ReplayWorker {
         }
     }
 
-    /// Appends events to the client history and sends the unchecked ones to the worker.
+    /// Appends events to the client history and sends the unchecked ones to the worker. While
+    /// `is_advancing`, they are sent in batches, unless one belongs to the user's own operation.
     ///
     /// Only one batch is in flight at a time. Each response wakes the conductor, so without this
     /// limit the responses could pile up and delay messages from the page.
-    pub(super) fn append_history(&mut self, history: History) {
+    pub(super) fn append_history(&mut self, history: History, real_us: u64, is_advancing: bool) {
+        self.unfollowed_events += history.events.len() as u64;
         self.has_gap |= history.skipped > 0 || self.history.len() > MAX_HISTORY_EVENTS;
         if self.has_gap {
             self.history.clear();
             return;
         }
+        for event in &history.events {
+            let (HistoryEvent::Invoked { client, .. } | HistoryEvent::Returned { client, .. }) =
+                event;
+            if *client == UI_CLIENT {
+                self.history_due_us = 0;
+            }
+        }
         self.history.extend(history.events);
-        if self.is_checking
+        self.is_on_schedule = is_advancing && real_us < self.history_due_us;
+        if self.is_on_schedule
+            || self.is_checking
             || self.checked_count == self.history.len()
             || self.failures >= MAX_FAILURES
         {
             return;
         }
-        self.is_checking = true;
+        (self.is_checking, self.is_on_schedule) = (true, is_advancing);
+        self.history_due_us = real_us + HISTORY_INTERVAL_US;
         let events = self.history[self.checked_count..].to_vec();
         self.send(&ToReplay::History(events));
     }
