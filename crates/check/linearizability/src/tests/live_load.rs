@@ -105,7 +105,10 @@ fn stays_decided_and_small_under_load() {
             assert_eq!(load.live.verdict(), &LiveVerdict::Linearizable);
         }
         assert!(load.live.size() < 10_000, "{}", load.live.size());
-        assert!(load.live.checked_count() > 13_000);
+        // Ambiguous reads may be skipped. An unknown initial value makes all early reads ambiguous.
+        let expected = if is_fresh { 13_000 } else { 12_000 };
+        let checked = load.live.checked_count();
+        assert!(checked > expected, "only {checked} checked");
     }
 }
 
