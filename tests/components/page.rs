@@ -12,7 +12,7 @@ use app::{
 use app_logic::{
     commands::shortcuts::{self, Focus, KeyPress},
     i18n::{Lang, Locale},
-    state::{State, appearance::Theme, setup::Setup},
+    state::{State, appearance::Theme, geometry::Geometry, setup::Setup},
     update::{Effect, Event as PageEvent, Msg},
 };
 use js_sys::{Function, Promise, Reflect};
@@ -277,6 +277,11 @@ impl Page {
     /// Returns the virtual DOM of `view` for the current state, without mounting it.
     pub(crate) fn render(&self, view: impl FnOnce(ViewContext<'_>) -> Html) -> Html {
         self.model.borrow().render(view)
+    }
+
+    /// Returns the positions of the stores on the stage.
+    pub(crate) fn geometry(&self) -> Geometry {
+        self.model.borrow().state.geometry()
     }
 
     /// Takes the actions that the page has sent to the cluster.

@@ -59,6 +59,7 @@ region-voters = { $voters ->
    *[other] { $voters } voters
 }, quorum { $quorum }
 role-none = No peer
+legend-flow = Steady traffic
 legend-others = other regions
 ruler-title = Key space
 ruler-label = Regions by key

@@ -46,6 +46,7 @@ store-term = ，任期 { $term }
 region-all-keys = 所有键
 region-voters = { $voters } 个投票者，多数派 { $quorum }
 role-none = 无 Peer
+legend-flow = 持续流量
 legend-others = 其他 Region
 ruler-title = 键空间
 ruler-label = 按键排序的 Region

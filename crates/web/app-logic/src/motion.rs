@@ -4,29 +4,41 @@
 //! Frames arrive a few times per second. For each frame, the displayed time advances linearly to
 //! the frame's time. A frame contains every message delivered since the previous frame, so even
 //! messages with a short latency are visible.
+//!
+//! Redrawing the window is most of the cost of an idle page. While the stage shows nothing that a
+//! person could follow, the cluster is *steady*, and each frame is drawn once without animation.
 
 use std::{collections::HashMap, rc::Rc};
 use types::sorted::SortedMap;
 
 use types::{
     event::OutputId,
-    frame::{Frame, MessageFrame, StoreFrame},
+    frame::{Frame, MAX_FRAME_ARRIVALS, MAX_FRAME_FACTS, MessageFrame, ProcessStatus, StoreFrame},
     id::StoreId,
     time::VirtualTime,
 };
 
+use crate::flow::{Flows, Traffic};
+
 /// How long the animation of one frame lasts, in real milliseconds. This is longer than the
 /// interval between frames, so the animation does not stall.
 pub const FRAME_PLAYBACK_MS: f64 = 185.0;
+/// The interval between frame requests while the cluster is steady, in real milliseconds.
+pub const STEADY_FRAME_INTERVAL_MS: i32 = 330;
 /// Messages whose animation would be shorter than this many real milliseconds are drawn as a flash
 /// instead of a moving dot.
 const FLASH_MS: u64 = 100;
-/// Maximum number of messages drawn as moving dots. If there are more messages, they are drawn as
-/// flashes instead.
+/// Maximum number of messages drawn as moving dots. If there are more, the routine messages are
+/// drawn as flashes or flows, and so are the rare ones if they alone exceed the limit.
 const MAX_DOTS: usize = 40;
 /// Above this speed, in thousandths of real time, messages are shown as flashes instead of moving
 /// dots.
 const MAX_DOT_SPEED: u32 = 4_000;
+/// An election timer that has run for this many real milliseconds is worth animating. A timer that
+/// heartbeats reset sooner only jitters.
+const VISIBLE_TIMER_MS: u64 = 250;
+/// How long animation continues after the last thing worth following, in real milliseconds.
+const SETTLE_MS: f64 = 1_500.0;
 
 /// An interval of virtual time that is played at constant speed.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -96,6 +108,13 @@ pub struct Motion {
     timers: HashMap<StoreId, Timer>,
     play: Play,
     started_ms: f64,
+    flows: Flows,
+    /// The number of `flights` that are not routine traffic.
+    rare_count: usize,
+    /// The real time until which frames are animated.
+    animated_until_ms: f64,
+    /// The real time between the last two frames.
+    interval_ms: f64,
 }
 
 /// When an election timer started and when it is due.
@@ -112,6 +131,8 @@ impl Motion {
             self.remaining_interval(real_ms).from
         } else {
             self.flights.clear();
+            self.flows.clear();
+            self.wake(real_ms);
             frame.now
         };
         // Keep drawing earlier messages that arrive or are lost after `from`.
@@ -127,8 +148,76 @@ impl Motion {
             .collect();
         let (to, ms) = (frame.now, FRAME_PLAYBACK_MS);
         self.play = Play { from, to, ms };
+        let frame = Rc::clone(self.newest.insert(frame));
+        self.interval_ms = real_ms - self.started_ms;
         self.started_ms = real_ms;
-        self.newest = Some(frame);
+        self.update_flows(&frame, last.map_or(to, |last| last.now));
+        if self.has_motion_to_follow(&frame) {
+            self.wake(real_ms);
+        } else if self.is_steady() {
+            (self.play.from, self.play.ms) = (to, 0.0);
+        }
+    }
+
+    /// Counts the messages sent after `since` that would otherwise be drawn as flashes.
+    fn update_flows(&mut self, frame: &Frame, since: VirtualTime) {
+        let flights = self.flights.values();
+        self.rare_count = flights.filter(|flight| is_rare(&flight.message)).count();
+        for flight in self.flights.values() {
+            if !flight.is_lost && flight.message.sent > since && self.is_flash(&flight.message) {
+                self.flows.count(&flight.message, frame.region.id);
+            }
+        }
+        self.flows.advance(self.interval_ms);
+        if !frame.pace.running {
+            self.flows.clear();
+        }
+    }
+
+    fn has_motion_to_follow(&self, frame: &Frame) -> bool {
+        let speed = u64::from(frame.pace.requested_permille);
+        let is_timer_visible = |store: &StoreFrame| {
+            let is_old = |(started, _): Timer| frame.now.since(started) > VISIBLE_TIMER_MS * speed;
+            matches!(store.life, ProcessStatus::Up) && store.timer.is_some_and(is_old)
+        };
+        // Wait for a flash's delivery, so that heartbeats to a crashed store do not count.
+        let is_delivered_alone = |message| !self.is_in_flow(message);
+        !frame.pace.running
+            || speed < 1_000
+            || frame.stores.iter().any(is_timer_visible)
+            || self.dots(self.play).any(|dot| dot.message.held.is_none())
+            || frame.arrived.iter().any(is_delivered_alone)
+    }
+
+    /// Animates the next frames even if the cluster is steady, for example after a user action.
+    pub const fn wake(&mut self, real_ms: f64) {
+        self.animated_until_ms = real_ms + SETTLE_MS;
+    }
+
+    /// Whether the newest frame is drawn without animation, because there is nothing to follow.
+    #[must_use]
+    pub fn is_steady(&self) -> bool {
+        self.started_ms > self.animated_until_ms
+    }
+
+    /// Whether the next frame can wait for [`STEADY_FRAME_INTERVAL_MS`]. At the current rates, it
+    /// must stay well within its limits, or the timeline would have gaps.
+    #[must_use]
+    pub fn allows_slow_frames(&self) -> bool {
+        let fits = |count: usize, limit: usize| {
+            count as f64 * f64::from(STEADY_FRAME_INTERVAL_MS)
+                < 0.75 * limit as f64 * self.interval_ms
+        };
+        self.is_steady()
+            && self.newest.as_ref().is_some_and(|frame| {
+                fits(frame.facts.len(), MAX_FRAME_FACTS)
+                    && fits(frame.arrived.len(), MAX_FRAME_ARRIVALS)
+            })
+    }
+
+    #[must_use]
+    pub const fn flows(&self) -> &Flows {
+        &self.flows
     }
 
     pub fn reset(&mut self) {
@@ -161,18 +250,23 @@ impl Motion {
     }
 
     /// The messages sent after `since` that are drawn as flashes, ordered by id. Excludes lost
-    /// messages, which are marked separately.
+    /// messages, which are marked separately, and messages that are part of a flow.
     pub fn flashes(&self, since: VirtualTime) -> impl Iterator<Item = &MessageFrame> {
         let delivered = self.flights.values().filter(|flight| !flight.is_lost);
         let messages = delivered.map(|flight| &flight.message);
         let is_new = move |message: &&MessageFrame| message.sent > since;
         messages
             .filter(is_new)
-            .filter(|message| self.is_flash(message))
+            .filter(|message| self.is_flash(message) && !self.is_in_flow(message))
     }
 
-    /// Whether `message` is drawn as a brief flash instead of a moving dot. Always `false` while
-    /// virtual time is paused, so that the user can select the message.
+    fn is_in_flow(&self, message: &MessageFrame) -> bool {
+        let frame = self.newest.as_ref();
+        frame.is_some_and(|frame| self.flows.includes(message, frame.region.id))
+    }
+
+    /// Whether `message` is drawn as a flash or a flow instead of a moving dot. Always `false`
+    /// while virtual time is paused, so that the user can select the message.
     fn is_flash(&self, message: &MessageFrame) -> bool {
         let pace = self.newest.as_ref().map(|frame| &frame.pace);
         let Some(pace) = pace.filter(|pace| pace.running) else {
@@ -180,7 +274,12 @@ impl Motion {
         };
         let speed = pace.requested_permille.max(1);
         let travel_ms = message.due.since(message.sent) / u64::from(speed);
-        let is_crowded = speed > MAX_DOT_SPEED || self.flights.len() > MAX_DOTS;
+        let count = if is_rare(message) {
+            self.rare_count
+        } else {
+            self.flights.len()
+        };
+        let is_crowded = speed > MAX_DOT_SPEED || count > MAX_DOTS;
         is_crowded || (travel_ms < FLASH_MS && message.held.is_none())
     }
 
@@ -209,6 +308,11 @@ impl Motion {
         keyframes.push((1.0, fraction_at(started, due, play.to)));
         keyframes
     }
+}
+
+/// Whether `message` remains a dot when routine traffic crowds the stage.
+fn is_rare(message: &MessageFrame) -> bool {
+    message.held.is_some() || Traffic::of(message, message.region).is_none()
 }
 
 /// Identifies a message in flight. The flag is true for the second copy of a duplicated message.
@@ -247,7 +351,10 @@ pub fn snap_progress(progress: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use types::frame::{Held, HoldReason, LossReason, LostMessage};
+    use types::{
+        frame::{Held, HoldReason, LossReason, LostMessage},
+        raft::MessageKind,
+    };
 
     use super::*;
     use crate::state::tests::{frame, message};
@@ -262,6 +369,93 @@ mod tests {
         let mut frame = frame(now);
         frame.pace.requested_permille = 10;
         frame
+    }
+
+    /// The frame at `ms` of a cluster at 1× speed that has just delivered a heartbeat.
+    fn heartbeat_frame(ms: u32) -> Frame {
+        let now = u64::from(ms) * 1_000;
+        let mut frame = frame(now);
+        frame.arrived = vec![message(ms, now - 20_000, now - 5_000)];
+        for store in &mut frame.stores {
+            store.timer = Some((VirtualTime::new(now - 5_000), frame.now.plus(500_000)));
+        }
+        frame
+    }
+
+    /// Plays ten heartbeats per second for five seconds.
+    fn steady_motion() -> Motion {
+        let mut motion = Motion::default();
+        for ms in (100..=5_000).step_by(100) {
+            motion.push_frame(Rc::new(heartbeat_frame(ms)), ms.into());
+        }
+        motion
+    }
+
+    #[test]
+    fn fast_heartbeats_are_flow_without_animation() {
+        let motion = steady_motion();
+        assert!(motion.is_steady());
+        assert_eq!(motion.flows().lines().count(), 1);
+        assert_eq!(motion.flashes(VirtualTime::ZERO).count(), 0);
+        let play = motion.remaining_interval(5_000.0);
+        assert_eq!((play.from.get(), play.ms), (5_000_000, 0.0));
+    }
+
+    #[test]
+    fn heartbeat_to_crashed_store_does_not_resume_animation() {
+        let (mut motion, mut next) = (steady_motion(), heartbeat_frame(5_100));
+        next.messages = vec![message(1, 5_090_000, 5_110_000)];
+        next.messages[0].to = StoreId::new(3);
+        motion.push_frame(Rc::new(next), 5_100.0);
+        assert!(motion.is_steady());
+    }
+
+    #[test]
+    fn slow_frames_require_room_for_all_messages() {
+        let mut motion = steady_motion();
+        assert!(motion.allows_slow_frames());
+        let mut busy = heartbeat_frame(5_100);
+        busy.arrived = (0..99).map(|n| message(n, 5_080_000, 5_095_000)).collect();
+        motion.push_frame(Rc::new(busy), 5_100.0);
+        assert!(motion.is_steady() && !motion.allows_slow_frames());
+    }
+
+    #[test]
+    fn anything_to_follow_resumes_animation() {
+        let changes: [fn(&mut Frame); 6] = [
+            |frame| frame.arrived[0].kind = MessageKind::Append,
+            |frame| frame.arrived[0].kind = MessageKind::RequestVote,
+            |frame| frame.messages = vec![message(1, 5_050_000, 5_500_000)],
+            |frame| frame.stores[0].timer = Some((VirtualTime::new(4_800_000), frame.now)),
+            |frame| frame.pace.requested_permille = 500,
+            |frame| frame.pace.running = false,
+        ];
+        for (nth, change) in changes.into_iter().enumerate() {
+            let (mut motion, mut next) = (steady_motion(), heartbeat_frame(5_100));
+            change(&mut next);
+            motion.push_frame(Rc::new(next), 5_100.0);
+            let play = motion.remaining_interval(5_100.0);
+            assert_eq!(play.ms, FRAME_PLAYBACK_MS, "change {nth}");
+        }
+    }
+
+    #[test]
+    fn pause_replaces_flow_with_dots() {
+        let (mut motion, mut next) = (steady_motion(), frame(5_010_000));
+        next.pace.running = false;
+        next.messages = vec![message(1, 5_005_000, 5_020_000)];
+        motion.push_frame(Rc::new(next.clone()), 5_010.0);
+        assert_eq!(motion.flows().lines().count(), 0);
+        assert_eq!(visible_dots(&motion, 6_000.0), next.messages);
+    }
+
+    #[test]
+    fn vote_remains_dot_in_crowd() {
+        let (mut motion, mut crowded) = (Motion::default(), slow_frame(1_000_000));
+        crowded.messages = (0..99).map(|n| message(n, 990_000, 1_010_000)).collect();
+        crowded.messages[0].kind = MessageKind::RequestVote;
+        motion.push_frame(Rc::new(crowded.clone()), 0.0);
+        assert_eq!(visible_dots(&motion, 0.0), crowded.messages[..1]);
     }
 
     #[test]

@@ -11,4 +11,4 @@ pub mod animation;
 pub mod platform;
 pub mod view;
 
-use app_logic::{commands, i18n, motion, state, update};
+use app_logic::{commands, flow, i18n, motion, state, update};

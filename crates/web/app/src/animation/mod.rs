@@ -3,9 +3,10 @@
 //! Positions are functions of virtual time, computed by [`crate::motion`] and
 //! [`crate::state::geometry`]. For each frame from the cluster, the painter starts browser
 //! animations that end at that frame's time, so no script runs until the next frame arrives.
-//! Nothing is animated while virtual time is paused. The painter changes only nodes and attributes
-//! that no component renders.
+//! Nothing is animated while virtual time is paused or the cluster is steady. The painter changes
+//! only nodes and attributes that no component renders.
 
+mod flow_lines;
 mod message_shape;
 
 use std::collections::HashMap;
@@ -119,6 +120,12 @@ impl Scene {
         stops: &[(f64, f64)],
         text: impl Fn(f64) -> String,
     ) {
+        // A running animation wakes the compositor 60 times per second, even if nothing changes.
+        if let Some(&(_, last)) = stops.last()
+            && (self.span.ms <= 0.0 || stops.iter().all(|stop| stop.1 == last))
+        {
+            return set_attr(element, "style", &format!("{property}:{}", text(last)));
+        }
         let (at, values): (Vec<f64>, Vec<f64>) = stops.iter().copied().unzip();
         let values: Vec<String> = values.into_iter().map(text).collect();
         let values = [(property, values.as_slice())];
@@ -170,6 +177,7 @@ pub struct Painter {
     flashes: HashMap<(StoreId, StoreId), Flash>,
     /// The virtual time up to which sent messages have already triggered a flash.
     flashed: VirtualTime,
+    flow_lines: flow_lines::FlowLines,
     /// Message losses up to this time are hidden, because they happened while a lesson step was
     /// being prepared.
     prepared: VirtualTime,
@@ -213,13 +221,14 @@ impl Painter {
             .map_or(VirtualTime::ZERO, |frame| frame.now);
     }
 
-    /// Removes all drawn messages and flash lines from the DOM.
+    /// Removes all drawn messages, flashes and flows from the DOM.
     pub fn clear(&mut self) {
         let drawn = std::mem::take(&mut self.dots).into_values();
         let lost = std::mem::take(&mut self.lost).into_values();
         drawn.chain(lost).for_each(|drawn| drawn.group.remove());
         let flashes = std::mem::take(&mut self.flashes).into_values();
         flashes.for_each(|flash| flash.line.remove());
+        self.flow_lines.clear();
     }
 
     /// Starts the animations that lead from the virtual time shown at `real_ms` to the newest
@@ -238,6 +247,8 @@ impl Painter {
             span,
             playing: Vec::new(),
         };
+        // Without animations, separate compositor layers only add to the cost of each frame.
+        browser::set_root_attribute("data-steady", bool_attr(self.motion.is_steady()));
         update_clock(play.from);
         animate_timeline(&mut scene);
         if let Some(frame) = self.motion.newest_frame().cloned() {
@@ -265,17 +276,16 @@ impl Painter {
                 ""
             };
             let angle = |elapsed: f64| format!("rotate({}deg)", px(elapsed * 360.0));
-            let halves = insert_halfway_keyframe(&turns);
+            let mut halves = insert_halfway_keyframe(&turns);
             set_class(&first, &format!("d-arc{hot}"));
             scene.play(&first, "transform", &halves, |elapsed| {
                 angle(elapsed.min(0.5))
             });
             set_class(&second, &format!("d-arc{hot}"));
-            if turns.iter().any(|(_, elapsed)| *elapsed > 0.5) {
-                scene.play(&second, "transform", &halves, |elapsed| {
-                    angle((elapsed - 0.5).max(0.0))
-                });
+            for (_, elapsed) in &mut halves {
+                *elapsed = (*elapsed - 0.5).max(0.0);
             }
+            scene.play(&second, "transform", &halves, angle);
             set_class(&head, &format!("d-head{hot}"));
             scene.play(&head, "transform", &turns, angle);
         }
@@ -286,6 +296,11 @@ impl Painter {
         let (Some(layer), Some(geometry)) = (layer, self.geometry.clone()) else {
             return;
         };
+        if !self.reduced && self.flashed != frame.now {
+            self.flow_lines.step();
+        }
+        self.flow_lines
+            .paint(&layer, &geometry, self.motion.flows());
         self.paint_flashes(scene, &layer, &geometry);
         self.paint_in_flight_messages(scene, &layer, &geometry, frame);
         self.paint_lost_messages(scene, &layer, &geometry, frame);
@@ -471,9 +486,7 @@ impl Flash {
             stops.push((share, 1.0));
         }
         stops.push((1.0, self.brightness(begin_ms + ms)));
-        if stops.iter().any(|(_, light)| *light > 0.0) {
-            scene.play(&self.line, "opacity", &stops, |light| decimals(light, 2));
-        }
+        scene.play(&self.line, "opacity", &stops, |light| decimals(light, 2));
     }
 }
 
@@ -559,7 +572,7 @@ fn animate_timeline(scene: &mut Scene) {
     };
     let scale = number("data-scale").unwrap_or_default();
     let Some(origin) = number("data-origin").filter(|origin| origin.is_finite()) else {
-        return;
+        return set_attr(&background, "style", "");
     };
     let x = |shown: VirtualTime| (origin - shown.get() as f64) / 1e6 * scale;
     let (from, to) = (x(scene.play.from), x(scene.play.to));
@@ -578,14 +591,14 @@ fn animate_timeline(scene: &mut Scene) {
     });
 }
 
-/// Sets the classes of an element if they changed.
 fn set_class(element: &Element, classes: &str) {
-    if element.get_attribute("class").as_deref() != Some(classes) {
-        set_attr(element, "class", classes);
-    }
+    set_attr(element, "class", classes);
 }
 
-/// Sets an attribute, ignoring the error that only an invalid name can cause.
+/// Sets an attribute if it changed, because setting it can invalidate style and layout. Ignores the
+/// error that only an invalid name can cause.
 fn set_attr(element: &Element, name: &str, value: &str) {
-    let _ = element.set_attribute(name, value);
+    if element.get_attribute(name).as_deref() != Some(value) {
+        let _ = element.set_attribute(name, value);
+    }
 }

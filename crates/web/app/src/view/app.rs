@@ -18,7 +18,7 @@ use crate::{
     animation::Painter,
     commands::shortcuts::{self, Focus, KeyPress},
     i18n::{Locale, variants},
-    motion::FRAME_PLAYBACK_MS,
+    motion::{FRAME_PLAYBACK_MS, STEADY_FRAME_INTERVAL_MS},
     platform::{
         browser, embed::HostWindow, explain, focus, helper::Helper, hooks::Hooks, lab, measure,
         place, reveal::Revealed, touch, worker::Link,
@@ -417,6 +417,7 @@ impl App {
         let is_reduced = self.painter.prefers_reduced_motion();
         match is_full || (is_new && !is_reduced) {
             true => FAST_FRAME_INTERVAL_MS,
+            false if self.painter.motion.allows_slow_frames() => STEADY_FRAME_INTERVAL_MS,
             false if is_reduced => REDUCED_MOTION_INTERVAL_MS,
             false => FRAME_INTERVAL_MS,
         }
@@ -454,6 +455,7 @@ impl App {
         if by_user && sends {
             // Allow the next frame now, so that the user sees the action's result immediately.
             self.grant_frame_credit();
+            self.painter.motion.wake(browser::now_ms());
         }
     }
 

@@ -325,7 +325,18 @@ impl PureComponent for Legend {
         };
         html! {
             <div class="head-legend">
-                <div class="lgd">{ for (0..LEGEND_ITEMS.len()).map(item) }</div>
+                <div class="lgd">
+                    { for (0..LEGEND_ITEMS.len()).map(item) }
+                    // The longer variants of the legend have no room for this entry.
+                    if self.counts.is_none() && self.preset != Preset::Etcd {
+                        <span class="l-flow">
+                            <svg class="ln" width="20" height="8" aria-hidden="true">
+                                <path d="M1 4H18M13 1l5 3l-5 3" />
+                            </svg>
+                            { cx.t("legend-flow") }
+                        </span>
+                    }
+                </div>
                 <div class="lgd roles">
                     if let Some(count) = self.others {
                         <span><i class="ambi"></i>{ cx.t("legend-others") }<em>{ count }</em></span>
