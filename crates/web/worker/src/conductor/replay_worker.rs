@@ -425,3 +425,75 @@ fn send_replay_error(id: RequestId, error: ReplayError) {
     let result = Err(error);
     PAGE.send(&FromConductor::Replay { id, result });
 }
+
+#[cfg(test)]
+mod tests {
+    use types::{action::OperationId, frame::OperationState, id::ClientId, time::VirtualTime};
+
+    use super::*;
+
+    const WORKLOAD_CLIENT: ClientId = UI_CLIENT.plus(1);
+
+    /// A handle with a batch in flight, so that it never starts a web worker.
+    fn busy_worker() -> ReplayWorker {
+        let mut replay = ReplayWorker::new(Weak::new(), true, false);
+        replay.recording = Loaded::Own(NewChunks {
+            next: 0,
+            chunks: Vec::new(),
+            count: 0,
+        });
+        (replay.is_checking, replay.history_due_us) = (true, HISTORY_INTERVAL_US);
+        replay
+    }
+
+    fn history(client: ClientId, count: usize) -> History {
+        let at = VirtualTime::ZERO;
+        let event = HistoryEvent::Returned {
+            client,
+            operation: OperationId::new(1),
+            at,
+            state: OperationState::NeverSent { at },
+        };
+        History {
+            events: vec![event; count],
+            ..History::default()
+        }
+    }
+
+    #[test]
+    fn history_waits_only_for_a_running_workload() {
+        for (client, real_us, is_advancing, behind) in [
+            (WORKLOAD_CLIENT, 1, true, 0),
+            (WORKLOAD_CLIENT, HISTORY_INTERVAL_US, true, 3),
+            (WORKLOAD_CLIENT, 1, false, 3),
+            (UI_CLIENT, 1, true, 3),
+        ] {
+            let mut replay = busy_worker();
+            replay.append_history(history(client, 3), real_us, is_advancing);
+            let case = format!("{client} at {real_us} us, advancing: {is_advancing}");
+            assert_eq!(replay.history_check().behind, behind, "{case}");
+        }
+    }
+
+    #[test]
+    fn following_stops_permanently_under_heavy_load() {
+        let mut replay = busy_worker();
+        let mut real_us = 0;
+        for (operations_per_second, is_followed) in [(100, true), (200, false), (0, false)] {
+            let events = 2 * operations_per_second * FOLLOW_INTERVAL_US / 1_000_000;
+            replay.append_history(history(WORKLOAD_CLIENT, events as usize), real_us, true);
+            replay.catch_up_if_due(real_us);
+            assert_eq!(replay.queued.pop_front().is_some(), is_followed);
+            real_us += FOLLOW_INTERVAL_US;
+        }
+    }
+
+    #[test]
+    fn full_chunk_buffer_unloads_recording() {
+        let mut replay = busy_worker();
+        replay.buffer_chunk(&Bytes::from(vec![0; MAX_BUFFERED_BYTES]));
+        assert!(replay.has_recording());
+        replay.buffer_chunk(&Bytes::from_static(&[0]));
+        assert!(!replay.has_recording());
+    }
+}
