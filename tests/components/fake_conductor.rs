@@ -13,6 +13,8 @@ use types::{frame::Pace, settings::Settings};
 pub(crate) struct FakeConductor {
     pub(crate) sim: Simulation<Server>,
     pub(crate) pace: Pace,
+    /// The highest speed that frames report as reached, in thousandths of real time.
+    pub(crate) max_permille: u32,
     history: HistoryChecker,
     is_violated: bool,
 }
@@ -32,6 +34,7 @@ impl FakeConductor {
         Self {
             sim,
             pace,
+            max_permille: u32::MAX,
             history: HistoryChecker::new(true),
             is_violated: false,
         }
@@ -123,8 +126,9 @@ impl FakeConductor {
         }
         let mut frame = conductor.frame();
         frame.checks.history = self.history.check();
+        let reached = self.pace.requested_permille.min(self.max_permille);
         frame.pace = Pace {
-            actual_permille: self.pace.requested_permille * u32::from(self.pace.running),
+            actual_permille: reached * u32::from(self.pace.running),
             ..self.pace.clone()
         };
         let violated = violation.map(|violation| FromConductor::Violated(Box::new(violation)));

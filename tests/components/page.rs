@@ -303,6 +303,13 @@ impl Page {
         frame.expect("the cluster is open")
     }
 
+    /// Makes the following frames report a running cluster that reaches at most `permille`
+    /// thousandths of real time.
+    pub(crate) const fn limit_speed(&mut self, permille: u32) {
+        self.conductor.pace.running = true;
+        self.conductor.max_permille = permille;
+    }
+
     /// Executes an action without involving the views.
     pub(crate) async fn act(&mut self, action: Action) {
         let result = self.conductor.sim.act(action);

@@ -5,6 +5,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};
 
+/// Selects the graph title that reports why the workload is below the requested rate.
+const WARNING: &str = ".ld-name.is-warning";
+
 async fn click_in_workload_dialog(page: &mut Page, button: &str) {
     page.click(&by("cluster-menu")).await;
     page.click(&by("menu-workload")).await;
@@ -75,7 +78,6 @@ async fn graphs_show_percentiles_and_batch_size() {
 
 #[wasm_bindgen_test]
 async fn graphs_report_backpressure_without_quorum() {
-    const WARNING: &str = ".ld-name.is-warning";
     let mut page = Page::with_leader("").await;
     page.act(Action::Workload(Some(Workload::default()))).await;
     page.run_ms(2_000).await;
@@ -86,4 +88,16 @@ async fn graphs_report_backpressure_without_quorum() {
     page.run_until(|frame| frame.load.samples.last()?.has_backpressure().then_some(()))
         .await;
     assert!(page.text(WARNING).starts_with("backpressure"));
+}
+
+#[wasm_bindgen_test]
+async fn graphs_report_overload_until_speed_recovers() {
+    let mut page = Page::with_leader("").await;
+    page.act(Action::Workload(Some(Workload::default()))).await;
+    page.limit_speed(400);
+    page.run_ms(3_000).await;
+    assert!(page.text(WARNING).contains("cannot keep up"));
+    page.limit_speed(1_000);
+    page.run_ms(3_000).await;
+    assert!(!page.has_element(WARNING));
 }
