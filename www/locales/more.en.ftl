@@ -272,7 +272,7 @@ progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for
    *[other] The leader has sent { $snapshots }, and { $store } has not used them.
 }
 progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
-history-undecided-explained = This key has too many concurrent operations to check. Other keys are still checked.
+history-undecided-explained = A response for this key exceeded the limits of the check. Checking continues.
 history-unwatched-explained = The history is unavailable or too long to check.
 verdict-at = Invariant violated at { $at } s
 verdict-history = No ordering of operations explains the replies

@@ -409,8 +409,8 @@ pub enum HistoryVerdict {
     /// Some sequential order of the operations is consistent with all responses so far.
     #[default]
     Linearizable,
-    /// The check was inconclusive for this key, because too many operations were concurrent or the
-    /// search took too long. All other keys are linearizable.
+    /// The check was inconclusive for a response on this key, because the search took too long or a
+    /// timed-out write was dropped. No violation has been found.
     Undecided {
         /// The key's column family.
         cf: ColumnFamily,
