@@ -141,7 +141,8 @@ impl Ledger {
         }
     }
 
-    /// Discards all entries below `floor`, which every peer has compacted.
+    /// Discards all entries below `floor`. A peer that is far behind may still have them, in which
+    /// case they are not checked.
     pub(crate) fn discard_below(&mut self, floor: LogIndex) {
         while let Some(entry) = self.slots.first_entry() {
             if *entry.key() >= floor {

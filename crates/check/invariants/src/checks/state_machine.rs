@@ -36,7 +36,7 @@ impl AppliedHashes {
         self.by_index.contains_key(&index)
     }
 
-    /// Discards the hashes below `floor`, which no peer will apply again.
+    /// Discards the hashes below `floor`. A peer that applies those indexes later is not checked.
     pub(crate) fn discard_below(&mut self, floor: LogIndex) {
         if floor > self.floor {
             self.by_index.retain(|index, _| *index >= floor);

@@ -99,9 +99,8 @@ impl HistoryChecker {
         self.open.insert((client, operation), open);
     }
 
-    /// Drops timed-out operations that are far older than `newest`. The client no longer tracks
-    /// them, so no reply will be reported. The linearizability checker still treats them as
-    /// pending.
+    /// Drops timed-out operations that are far older than `newest`. A late reply to one of them is
+    /// ignored, and the linearizability checker still treats them as pending.
     fn evict_abandoned_operations(&mut self, client: ClientId, newest: OperationId) {
         let shown = MAX_FRAME_OPERATIONS as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));
