@@ -27,9 +27,12 @@ const MAX_FAILURES: u32 = 3;
 const FOLLOW_REQUEST_ID: RequestId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
 const FOLLOW_INTERVAL_US: u64 = 5_000_000;
-/// The worker stops following a run whose history events are closer together than this on average,
-/// in real microseconds. An operation has two events, so this is 125 operations per second.
-const MIN_FOLLOWED_EVENT_GAP_US: u64 = 4_000;
+/// Maximum number of history events in one interval for which the worker follows the run. An
+/// operation has two events, so this is 125 operations per second.
+const MAX_FOLLOWED_EVENTS: usize = 1_250;
+/// Maximum number of history events that the worker replays to resume following. A longer replay
+/// would block the linearizability check.
+const MAX_BACKLOG_EVENTS: usize = 1 << 16;
 /// Maximum size of the chunks buffered for the worker, in bytes. Beyond that, the next job reads
 /// the whole recording again.
 const MAX_BUFFERED_BYTES: usize = 2 << 20;
@@ -48,11 +51,12 @@ pub(super) struct ReplayWorker {
     recording: Loaded,
     /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
     file: Option<OtherRun>,
-    /// When the worker should next replay newly recorded events, in real microseconds, or
-    /// `u64::MAX` if it no longer follows the run.
+    /// When the worker should next replay newly recorded events, in real microseconds.
     follow_us: u64,
-    /// Number of history events since the worker last followed the run.
-    unfollowed_events: u64,
+    /// Number of history events in the current follow interval.
+    recent_events: usize,
+    /// Number of history events in the earlier intervals that the worker has not followed.
+    backlog_events: usize,
     /// Jobs waiting for the recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
     jobs: SortedSet<RequestId>,
@@ -121,7 +125,8 @@ impl ReplayWorker {
             recording: Loaded::None,
             file: None,
             follow_us: 0,
-            unfollowed_events: 0,
+            recent_events: 0,
+            backlog_events: 0,
             queued: VecDeque::new(),
             jobs: SortedSet::new(),
             checker: None,
@@ -159,8 +164,7 @@ impl ReplayWorker {
     /// nearby keyframe. Until the user first seeks, this does not start the worker. It also skips
     /// simulated clusters until then, because a page can embed many of them.
     ///
-    /// Following doubles the cost of a run, so it stops under heavy load. It never resumes, because
-    /// replaying the backlog would block the linearizability check.
+    /// Following doubles the cost of a run, so it is suspended under heavy load.
     pub(super) fn catch_up_if_due(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
@@ -169,14 +173,13 @@ impl ReplayWorker {
         };
         let is_idle = self.jobs.is_empty() && self.queued.is_empty();
         if can_follow && is_idle && real_us >= self.follow_us {
-            let elapsed_us = real_us - self.follow_us + FOLLOW_INTERVAL_US;
-            if std::mem::take(&mut self.unfollowed_events) > elapsed_us / MIN_FOLLOWED_EVENT_GAP_US
-            {
-                self.follow_us = u64::MAX;
-                return;
-            }
             self.follow_us = real_us + FOLLOW_INTERVAL_US;
-            self.enqueue(FOLLOW_REQUEST_ID, ReplayJob::Follow);
+            let recent = std::mem::take(&mut self.recent_events);
+            self.backlog_events = self.backlog_events.saturating_add(recent);
+            if recent <= MAX_FOLLOWED_EVENTS && self.backlog_events <= MAX_BACKLOG_EVENTS {
+                self.backlog_events = 0;
+                self.enqueue(FOLLOW_REQUEST_ID, ReplayJob::Follow);
+            }
         }
     }
 
@@ -305,7 +308,7 @@ impl ReplayWorker {
     /// Only one batch is in flight at a time. Each response wakes the conductor, so without this
     /// limit the responses could pile up and delay messages from the page.
     pub(super) fn append_history(&mut self, history: History, real_us: u64, is_advancing: bool) {
-        self.unfollowed_events += history.events.len() as u64;
+        self.recent_events = self.recent_events.saturating_add(history.events.len());
         self.has_gap |= history.skipped > 0 || self.history.len() > MAX_HISTORY_EVENTS;
         if self.has_gap {
             self.history.clear();
@@ -476,10 +479,12 @@ mod tests {
     }
 
     #[test]
-    fn following_stops_permanently_under_heavy_load() {
+    fn following_resumes_only_after_short_heavy_load() {
         let mut replay = busy_worker();
         let mut real_us = 0;
-        for (operations_per_second, is_followed) in [(100, true), (200, false), (0, false)] {
+        let short_load = [(100, true), (200, false), (0, true)];
+        let long_load = [(5_000, false), (5_000, false), (0, false)];
+        for (operations_per_second, is_followed) in [short_load, long_load].concat() {
             let events = 2 * operations_per_second * FOLLOW_INTERVAL_US / 1_000_000;
             replay.append_history(history(WORKLOAD_CLIENT, events as usize), real_us, true);
             replay.catch_up_if_due(real_us);
