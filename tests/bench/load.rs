@@ -25,6 +25,9 @@ const BROWSER_WARM_UP: Duration = Duration::from_secs(5);
 const WARM_UP: Duration = Duration::from_secs(3);
 /// The default duration of a measurement.
 const WINDOW: Duration = Duration::from_secs(8);
+/// The duration of a measurement at [`MODERATE_RATE`] or of the floor. It is long because IndexedDB
+/// does background work in bursts.
+const LONG_WINDOW: Duration = Duration::from_secs(20);
 /// Timeout for splits and for the checker, which are slow on an overloaded machine.
 const SLOW_TIMEOUT: Duration = Duration::from_secs(120);
 /// The pause between two clicks.
@@ -163,7 +166,7 @@ async fn measure_floor((session, server): &Browser, rate: u32) -> Result<Sample>
     page.eval_async::<Value>(START_FLOOR, &[json!(rate)])
         .await?;
     sleep(WARM_UP).await;
-    let sample = Sample::take(&page, GET_FLOOR_PROGRESS, WINDOW).await?;
+    let sample = Sample::take(&page, GET_FLOOR_PROGRESS, LONG_WINDOW).await?;
     page.eval::<Value>("window.relay.terminate()", &[]).await?;
     Ok(sample)
 }
@@ -192,6 +195,8 @@ pub(crate) async fn start_writes(page: &Page, rate: u32, keys: u32) -> Result<u3
 async fn stop_and_check(page: &Page) -> Result<bool> {
     page.eval_async::<bool>(TRY_ACTION, &[json!(Action::Workload(None))])
         .await?;
+    // Let the last operations finish and reach the checker.
+    sleep(WARM_UP).await;
     let checks: Value = until("the checker has caught up", SLOW_TIMEOUT, || {
         page.eval_async(GET_FINAL_CHECKS, &[])
     })
@@ -274,7 +279,7 @@ async fn measure_throughput() -> Result<()> {
         let mut figures = vec![cpu_percent("idle, CPU", idle.cpu)];
         start_writes(&page, MODERATE_RATE, Workload::default().keys).await?;
         sleep(WARM_UP).await;
-        let moderate = Sample::take(&page, GET_PROGRESS, WINDOW).await?;
+        let moderate = Sample::take(&page, GET_PROGRESS, LONG_WINDOW).await?;
         figures.extend(moderate.compare("200/s", &moderate_floor));
 
         let mut is_valid = true;
