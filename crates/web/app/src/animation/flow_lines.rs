@@ -38,12 +38,12 @@ impl FlowLines {
             };
             let path = MessagePath::new(ends);
             let kind = match flow.traffic {
-                Traffic::OtherRegions => "other",
-                Traffic::Heartbeats => "heartbeat",
-                Traffic::Requests => "append",
+                Traffic::OtherRegions => "k-other",
+                Traffic::Heartbeats => "k-heartbeat",
+                Traffic::Requests => "k-append",
             };
             markup.push_str(&format!(
-                "<g class=\"flow k-{kind} t{}\" data-testid=\"flow\" stroke-width=\"{}\" \
+                "<g class=\"flow {kind} t{}\" data-testid=\"flow\" stroke-width=\"{}\" \
                  transform=\"{}\"><path d=\"M0 0H{end}\"/>\
                  <path class=\"nose\" d=\"M{end} 0l-3 -6l14 6l-14 6Z\"/></g>",
                 flow.term.get() % 6,

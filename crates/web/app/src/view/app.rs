@@ -412,8 +412,9 @@ impl App {
     fn frame_interval_ms(&self, frame: &Frame) -> i32 {
         let is_new = frame.pace.real_ms < NEW_CLUSTER_AGE_MS && self.state.leader().is_none();
         let is_full = frame.facts_skipped > 0 || frame.arrived.len() == MAX_FRAME_ARRIVALS;
-        // A workload fills frames at any frame rate, so more frames would only cost more CPU.
-        let is_full = is_full && frame.load.running.is_none();
+        // Steady traffic is drawn as flows, so more frames would only cost more CPU.
+        let is_steady = frame.load.running.is_some() || self.painter.motion.is_steady();
+        let is_full = is_full && !is_steady;
         let is_reduced = self.painter.prefers_reduced_motion();
         match is_full || (is_new && !is_reduced) {
             true => FAST_FRAME_INTERVAL_MS,
