@@ -1,7 +1,7 @@
 //! Memoized components, which render only when their props or the translations change.
 //!
 //! Every Yew component type adds its own copy of the lifecycle code to the download, so all
-//! memoized components share the single Yew component [`Memo`].
+//! memoized components share the single Yew component `Memo`.
 
 use std::{any::Any, rc::Rc};
 
