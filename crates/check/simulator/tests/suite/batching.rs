@@ -40,6 +40,15 @@ fn throughput(sim: &mut Sim) -> u64 {
     frame(sim).load.done - before
 }
 
+/// Runs for a while, and returns whether messages then arrive only at multiples of `ms`.
+fn arrives_every(sim: &mut Sim, ms: u64) -> bool {
+    sim.run_ms(500);
+    frame(sim);
+    sim.run_ms(200);
+    let arrived = frame(sim).arrived;
+    !arrived.is_empty() && arrived.iter().all(|it| it.due.get() % (ms * 1_000) == 0)
+}
+
 #[test]
 fn disk_writes_do_not_grow_with_request_rate() {
     for per_second in [200, 5_000] {
@@ -65,32 +74,21 @@ fn enough_sessions_sustain_a_heavy_workload() {
 
 #[test]
 fn messages_are_batched_only_during_a_heavy_workload() {
-    let is_batched = |sim: &mut Sim| {
-        sim.run_ms(500);
-        frame(sim);
-        sim.run_ms(200);
-        let arrived = frame(sim).arrived;
-        arrived.iter().all(|it| it.due.get() % 25_000 == 0)
-    };
     let (mut sim, _) = start(Preset::TinyKv, writes(50));
-    assert!(is_batched(&mut sim));
+    assert!(arrives_every(&mut sim, 25));
     act(&mut sim, Action::Workload(Some(writes(20))));
-    assert!(!is_batched(&mut sim));
+    assert!(!arrives_every(&mut sim, 25));
     act(&mut sim, Action::Workload(Some(writes(50))));
     act(&mut sim, Action::Workload(None));
-    assert!(!is_batched(&mut sim));
+    assert!(!arrives_every(&mut sim, 25));
 }
 
 #[test]
-fn batching_does_not_cause_elections_with_short_ticks() {
-    let (mut sim, leader) = start(Preset::TinyKv, writes(200));
-    change_setting(&mut sim, "latency_ms_min", 1);
-    change_setting(&mut sim, "latency_ms_max", 1);
-    sim.run_ms(200);
-    let term = peer(&sim, leader).hard_state.term;
-    change_setting(&mut sim, "tick_ms", 1);
-    sim.run_ms(1_000);
-    assert_eq!(peer(&sim, leader).hard_state.term, term);
+fn batch_interval_shrinks_with_tick() {
+    let (mut sim, _) = start(Preset::TinyKv, writes(200));
+    change_setting(&mut sim, "tick_ms", 20);
+    assert!(arrives_every(&mut sim, 10));
+    assert!(!arrives_every(&mut sim, 25));
 }
 
 /// Raft waits for every write, and the keys are too few to force a flush.
