@@ -16,7 +16,7 @@
       const { transform, opacity } = getComputedStyle(element);
       Object.assign(to[i].style, { transform, opacity });
     });
-    const tools = ".head-tools, .past-bar, .heal, .dk-head .btn, .dk-head .ib";
+    const tools = ".past-bar, .heal, .dk-head :is(.btn, .ib, .in)";
     copy.querySelectorAll(tools).forEach((tool) => tool.remove());
     // A sandboxed iframe cannot read linked styles.
     const sheets = [...document.styleSheets].filter((sheet) => !sheet.href || origin !== "null");

@@ -57,7 +57,8 @@ async fn run_store_command(
             };
             page.click(&store_selector(id)).await;
             page.click(&by(tab)).await;
-            page.click(&by(&format!("{prefix}-{command}"))).await;
+            let button = by(&format!("{prefix}-{command}"));
+            page.click(&format!("{} {button}", by("inspector"))).await;
         }
         Menu => {
             page.fire_event(&store_selector(id), "contextmenu").await;
@@ -74,6 +75,10 @@ async fn run_store_command(
 /// Runs a command that targets no store, and returns the actions that the page sent.
 async fn run_global_command(page: &mut Page, command: &str, input: Input) -> Vec<Action> {
     match input {
+        Button if command == "add-store" => {
+            page.click(&by("do-membership")).await;
+            page.click(&by("menu-add-store")).await;
+        }
         Button => page.click(&by(&format!("do-{command}"))).await,
         Menu => {
             let menu = match command {
@@ -341,6 +346,9 @@ async fn voter_change_pauses_in_joint_consensus() {
     };
     assert!(has_voter("joint-old", removed) && !has_voter("joint-new", removed));
     assert!(has_voter("joint-new", SPARE_STORE) && !has_voter("joint-old", SPARE_STORE));
+    let field = |id| page.data_attr(&format!("[data-field='{id}']"), "value");
+    assert_eq!(field("outgoing"), "S1 S2 S3");
+    assert!(field("voters").contains("S4") && !field("voters").contains(&removed.to_string()));
 
     page.wait_for_store(removed, |store| store.peer.is_none())
         .await;

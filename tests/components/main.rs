@@ -19,6 +19,7 @@ mod lessons;
 mod memo;
 mod message_menu;
 mod network;
+mod operations;
 mod regions;
 mod stage;
 mod store_state;

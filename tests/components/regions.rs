@@ -63,15 +63,19 @@ async fn split_form_adds_region_to_key_space() {
 }
 
 #[wasm_bindgen_test]
-async fn key_space_appears_with_second_region() {
+async fn first_split_adds_no_scheduler_controls() {
     let mut page = mount_with_keys("").await;
-    assert!(!page.has_element(&by("ruler")) && !page.has_element(&by("scheduler")));
+    assert!(page.has_element(&by("ruler")) && !page.has_element(&by("scheduler")));
     for key in ["s", "m", "Enter"] {
         page.press(key).await;
     }
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);
-    assert!(page.has_element(&by("scheduler")));
+    assert!(!page.has_element(&by("scheduler")) && page.has_element(".is-calm"));
+
+    page.click(&by("region-menu")).await;
+    page.click(&by("scheduler-menu")).await;
+    assert!(page.has_element(&by("menu-balance")));
 }
 
 #[wasm_bindgen_test]

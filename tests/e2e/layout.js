@@ -128,7 +128,7 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   }
 }
 // Controls, icons, and panels on the stage hide what is below them.
-const OPAQUE_ELEMENTS = 'button, input, select, a[href], .ic, .isl-label, .head-tools';
+const OPAQUE_ELEMENTS = 'button, input, select, a[href], .ic, .isl-label';
 for (const element of document.querySelectorAll(OPAQUE_ELEMENTS)) {
   if (element.closest('.store') || !element.checkVisibility(VISIBILITY_OPTIONS)) continue;
   const part = visiblePart(element, element.getBoundingClientRect());

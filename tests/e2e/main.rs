@@ -25,6 +25,7 @@ mod lessons;
 mod links;
 mod message_commands;
 mod offline;
+mod operations;
 mod own_log;
 mod own_raft;
 mod own_raft_bugs;

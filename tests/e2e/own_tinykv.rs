@@ -96,6 +96,6 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.click(&by("do-add-peer")).await?;
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;
-    page.click(&by("split-apply")).await?;
+    page.click(&by("split-half")).await?;
     wait_for_text(page, "ruler", "shape").await
 }

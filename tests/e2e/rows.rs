@@ -176,7 +176,10 @@ pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
 /// Selects a region by clicking it in the key space.
 pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
     let segment = by("region").with("region", &region.get().to_string());
-    page.click(&segment).await?;
+    // A click on the region that is already shown would split it.
+    if page.frame().await?.region.id != region {
+        page.click(&segment).await?;
+    }
     page.wait_for_frame("the chosen region is shown", |frame| {
         (frame.region.id == region).then_some(())
     })

@@ -142,10 +142,10 @@ async fn visit_all_states(
     page.click(&by("settings-open")).await?;
     page.find(&by("dialog")).await?;
     visit("settings", ".dialog").await?;
-    // Show the key space and the scheduler, so that their menus can be opened.
+    // Show the scheduler and the counters, which make the page as crowded as it gets.
     page.click(&by("details")).await?;
     press(page, ESCAPE).await?;
-    for menu in ["cluster-menu", "region-menu", "until-menu"] {
+    for menu in ["cluster-menu", "region-menu", "until-menu", "do-membership"] {
         page.click(&by(menu)).await?;
         page.find(&by("menu")).await?;
         visit(menu, ".menu").await?;
@@ -242,7 +242,10 @@ async fn visit_fault_states(
     visit("message menu", ".menu").await?;
     press(page, ESCAPE).await?;
     let term = page.wait_for_leader().await?.term;
-    for key in ["p", "1", "2"] {
+    page.click(&by("do-partition")).await?;
+    page.find(&by("partition-apply")).await?;
+    visit("default partition", ".stage").await?;
+    for key in ["1", "2"] {
         press(page, key).await?;
     }
     page.find(&by("partition-apply")).await?;
@@ -453,6 +456,26 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
             issues.extend(found.into_iter().map(|issue| format!("{panel}: {issue}")));
         }
         assert_no_issues(issues)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn split_controls_pass_axe_and_fit_all_windows() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&theme=light&scheduler=on").await?;
+        page.wait_for_leader().await?;
+        page.put("apple", "red").await?;
+        wait_for_deferred_files(&page, "more").await?;
+        page.click(&by("do-split")).await?;
+        page.find(&by("split-half")).await?;
+        page.pause().await?;
+        audit_page(&page, fixture.kind, "split form").await?;
+        page.click(&by("split-apply")).await?;
+        page.play().await?;
+        page.find(&by("region").with("start", "m")).await?;
+        page.pause().await?;
+        audit_page(&page, fixture.kind, "two regions").await
     })
     .await
 }

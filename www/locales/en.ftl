@@ -62,7 +62,7 @@ role-none = No peer
 legend-flow = Steady traffic
 legend-others = other regions
 ruler-title = Key space
-ruler-label = Regions by key
+ruler-label = Regions by key. Press Enter to split.
 ruler-menu = Region menu
 ruler-count = { $count ->
     [one] 1 region
@@ -71,6 +71,7 @@ ruler-count = { $count ->
 ruler-limit = size limit { $size }
 ruler-region = { $region }, keys { $start } to { $end }, leader { $leader }, epoch { $epoch }
 ruler-no-leader = no leader
+ruler-split = click to split
 scheduler-title = Scheduler
 scheduler-name = the scheduler
 scheduler-none = none
@@ -124,9 +125,9 @@ message-wake-up = Wake-up
 message-yes = granted
 message-no = refused
 message-now = election
-tools-label = Tools
+tools-label = Operations
 tool-select = Select
-tool-partition = Draw a partition
+tool-partition = Partition
 tool-heal = Heal
 island-name = Group { $letter }
 fate-quorum = quorum · { $votes } of { $voters } voters
@@ -159,6 +160,10 @@ menu-not-open = the cluster is not open yet
 region-here = { $region } on this store
 region-lead = Transfer leadership here
 region-campaign = Start an election
+region-snapshot = Snapshot
+region-compact = Compact
+region-membership = Membership
+region-split = Split
 menu-new-cluster = New cluster
 
 # Client
@@ -203,6 +208,8 @@ timeline-smaller = Zoom out
 timeline-larger = Zoom in
 timeline-live = Live
 timeline-end = End
+timeline-filter = Filter by message type
+timeline-all-messages = all messages
 why-ask = Why?
 why-label = Why did this happen?
 run-label = What this run shows
@@ -248,12 +255,15 @@ heading-regions = Regions
 heading-apply = Apply state
 regions-led = { $regions } here, leads { $leads }
 field-range = keys
-field-on-stores = stores
+field-conf-ver = epoch conf_ver
+field-version = epoch version
+field-voters = voters
+field-learners = learners
+field-outgoing = outgoing voters
 heading-peer = Peer state
 heading-progress = Replication progress
 heading-votes = Votes in term { $term }
 heading-pre-votes = Pre-votes for term { $term }
-field-epoch = conf / version
 field-term = term
 field-vote = vote
 field-role = role
@@ -426,12 +436,13 @@ open-browser = Browser error: { $reason }
 # Checks
 
 checks-label = Checks
+checks-pass = checks pass
 checks-hold-short = invariants hold
 checks-hold = invariants hold · { $count ->
     [one] 1 check
    *[other] { $count } checks
 }
-checks-begin = invariants: no checks yet
+checks-begin = no checks yet
 checks-broken = violated: { $name }
 checks-explained = Checks each store's state, messages and disk writes
 history-none = no new operations to check
@@ -504,8 +515,8 @@ stage-writes = Every write goes to the leader first
 stage-writes-more = It commits once { $quorum } of { $voters } disks have it.
 stage-waits = No writes without a leader
 stage-waits-more = A store becomes leader with { $quorum } of { $voters } votes.
-command-details = Show key space, scheduler and counters
-command-fewer-details = Hide key space, scheduler and counters
+command-details = Show scheduler and counters
+command-fewer-details = Hide scheduler and counters
 command-region-menu = Region menu
 command-theme = Change theme
 

@@ -92,8 +92,10 @@ field-durable = The sequence number of the last completed disk write. Votes and 
     .source = Raft figure 2: persistent state
 field-tick = Raft measures timeouts in ticks of this length.
     .source = TinyKV: RaftBaseTickInterval
-field-epoch = Counts membership changes and splits. Stores reject commands with a stale epoch.
-    .source = TinyKV: RegionEpoch.ConfVer, Version
+field-conf-ver = The first part of the epoch. It increases with every membership change.
+    .source = TinyKV: RegionEpoch.ConfVer
+field-version = The second part of the epoch. It increases when the key range changes. Stores reject commands with a stale epoch.
+    .source = TinyKV: RegionEpoch.Version
 field-state-hash = A hash of the store's in-memory state. Identical runs have identical hashes.
     .source = xxHash (XXH3)
 field-conductor-hash = A hash of the simulated clock, network and clients.
@@ -138,8 +140,12 @@ field-rows = The number of keys in the store's database, across all regions.
     .source = TinyKV: raftdb and kvdb
 field-range = The region's key range. The start key is inclusive and the end key is exclusive.
     .source = TinyKV: Region.StartKey, EndKey
-field-on-stores = The stores that host this region, as known to this peer.
-    .source = TinyKV: Region.Peers
+field-voters = The stores that vote, as known to this peer. During joint consensus, these are the new voters.
+    .source = etcd/raft: ConfState.Voters
+field-learners = The stores that receive the log but do not vote, as known to this peer.
+    .source = etcd/raft: ConfState.Learners
+field-outgoing = The old voters during joint consensus. Entries and elections need a majority of them, too.
+    .source = etcd/raft: ConfState.VotersOutgoing
 
 # Columns
 

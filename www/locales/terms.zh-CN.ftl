@@ -92,8 +92,10 @@ field-durable = 最近一次完成的磁盘写入的编号。投票和响应都�
     .source = Raft figure 2: persistent state
 field-tick = Raft 以此长度的 tick 计算超时。
     .source = TinyKV: RaftBaseTickInterval
-field-epoch = 记录成员变更和分裂的次数。节点拒绝带有旧 epoch 的命令。
-    .source = TinyKV: RegionEpoch.ConfVer, Version
+field-conf-ver = epoch 的第一部分，每次成员变更时递增。
+    .source = TinyKV: RegionEpoch.ConfVer
+field-version = epoch 的第二部分，键范围改变时递增。节点拒绝带有旧 epoch 的命令。
+    .source = TinyKV: RegionEpoch.Version
 field-state-hash = 节点全部内存状态的哈希。相同的运行有相同的哈希。
     .source = xxHash (XXH3)
 field-conductor-hash = 模拟的时钟、网络和客户端的哈希。
@@ -138,8 +140,12 @@ field-rows = 节点数据库中所有 Region 的键总数。
     .source = TinyKV: raftdb and kvdb
 field-range = Region 包含从第一个键（含）到第二个键（不含）的所有键。
     .source = TinyKV: Region.StartKey, EndKey
-field-on-stores = 此 Peer 所知的、拥有该 Region 的 Peer 的节点。
-    .source = TinyKV: Region.Peers
+field-voters = 此 Peer 所知的有投票权的节点。联合共识期间为新配置的投票者。
+    .source = etcd/raft: ConfState.Voters
+field-learners = 此 Peer 所知的接收日志但没有投票权的节点。
+    .source = etcd/raft: ConfState.Learners
+field-outgoing = 联合共识期间旧配置的投票者。条目和选举也需要它们的多数派。
+    .source = etcd/raft: ConfState.VotersOutgoing
 
 # 列
 

@@ -31,6 +31,13 @@ impl Selector {
         self
     }
 
+    /// Narrows the selector to controls that are not disabled through `aria-disabled`.
+    #[must_use]
+    pub fn enabled(mut self) -> Self {
+        self.0.push_str("[aria-disabled=\"false\"]");
+        self
+    }
+
     /// Selects the descendants that have a `data-{attribute}` attribute.
     #[must_use]
     pub fn descendants(mut self, attribute: &str) -> Self {

@@ -29,6 +29,7 @@ const JOURNEYS: &[&str] = &[
     "full_scenario::keys_survive_split_faults_peer_move_and_reload",
     "lessons::completing_lesson_offers_next_one",
     "offline::page_opens_offline_after_one_visit",
+    "operations::toolbar_performs_six_operations_on_fresh_cluster",
     "own_raft::bug_is_located_and_reported_fixed_after_rebuild",
     "past::share_link_opens_at_same_event",
     "screens::axe_finds_no_issues_in_replays_and_embeds",

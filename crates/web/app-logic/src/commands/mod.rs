@@ -20,6 +20,7 @@ mod store;
 #[cfg(test)]
 pub(crate) mod tests;
 mod time;
+mod toolbar;
 mod voters;
 mod workload;
 
@@ -32,7 +33,7 @@ use types::{
 
 pub use self::{
     cluster::*, disabled_reason::DisabledReason, link::*, message::*, network::*, page::*,
-    region::*, scheduler::*, store::*, time::*, voters::*, workload::*,
+    region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
 };
 use crate::{
     motion::MessageKey,

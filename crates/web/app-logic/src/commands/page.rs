@@ -95,7 +95,7 @@ pub static EVENTS: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Dock(DockMsg::Panel(Panel::Events))))
 };
 
-/// Shows or hides the key space, the scheduler and the run statistics.
+/// Shows or hides the scheduler and the run statistics.
 pub static DETAILS: Definition = Definition {
     id: "details",
     icon: "info",
@@ -173,14 +173,22 @@ pub static THEME: Definition = Definition {
 };
 
 impl State {
-    /// Returns whether to show the key space, the scheduler and the run statistics. They are shown
-    /// if the user has turned them on, if there are several regions, or if there are fewer replicas
-    /// than stores.
+    /// Returns whether to show the scheduler and the run statistics. They are shown if the user has
+    /// turned them on, or if there are fewer replicas than stores.
     #[must_use]
     pub fn should_show_details(&self) -> bool {
-        let is_spread = self.frame.as_ref().is_some_and(|frame| {
-            frame.regions.len() > 1 || frame.settings.replicas < frame.stores.len() as u64
-        });
+        let is_spread = self
+            .frame
+            .as_ref()
+            .is_some_and(|frame| frame.settings.replicas < frame.stores.len() as u64);
         self.details || is_spread
+    }
+
+    /// Whether to show the scheduler. It also appears when a fault keeps it from working.
+    #[must_use]
+    pub fn should_show_scheduler(&self) -> bool {
+        self.should_show_details()
+            || self.is_scheduler_isolated()
+            || self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
     }
 }

@@ -21,18 +21,39 @@ use crate::{
 };
 
 /// The commands for the whole region.
-pub static REGION_COMMANDS: &[&Definition] = &[&CHANGE_VOTERS, &SPLIT, &COMPACT, &CANCEL_OPERATOR];
+pub static REGION_COMMANDS: &[&Definition] = &[
+    &MEMBERSHIP,
+    &CHANGE_VOTERS,
+    &SPLIT,
+    &COMPACT,
+    &CANCEL_OPERATOR,
+];
 /// The commands for a store that has a peer of the region, most common first.
 pub static PEER_COMMANDS: &[&StoreCommand] =
     &[&TRANSFER_LEADER, &CAMPAIGN, &SEND_SNAPSHOT, &REMOVE_PEER];
 /// The commands for a store that has no peer of the region.
 pub static NO_PEER_COMMANDS: &[&StoreCommand] = &[&ADD_PEER];
 
+/// Opens the menu of membership changes.
+pub static MEMBERSHIP: Definition = Definition {
+    id: "membership",
+    icon: "client",
+    label: "region-membership",
+    ..Definition::new(|state, ()| {
+        // The menu can also add a store, so either permission is enough.
+        let options = &state.setup.options;
+        match options.allows(Permission::Regions) || options.allows(Permission::Stores) {
+            true => Ok(Msg::Open(Overlay::MembershipMenu)),
+            false => Err(DisabledReason::NotAllowed),
+        }
+    })
+};
+
 /// Opens the form that asks for a split key.
 pub static SPLIT: Definition = Definition {
     id: "split",
     allowed_by: Some(Permission::Regions),
-    icon: "partition",
+    icon: "split",
     label: "region-split",
     shortcut: "S",
     ..Definition::new(|state, ()| match state.split_action("") {
@@ -45,7 +66,7 @@ pub static SPLIT: Definition = Definition {
 pub static COMPACT: Definition = Definition {
     id: "compact",
     allowed_by: Some(Permission::Regions),
-    icon: "append",
+    icon: "compact",
     label: "region-compact",
     shortcut: "C",
     ..Definition::new(|state, ()| {
@@ -105,19 +126,18 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     })
 };
 
-/// Makes the leader send a snapshot to a store.
+/// Makes the leader send a snapshot to a store. If that store is the leader, picks a follower.
 pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     id: "snapshot",
     allowed_by: Some(Permission::Regions),
     icon: "snapshot",
     label: "region-snapshot",
     ..Definition::new(|state, store| {
-        let region = state.shown_region()?;
-        let to = peer_on(region, store)?.id;
-        let leader = state.leader_other_than(store)?;
-        state.ensure_quorum_without(region, store)?;
-        let command = AdminCommand::SendSnapshot { to };
-        Ok(Msg::Act(admin_action(leader, region.id, command)))
+        let to = match state.region_leader() == Ok(store) {
+            true => state.default_snapshot_receiver(),
+            false => store,
+        };
+        state.snapshot_action(to).map(Msg::Act)
     })
 };
 
@@ -243,6 +263,15 @@ impl State {
         let region = region.id;
         let request = OperatorRequest::Split { region, key };
         Ok(Action::Operator { request })
+    }
+
+    pub(super) fn snapshot_action(&self, store: StoreId) -> Result<Action, DisabledReason> {
+        let region = self.shown_region()?;
+        let to = peer_on(region, store)?.id;
+        let leader = self.leader_other_than(store)?;
+        self.ensure_quorum_without(region, store)?;
+        let command = AdminCommand::SendSnapshot { to };
+        Ok(admin_action(leader, region.id, command))
     }
 
     pub(crate) fn shown_region(&self) -> Result<&Region, DisabledReason> {

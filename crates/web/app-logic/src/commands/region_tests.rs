@@ -207,6 +207,8 @@ fn single_peer_commands_bypass_scheduler() {
     let to = PeerId::new(12);
     let snapshot = expect_admin_request(&state, commands::SEND_SNAPSHOT.on(S2));
     assert_eq!(snapshot, (S1, AdminCommand::SendSnapshot { to }));
+    let from_leader = expect_admin_request(&state, commands::SEND_SNAPSHOT.on(S1));
+    assert_eq!(from_leader, snapshot, "the leader picks a follower");
     let campaign = expect_admin_request(&state, commands::CAMPAIGN.on(S2));
     assert_eq!(campaign, (S2, AdminCommand::Campaign));
 }
@@ -222,7 +224,6 @@ fn disabled_region_commands_have_reasons() {
         (commands::REMOVE_PEER.on(S1), DisabledReason::TooFewLeft),
         (commands::TRANSFER_LEADER.on(S1), DisabledReason::IsLeader),
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Down),
-        (commands::SEND_SNAPSHOT.on(S1), DisabledReason::IsLeader),
         (commands::CAMPAIGN.on(S1), DisabledReason::IsLeader),
         (commands::CAMPAIGN.on(S2), DisabledReason::Down),
         (commands::CAMPAIGN.on(S4), DisabledReason::NoPeer),
@@ -332,7 +333,7 @@ fn member_on_removed_store_is_still_voter() {
 }
 
 #[test]
-fn splitting_empty_region_requires_explicit_key() {
+fn empty_region_is_split_at_default_key() {
     let mut frame = frame_with_two_regions();
     let shown = frame.region.id;
     for region in &mut frame.regions {
@@ -344,6 +345,12 @@ fn splitting_empty_region_requires_explicit_key() {
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
     state.update(Event::Msg(Msg::Open(Overlay::Split)), 0.0);
     assert_eq!(state.overlay, Some(Overlay::Split));
+    let (region, key) = (shown, Some(Bytes::from_static(b"t")));
+    let request = OperatorRequest::Split { region, key };
+    assert_eq!(
+        commands::tests::dispatch_actions(&mut state, Msg::Region(RegionMsg::Split)),
+        [Action::Operator { request }]
+    );
 }
 
 #[test]

@@ -595,3 +595,11 @@ fn store_commands_are_searchable_and_have_text_and_permission() {
         assert!(found.contains(id), "{id} is not searchable");
     }
 }
+
+#[test]
+fn scheduler_is_shown_while_it_is_down() {
+    let mut frame = frame_with_scheduler();
+    assert!(!open_page(frame.clone()).should_show_scheduler());
+    frame.scheduler = Some(ProcessStatus::Crashed);
+    assert!(open_page(frame).should_show_scheduler());
+}

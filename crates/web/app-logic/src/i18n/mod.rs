@@ -32,7 +32,7 @@ pub fn english() -> Locale {
 }
 
 #[cfg(test)]
-fn locale(lang: Lang) -> Locale {
+pub(crate) fn locale(lang: Lang) -> Locale {
     Locale::parse(lang, lang.pick(EN, ZH))
 }
 

@@ -85,7 +85,7 @@ pub struct Room {
     /// Whether the small layout is used, in which each store card is reduced to a name below the
     /// dial.
     pub small: bool,
-    /// Whether space is reserved for the toolbar above the stores and the legend below them.
+    /// Whether space is reserved for the title above the stores and the legend below them.
     pub has_tools: bool,
 }
 
@@ -122,8 +122,6 @@ const CARD_WIDTH: f64 = 184.0;
 /// The maximum width of a store card, in pixels. Cards grow beyond [`CARD_WIDTH`] if there is
 /// space.
 const MAX_CARD_WIDTH: f64 = 300.0;
-/// The width of the toolbar in the upper right corner with its margins, in pixels.
-const TOOLBAR_WIDTH: f64 = 160.0;
 /// The typical width of a store card, used to center stores and cards in an island.
 const TYPICAL_CARD_WIDTH: f64 = 150.0;
 /// The height of a store's name below its dial, in pixels.
@@ -181,7 +179,6 @@ impl Geometry {
         let gap = 60.0 * self.dial + 6.0;
         let width = match place.side {
             Side::Left => place.at.x - gap - left,
-            Side::TopRight if self.room.has_tools => right - TOOLBAR_WIDTH - gap - place.at.x,
             Side::Right | Side::TopRight => right - gap - place.at.x,
             Side::Below => CARD_WIDTH,
         };

@@ -1,5 +1,6 @@
 //! All of the page's state, and what is derived from it. [`crate::update`] changes it.
 
+pub mod admin_entries;
 pub mod angle;
 pub mod appearance;
 pub mod client;
@@ -22,6 +23,7 @@ pub mod lesson;
 pub mod links;
 pub mod log;
 pub mod message;
+pub mod message_filter;
 pub mod own_log;
 pub mod page;
 pub mod panels;
@@ -39,6 +41,7 @@ pub mod setting_groups;
 pub mod settings_form;
 pub mod setup;
 pub mod speed;
+pub mod split_keys;
 pub mod spots;
 pub mod stalls;
 pub mod store_state;
@@ -221,7 +224,7 @@ pub struct State {
     pub appearance: Appearance,
     /// Whether the welcome message, which is shown on a first visit, is still open.
     pub welcome: bool,
-    /// Whether the key space, the scheduler and the run statistics are shown.
+    /// Whether the scheduler and the run statistics are shown.
     pub details: bool,
     /// The size of the window.
     pub window: Window,

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use types::{id::StoreId, sorted::SortedSet, workload::Workload};
 
 use super::{
-    feed::Filter, links::Links, search::Search, settings_form::SettingsForm, setup::Setup,
-    spots::PartitionLine, viewport::Viewport,
+    feed::Filter, links::Links, message_filter::MessageFilter, search::Search,
+    settings_form::SettingsForm, setup::Setup, spots::PartitionLine, viewport::Viewport,
 };
 use crate::{commands::Command, motion::MessageKey};
 
@@ -63,6 +63,8 @@ pub struct Dock {
     pub folded: Option<bool>,
     /// The feed filter.
     pub filter: Filter,
+    /// The only type of message that the timeline draws, or `None` for all types.
+    pub message_filter: Option<MessageFilter>,
     /// The visible part of the timeline.
     pub viewport: Viewport,
     /// The values entered in the workload form.
@@ -162,6 +164,8 @@ pub enum Overlay {
     MessageMenu(MessageKey),
     /// The menu of the region that is shown, with the list of regions.
     RegionMenu,
+    /// The menu of membership changes for the region that is shown.
+    MembershipMenu,
     /// The menu of the scheduler.
     SchedulerMenu,
     /// The dialog that asks the user to confirm a command.

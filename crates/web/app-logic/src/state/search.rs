@@ -1,5 +1,10 @@
 //! The search over commands, scenes and symptoms.
 
+use crate::{commands::CommandView, i18n::Locale};
+
+/// Added to the score of a match that needs a synonym, so that it ranks after matches by name.
+const SYNONYM_PENALTY: usize = 100;
+
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Search {
     /// The text that the user typed.
@@ -24,9 +29,78 @@ pub fn match_score(query: &str, text: &str) -> Option<usize> {
     })
 }
 
+/// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`.
+#[must_use]
+pub fn command_score(
+    locale: &Locale,
+    query: &str,
+    view: &CommandView,
+    target: &str,
+) -> Option<usize> {
+    let name = format!("{} {target} {}", locale.t(view.label), view.id);
+    match_score(query, &name).or_else(|| {
+        let synonyms = locale.attribute("search-synonyms", view.id)?;
+        Some(match_score(query, &format!("{name} {synonyms}"))? + SYNONYM_PENALTY)
+    })
+}
+
 #[cfg(test)]
 mod tests {
+    use types::id::StoreId;
+
     use super::*;
+    use crate::{
+        commands::tests::open_page,
+        i18n::{Lang, locale},
+        state::tests::frame,
+    };
+
+    fn best_command(lang: Lang, query: &str) -> Option<&'static str> {
+        let (state, locale) = (open_page(frame(1_000)), locale(lang));
+        let commands = state.commands(&[StoreId::new(2)]).into_iter();
+        let scores = commands.filter_map(|command| {
+            let view = state.command(command);
+            Some((command_score(&locale, query, &view, "")?, view.id))
+        });
+        scores.min_by_key(|(score, _)| *score).map(|(_, id)| id)
+    }
+
+    #[test]
+    fn english_synonyms_work_in_both_languages() {
+        for (query, id) in [
+            ("member", "membership"),
+            ("reconfigure", "membership"),
+            ("kill", "crash"),
+            ("reboot", "start"),
+            ("netsplit", "partition"),
+            ("reconnect", "heal"),
+            ("truncate", "compact"),
+            ("gc", "compact"),
+            ("shard", "split"),
+            ("checkpoint", "snapshot"),
+            ("joint", "voters"),
+            // A name ranks before a synonym.
+            ("partition", "partition"),
+            ("split", "split"),
+        ] {
+            for lang in [Lang::En, Lang::Zh] {
+                assert_eq!(best_command(lang, query), Some(id), "{lang:?}: {query}");
+            }
+        }
+    }
+
+    #[test]
+    fn chinese_synonyms_find_commands() {
+        for (query, id) in [
+            ("崩溃", "crash"),
+            ("脑裂", "partition"),
+            ("截断", "compact"),
+            ("分片", "split"),
+            ("配置变更", "membership"),
+        ] {
+            assert_eq!(best_command(Lang::Zh, query), Some(id), "{query}");
+        }
+    }
 
     #[test]
     fn all_words_must_match_and_prefixes_rank_first() {

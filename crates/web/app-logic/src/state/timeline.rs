@@ -20,7 +20,10 @@ use types::{
 
 use crate::{
     motion::{Flight, MessageKey, key},
-    state::feed::{Feed, Line, What},
+    state::{
+        admin_entries::AdminEntries,
+        feed::{Feed, Line, What},
+    },
 };
 
 /// Maximum number of workload samples kept (20 minutes).
@@ -115,6 +118,7 @@ pub struct Trace {
 /// The history of all stores, built from the frames received so far.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Timeline {
+    pub admin_entries: AdminEntries,
     roles: HashMap<(RegionId, StoreId), Track<RegionRole>>,
     processes: HashMap<StoreId, Track<ProcessState>>,
     region: Option<RegionId>,
@@ -156,6 +160,7 @@ impl Timeline {
             track.set(frame.now, role_of(store));
         }
         self.record_messages(frame);
+        self.admin_entries.record(&frame.facts);
         let known = self.load.back().map(|sample| sample.number);
         let samples = frame.load.samples.iter();
         self.load

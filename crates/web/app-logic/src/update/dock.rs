@@ -3,7 +3,9 @@
 use types::workload::WORKLOAD_PARAMETERS;
 
 use super::Effect;
-use crate::state::{State, feed::Filter, page::Panel, viewport::ViewportChange};
+use crate::state::{
+    State, feed::Filter, message_filter::MessageFilter, page::Panel, viewport::ViewportChange,
+};
 
 /// A user action in the dock.
 #[derive(Debug, Clone, PartialEq)]
@@ -18,6 +20,8 @@ pub enum DockMsg {
     Viewport(ViewportChange),
     /// Changes which events are shown.
     Filter(Filter),
+    /// Changes which messages the timeline draws.
+    MessageFilter(Option<MessageFilter>),
 }
 
 impl State {
@@ -54,6 +58,7 @@ impl State {
                 }
             }
             DockMsg::Filter(filter) => self.dock.filter = filter,
+            DockMsg::MessageFilter(filter) => self.dock.message_filter = filter,
         }
         self.poll_inspector(real_ms)
     }

@@ -67,6 +67,7 @@ pub(super) fn requires_cluster_view(msg: &Msg) -> bool {
             Overlay::StoreMenu(..)
                 | Overlay::MessageMenu(_)
                 | Overlay::RegionMenu
+                | Overlay::MembershipMenu
                 | Overlay::SchedulerMenu
                 | Overlay::ClusterMenu
                 | Overlay::UntilMenu

@@ -21,7 +21,8 @@ pub enum NetworkMsg {
     Heal,
     /// Switches the pointer tool that is used on the cluster diagram.
     SelectTool(Tool),
-    /// Partitions the stores selected as the far side from the rest.
+    /// Partitions the stores selected as the far side from the rest. If none are selected,
+    /// isolates the default store.
     Partition {
         /// Whether only messages from the far side are lost.
         one_way: bool,
@@ -56,7 +57,14 @@ impl State {
                 self.overlay = None;
                 self.select_tool(tool);
             }
-            NetworkMsg::Partition { one_way } => return self.apply_partition(one_way),
+            NetworkMsg::Partition { one_way } => {
+                if self.stage.partition.far_side.is_empty()
+                    && let Some(store) = self.default_isolated_store()
+                {
+                    self.stage.partition.far_side.insert(store);
+                }
+                return self.apply_partition(one_way);
+            }
             NetworkMsg::StartLine(at) => {
                 self.stage.partition.line =
                     (self.stage.partition.tool == Tool::Partition).then_some((at, at));

@@ -17,7 +17,7 @@ pub enum PageMsg {
     ToggleVerdict(Verdict),
     /// Shows the explanation of the hovered or focused term. `None` hides it.
     Explain(Option<Explanation>),
-    /// Shows or hides the key space, the scheduler and the run statistics.
+    /// Shows or hides the scheduler and the run statistics.
     Details(bool),
     /// Changes the theme.
     Theme(Theme),
@@ -87,8 +87,8 @@ impl State {
             self.dialogs.forms = Forms::default();
         }
         match &overlay {
-            // These menus are anchored to the key space bar, so it must be visible.
-            Overlay::RegionMenu | Overlay::SchedulerMenu => self.details = true,
+            // This menu is anchored to the scheduler, so the scheduler must be visible.
+            Overlay::SchedulerMenu => self.details = true,
             Overlay::StoreMenu(store, ..) if self.stage.partition.tool == Tool::Select => {
                 self.stage.selected = Some(*store);
             }

@@ -7,7 +7,7 @@ use types::{
 };
 
 use super::Effect;
-use crate::state::{Phase, State, page::Tool};
+use crate::state::{Phase, State, page::Tool, split_keys::default_split_key};
 
 /// A user action on regions.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,6 +23,8 @@ pub enum RegionMsg {
     TypeKey(String),
     /// Splits the current region, using the split key in the form.
     Split,
+    /// Splits the current region at this key, or in half if the key is empty.
+    SplitAt(String),
     /// Makes the selected stores the voters, and pauses in the joint configuration.
     ChangeVoters,
 }
@@ -39,11 +41,25 @@ impl State {
                 self.dialogs.forms.split_key = text;
                 Vec::new()
             }
-            RegionMsg::Split => match self.split_action(&self.dialogs.forms.split_key) {
-                Ok(action) => self.act(action),
-                Err(_) => Vec::new(),
-            },
+            RegionMsg::Split => self.split_region(&self.split_form_key()),
+            RegionMsg::SplitAt(key) => self.split_region(&key),
             RegionMsg::ChangeVoters => self.change_voters(),
+        }
+    }
+
+    /// The key in the split form, or the default key if the field is empty.
+    #[must_use]
+    pub fn split_form_key(&self) -> String {
+        match (self.dialogs.forms.split_key.as_str(), self.region()) {
+            ("", Some(region)) => default_split_key(region),
+            (key, _) => key.to_owned(),
+        }
+    }
+
+    fn split_region(&mut self, key: &str) -> Vec<Effect> {
+        match self.split_action(key) {
+            Ok(action) => self.act(action),
+            Err(_) => Vec::new(),
         }
     }
 

@@ -200,6 +200,8 @@ fn partition_separates_selected_stores() {
         &mut state,
         Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
     );
+    // A side that has every store separates nothing.
+    state.stage.partition.far_side = state.stores().into_iter().collect();
     assert_eq!(
         dispatch(
             &mut state,
@@ -207,7 +209,7 @@ fn partition_separates_selected_stores() {
         ),
         []
     );
-    for store in [4, 5, 3, 3] {
+    for store in [1, 2, 3, 4, 4] {
         dispatch(
             &mut state,
             Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))),

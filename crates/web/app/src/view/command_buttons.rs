@@ -19,13 +19,28 @@ use crate::{
 /// Renders a command as a menu entry, with the reason if it is disabled. Renders nothing if the
 /// embed does not allow the command.
 pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
+    render_menu_entry(cx, command, None)
+}
+
+/// Like [`menu_entry`], but renders nothing if the command makes no sense for its target.
+pub fn applicable_menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
+    match cx.state.is_applicable(command) {
+        true => menu_entry(cx, command),
+        false => Html::default(),
+    }
+}
+
+/// Like [`menu_entry`]. A menu that lists a command for several stores passes the `store` to name.
+pub fn render_menu_entry(cx: ViewContext<'_>, command: Command, store: Option<StoreId>) -> Html {
     let view = cx.state.command(command);
     let reason = view.availability.as_ref().err();
     if reason == Some(&DisabledReason::NotAllowed) {
         return Html::default();
     }
-    let id = format!("menu-{}", view.id);
-    let label = cx.t(view.label);
+    let (mut id, mut label) = (format!("menu-{}", view.id), cx.t(view.label));
+    if let Some(store) = store {
+        (id, label) = (format!("{id}-{store}"), format!("{store}: {label}"));
+    }
     let msg = reason.is_none().then_some(Msg::Run(command));
     let why = reason.map(|why| cx.t(why.key())).unwrap_or_default();
     let item = menu::menu_item(cx, id, view.icon, label, view.shortcut, msg, &why);
@@ -48,9 +63,14 @@ pub fn button(cx: ViewContext<'_>, command: Command) -> Html {
     cx.memo(CommandButton::new(cx, command, Style::Labeled))
 }
 
-/// Renders an icon-only toolbar button for `command`. The button appears pressed if `on` is set.
+/// Renders an icon-only button for `command`. The button appears pressed if `on` is set.
 pub fn tool_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
     cx.memo(CommandButton::new(cx, command, Style::Tool { on }))
+}
+
+/// Renders a button of the main toolbar, which also names the command's target store.
+pub fn operation_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
+    cx.memo(CommandButton::new(cx, command, Style::Operation { on }))
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -60,6 +80,9 @@ enum Style {
     /// since the last render.
     OnSelected,
     Tool {
+        on: bool,
+    },
+    Operation {
         on: bool,
     },
 }
@@ -104,14 +127,16 @@ impl PureComponent for CommandButton {
         };
         let msg = match self.style {
             Style::OnSelected => Msg::RunOnSelected(self.command),
-            Style::Labeled | Style::Tool { .. } => Msg::Run(self.command),
+            _ => Msg::Run(self.command),
         };
         let is_tool = matches!(self.style, Style::Tool { .. });
-        let on = self.style == Style::Tool { on: true };
-        let class = match is_tool {
-            true => classes!("ib", on.then_some("on")),
-            false => classes!("btn", "sm", self.is_destructive.then_some("danger")),
+        let (class, on, target) = match self.style {
+            Style::Tool { on } => ("ib", on, None),
+            Style::Operation { on } => ("op-btn", on, self.command.store()),
+            _ if self.is_destructive => ("btn sm danger", false, None),
+            _ => ("btn sm", false, None),
         };
+        let class = classes!(class, on.then_some("on"));
         html! {
             <button type="button" {class} data-testid={format!("do-{}", self.id)}
                 aria-disabled={bool_attr(self.disabled.is_some())}
@@ -119,18 +144,18 @@ impl PureComponent for CommandButton {
                 aria-pressed={on.then_some("true")} onclick={on_click(cx, msg)}>
                 { icon(self.icon) }
                 if !is_tool { <span>{ label }</span> }
+                if let Some(store) = target.filter(|_| self.disabled.is_none()) {
+                    <small>{ store.to_string() }</small>
+                }
             </button>
         }
     }
 }
 
-/// Renders a group of command buttons. The commands in `more` start collapsed.
-fn render_command_group(
-    cx: ViewContext<'_>,
-    title: String,
-    common: &[Command],
-    more: &[Command],
-) -> Html {
+/// Renders the applicable ones of `commands` as buttons. All but the first two start collapsed.
+fn render_command_group(cx: ViewContext<'_>, title: String, mut commands: Vec<Command>) -> Html {
+    commands.retain(|command| cx.state.is_applicable(*command));
+    let (common, more) = commands.split_at(commands.len().min(2));
     let button = |command: &Command| cx.memo(CommandButton::new(cx, *command, Style::OnSelected));
     let buttons = |commands: &[Command]| -> Html {
         html! { <div>{ for commands.iter().map(button) }</div> }
@@ -151,10 +176,15 @@ fn render_command_group(
 pub fn render_store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let title = cx.tr("commands-store", [("store", id.to_string().into())]);
-    let common = [&commands::PAUSE, &commands::ISOLATE];
+    let mut all = vec![
+        commands::PAUSE.on(id),
+        commands::ISOLATE.on(id),
+        commands::PARTITION.command(),
+        commands::HEAL.command(),
+    ];
     let more = commands::STORE_GROUPS.iter().flat_map(|def| def.commands);
-    let more: Vec<Command> = more.map(|def| def.on(id)).collect();
-    render_command_group(cx, title, &common.map(|def| def.on(id)), &more)
+    all.extend(more.map(|def| def.on(id)));
+    render_command_group(cx, title, all)
 }
 
 /// Renders the command buttons for the shown region and its peer on `store`.
@@ -164,10 +194,8 @@ pub fn render_region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     };
     let title = cx.tr("region-here", [("region", region.id.to_string().into())]);
     let mut commands = peer_commands(region, store.id);
-    let more = commands.split_off(commands.len().min(2));
-    let on_all = commands::REGION_COMMANDS.iter().map(|def| def.command());
-    let more: Vec<Command> = more.into_iter().chain(on_all).collect();
-    render_command_group(cx, title, &commands, &more)
+    commands.extend(commands::REGION_COMMANDS.iter().map(|def| def.command()));
+    render_command_group(cx, title, commands)
 }
 
 /// The region commands for a store, most common first.

@@ -26,7 +26,7 @@ use crate::{
         overlay::banner,
         ruler,
         run_heading::scene_caption,
-        stage, topbar, verdict,
+        stage, toolbar, topbar, verdict,
     },
 };
 
@@ -61,10 +61,11 @@ pub fn render_embed(cx: ViewContext<'_>) -> Html {
                 <section class="em-caption" aria-label={cx.t("run-label")}>{ caption }</section>
             }
             { banner::render_banner(cx) }
-            { ruler::render_bare_key_space(cx) }
             if options.shows(Part::Stage) {
+                { toolbar::render_toolbar(cx, ruler::render_bare_key_space(cx)) }
                 { stage::render_stage(cx) }
-                if cx.state.window.small { { stage::header::render_toolbar(cx) } }
+            } else {
+                { ruler::render_bare_key_space(cx) }
             }
             { verdict::render_panel(cx) }
             { render_side_panels(cx) }

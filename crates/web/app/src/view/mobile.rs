@@ -3,36 +3,39 @@
 use yew::prelude::*;
 
 use crate::{
-    commands,
-    state::page::{Overlay, Panel, Tool},
+    state::page::{Overlay, Panel},
     update::{DockMsg, Msg},
     view::{
         button::{button, icon_button},
-        command_buttons,
         context::{ViewContext, bool_attr},
         dock::{client, feed, lanes, log, operations},
         icons::icon,
         inspector, lesson,
         overlay::banner,
-        ruler, run_heading, stage, topbar, verdict, welcome,
+        ruler, run_heading, stage, toolbar, topbar, verdict, welcome,
     },
 };
 
 /// Renders the mobile page.
 pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
     let card = verdict::render_panel(cx).or_else(|| welcome::render_welcome(cx));
+    let frame = cx.state.frame.as_ref();
+    let has_regions = frame.is_some_and(|frame| frame.regions.len() > 1);
     html! {
         <div class="mobile">
             <header class="mo-top">
                 { topbar::cluster_button(cx) }
                 <span class="spacer"></span>
                 { topbar::render_status_pill(cx) }
-                { icon_button(cx, "ib", "search-open", "search", cx.t("search-title"),
-                    Msg::Open(Overlay::Search)) }
             </header>
             { banner::render_banner(cx) }
             { run_heading::render_heading(cx) }
-            if cx.state.should_show_details() { { ruler::render_key_space(cx) } }
+            // A recording is read-only, and its caption needs the toolbar's height.
+            if !cx.state.shows_recording() {
+                { toolbar::render_toolbar(cx, ruler::render_key_space(cx)) }
+            } else if has_regions || cx.state.overlay.as_ref().is_some_and(is_key_space_menu) {
+                { ruler::render_key_space(cx) }
+            }
             { stage::render_stage(cx) }
             <section class="mo-dock" aria-label={cx.t("panels-label")}>
                 { render_tabs(cx, card.is_none()) }
@@ -44,6 +47,10 @@ pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
             { render_bottom_bar(cx) }
         </div>
     }
+}
+
+const fn is_key_space_menu(overlay: &Overlay) -> bool {
+    matches!(overlay, Overlay::RegionMenu | Overlay::SchedulerMenu)
 }
 
 /// Renders the panel tabs. No tab is selected if `shown` is false, which means that a check result
@@ -103,15 +110,16 @@ fn render_panel(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
-    let is_partitioning = cx.state.stage.partition.tool == Tool::Partition;
     html! {
         <footer class="mo-bar">
-            if !cx.state.should_hide_verdicts() { { verdict::render_check_chips(cx) } }
             <div class="mo-line">
                 { topbar::render_clock(cx) }{ topbar::render_slowdown_note(cx) }
+                if cx.state.dock.panel == Panel::Timeline { { lanes::render_message_filter(cx) } }
+                if !cx.state.should_hide_verdicts() { { verdict::render_check_chips(cx) } }
             </div>
             <div class="mo-btns">
-                { command_buttons::tool_button(cx, commands::PARTITION.command(), is_partitioning) }
+                { icon_button(cx, "ib", "search-open", "search", cx.t("search-title"),
+                    Msg::Open(Overlay::Search)) }
                 { topbar::step_button(cx) }
                 { topbar::play_button(cx) }
                 { topbar::settings_button(cx) }

@@ -30,6 +30,7 @@ pub mod select;
 pub mod stage;
 pub mod status_bar;
 mod submissions;
+pub mod toolbar;
 pub mod topbar;
 pub mod verdict;
 pub mod violation;
@@ -80,7 +81,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
                 if cx.state.has_side_panel() { { lesson::render_lesson_panel(cx) } }
                 { overlay::banner::render_banner(cx) }
                 { run_heading::render_heading(cx) }
-                if cx.state.should_show_details() { { ruler::render_key_space(cx) } }
+                { toolbar::render_toolbar(cx, ruler::render_key_space(cx)) }
                 if let Some(compare) = compare::render_comparison(cx) {
                     { compare }
                 } else {

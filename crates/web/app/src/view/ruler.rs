@@ -3,6 +3,7 @@
 use types::{
     frame::{Frame, ProcessStatus, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
+    permission::Permission,
     raft::Role,
     store::Region,
 };
@@ -16,9 +17,11 @@ use crate::{
     },
     state::{
         decimals::{decimals, px},
+        embed::Part,
         geometry::COMPACT_LAYOUT_THRESHOLD,
         is_alive,
         page::Overlay,
+        split_keys::split_keys,
     },
     update::{Msg, RegionMsg},
     view::{
@@ -55,16 +58,21 @@ pub fn render_key_space(cx: ViewContext<'_>) -> Html {
         <section class="ruler" data-testid="ruler" aria-label={cx.t("ruler-title")}>
             { render_header(cx, frame) }
             { render_region_list(cx, frame) }
-            { render_scheduler(cx) }
+            if cx.state.should_show_scheduler() { { render_scheduler(cx) } }
         </section>
     }
 }
 
 /// Renders the key space without its header, for embeds and the presenter view. Renders nothing if
-/// there is only one region.
+/// there is only one region, unless an embed's reader may split it.
 pub fn render_bare_key_space(cx: ViewContext<'_>) -> Html {
     let frame = cx.state.frame.as_ref();
-    let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
+    let options = &cx.state.setup.options;
+    let may_split = !cx.state.presenter.on
+        && options.shows(Part::Stage)
+        && options.allows(Permission::Regions)
+        && cx.state.scheduler_status().is_some();
+    let Some(frame) = frame.filter(|frame| may_split || frame.regions.len() > 1) else {
         return Html::default();
     };
     html! { <section class="ruler" data-testid="ruler">{ render_region_list(cx, frame) }</section> }
@@ -104,6 +112,11 @@ fn render_region_list(cx: ViewContext<'_>, frame: &Frame) -> Html {
             _ if event.alt_key() => return,
             "ArrowRight" | "ArrowDown" => true,
             "ArrowLeft" | "ArrowUp" => false,
+            "Enter" => {
+                event.prevent_default();
+                event.stop_propagation();
+                return send.emit(Msg::Run(commands::SPLIT.command()));
+            }
             _ => return,
         };
         event.prevent_default();
@@ -133,6 +146,8 @@ fn region_element_id(region: RegionId) -> String {
 struct RegionSegment {
     region: Region,
     is_selected: bool,
+    /// Whether a click splits the region instead of selecting it.
+    can_split: bool,
     leader: Option<StoreId>,
     /// The names of the stores that have a learner.
     learners: String,
@@ -152,6 +167,9 @@ impl RegionSegment {
         Self {
             region: region.clone(),
             is_selected: region.id == frame.region.id,
+            can_split: region.id == frame.region.id
+                && !cx.state.presenter.on
+                && cx.state.availability(commands::SPLIT.command()).is_ok(),
             leader: item.leader.filter(|leader| is_leader_alive(cx, *leader)),
             learners: join_store_names(learners.map(|peer| peer.store)),
             color: cx.state.region_class(region.id),
@@ -200,6 +218,7 @@ fn render_region_segment(cx: Ui<'_>, item: &RegionSegment) -> Html {
                 <div class="ru-l1">
                     <b>{ region.id.to_string() }</b>
                     <span class="ru-range">{ format_key_range(cx, region) }</span>
+                    if item.can_split { <span class="ru-hint">{ cx.t("ruler-split") }</span> }
                 </div>
                 <div class="ru-l2">
                     if let Some(leader) = leader {
@@ -217,13 +236,34 @@ fn render_region_segment(cx: Ui<'_>, item: &RegionSegment) -> Html {
                             { icon("r-learner") }{ learners.clone() }
                         </span>
                     }
-                    <span class="ru-ep">{ region.epoch.to_string() }</span>
+                    <span class="ru-ep">{ format!("epoch {}", region.epoch) }</span>
                 </div>
             </div>
             { render_size_bar(item) }
+            if item.can_split { { render_split_points(cx, region) } }
             if !region.start.is_empty() {
                 <span class="ru-key" aria-hidden="true">{ start }</span>
             }
+        </div>
+    }
+}
+
+/// Renders evenly spaced areas over a region, each of which splits it at one key. Keyboard users
+/// press Enter instead, which opens the split form.
+fn render_split_points(cx: Ui<'_>, region: &Region) -> Html {
+    let point = |key: String| {
+        let (send, at) = (cx.send.clone(), key.clone());
+        let onclick = Callback::from(move |event: MouseEvent| {
+            // The first click of a double click may have selected or already split the region.
+            if event.detail() < 2 {
+                send.emit(RegionMsg::SplitAt(at.clone()).into());
+            }
+        });
+        html! { <i data-key={key} {onclick}></i> }
+    };
+    html! {
+        <div class="ru-points" aria-hidden="true">
+            { for split_keys(region).into_iter().map(point) }
         </div>
     }
 }

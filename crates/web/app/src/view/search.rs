@@ -9,9 +9,12 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 use crate::{
-    commands::Command,
+    commands::{Command, Definition, FIND_SYMPTOM, NEW_CLUSTER, SHORTCUTS},
     platform::browser,
-    state::{page::Overlay, search::match_score},
+    state::{
+        page::Overlay,
+        search::{command_score, match_score},
+    },
     update::{LessonMsg, Msg, PastMsg, PlayTest, SearchMsg},
     view::{
         context::{Ui, ViewContext, bool_attr},
@@ -24,16 +27,8 @@ const MAX_COMMANDS: usize = 7;
 const MAX_LESSONS: usize = 4;
 const MAX_TESTS: usize = 6;
 const MAX_SYMPTOMS: usize = 4;
-/// The ids of the commands that are listed before the user types anything.
-const DEFAULT_COMMANDS: [&str; 7] = [
-    "crash",
-    "isolate",
-    "partition",
-    "split",
-    "finder",
-    "new-cluster",
-    "shortcuts",
-];
+/// The commands that follow the toolbar's commands before the user types anything.
+static DEFAULT_COMMANDS: [&Definition; 3] = [&FIND_SYMPTOM, &NEW_CLUSTER, &SHORTCUTS];
 
 /// A search result.
 struct Hit {
@@ -167,12 +162,9 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         let selected = stores.remove(at);
         stores.insert(0, selected);
     }
-    if query.is_empty() {
-        stores.truncate(1);
-    }
     let hit = |(nth, command): (usize, Command)| {
         let view = cx.state.command(command);
-        if view.id == "search" || query.is_empty() && !DEFAULT_COMMANDS.contains(&view.id) {
+        if view.id == "search" {
             return None;
         }
         let text = cx.t(view.label);
@@ -180,7 +172,7 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         let about = store.map(|store| store.to_string()).unwrap_or_default();
         // Shortcuts act on the selected store, so do not show them for other stores.
         let has_key = store.is_none() || store == cx.state.stage.selected;
-        let misses = match_score(query, &format!("{text} {about} {}", view.id))?;
+        let misses = command_score(cx.locale, query, &view, &about)?;
         let rank = (view.availability.is_err(), misses, nth);
         let (msg, more) = match view.availability {
             Ok(_) => (Some(Msg::Run(command)), about),
@@ -205,17 +197,24 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         };
         Some((rank, hit))
     };
-    let all = cx.state.commands(&stores).into_iter();
-    let mut hits: Vec<_> = all.enumerate().filter_map(hit).collect();
+    let (all, limit) = match query {
+        "" => (default_commands(cx), usize::MAX),
+        _ => (cx.state.commands(&stores), MAX_COMMANDS),
+    };
+    let mut hits: Vec<_> = all.into_iter().enumerate().filter_map(hit).collect();
     hits.sort_unstable_by_key(|(rank, _)| *rank);
     // List each command only once, unless the query contains a digit and so may name a store.
     let mut named = HashSet::new();
     let names_store = query.contains(|ch: char| ch.is_ascii_digit());
     hits.retain(|(_, hit)| named.insert(hit.id.clone()) || names_store);
-    hits.into_iter()
-        .map(|(_, hit)| hit)
-        .take(MAX_COMMANDS)
-        .collect()
+    hits.into_iter().map(|(_, hit)| hit).take(limit).collect()
+}
+
+fn default_commands(cx: ViewContext<'_>) -> Vec<Command> {
+    let mut commands = cx.state.toolbar_commands().to_vec();
+    commands.extend_from_slice(&DEFAULT_COMMANDS.map(Definition::command));
+    commands.retain(|command| cx.state.is_applicable(*command));
+    commands
 }
 
 /// The built-in scenes that match the query.

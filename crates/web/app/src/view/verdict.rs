@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-/// Renders the status chips of the checks.
+/// Renders the status chips of the checks. Checks that pass share one quiet chip.
 pub fn render_check_chips(cx: ViewContext<'_>) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
@@ -51,6 +51,11 @@ struct Chip {
     title: String,
     count: u64,
     opens: Option<Verdict>,
+}
+
+/// Whether the history check has nothing to report, so that it needs no chip of its own.
+fn is_history_passing(check: &HistoryCheck) -> bool {
+    matches!(check.verdict, HistoryVerdict::Linearizable)
 }
 
 fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
@@ -124,13 +129,18 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
                 let text = cx.tr("checks-broken", [("name", name.into())]);
                 ("broken", "bad", "shieldx", text)
             }
-            None if checks.checked == 0 => ("begin", "wait", "shield", cx.t("checks-begin")),
-            None if cx.state.window.small => ("hold", "ok", "shield", cx.t("checks-hold-short")),
-            None => {
-                let text = cx.tr("checks-hold", [("count", Arg::Count(checks.checked))]);
-                ("hold", "ok", "shield", text)
+            None if checks.checked == 0 => ("begin", "ok", "shield", cx.t("checks-begin")),
+            None if is_history_passing(&checks.history) => {
+                ("hold", "ok", "shield", cx.t("checks-pass"))
             }
+            None => ("hold", "ok", "shield", cx.t("checks-hold-short")),
         };
+    let mut title = cx.t("checks-explained");
+    if state == "hold" {
+        let hold = cx.tr("checks-hold", [("count", Arg::Count(checks.checked))]);
+        let (_, history) = history_status(cx, &checks.history);
+        title = format!("{title}\n{hold}\n{history}");
+    }
     render_chip(
         cx,
         Chip {
@@ -139,7 +149,7 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
             class,
             icon_name,
             text,
-            title: cx.t("checks-explained"),
+            title,
             count: checks.checked,
             opens: cx
                 .state
@@ -151,21 +161,26 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     )
 }
 
-fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
+/// The CSS class and the text of the history check's chip.
+fn history_status(cx: ViewContext<'_>, check: &HistoryCheck) -> (&'static str, String) {
     let count = |key: &str, count: u64| cx.tr(key, [("count", Arg::Count(count))]);
-    let (class, text) = match &check.verdict {
+    match &check.verdict {
         HistoryVerdict::Linearizable if check.behind > 0 => {
-            ("wait", count("history-behind", check.behind))
+            ("is-merged", count("history-behind", check.behind))
         }
-        HistoryVerdict::Linearizable if check.checked == 0 => ("wait", cx.t("history-none")),
-        HistoryVerdict::Linearizable => ("ok", count("history-yes", check.checked)),
+        HistoryVerdict::Linearizable if check.checked == 0 => ("is-merged", cx.t("history-none")),
+        HistoryVerdict::Linearizable => ("is-merged", count("history-yes", check.checked)),
         HistoryVerdict::Undecided { cf, key } => {
             let text = cx.tr("history-undecided", [("key", display_key(*cf, key).into())]);
             ("wait", text)
         }
         HistoryVerdict::Broken(_) => ("bad", cx.t("history-no")),
         HistoryVerdict::Unchecked => ("wait", cx.t("history-unwatched")),
-    };
+    }
+}
+
+fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
+    let (class, text) = history_status(cx, check);
     let title = match &check.verdict {
         HistoryVerdict::Undecided { .. } => cx.t("history-undecided-explained"),
         HistoryVerdict::Unchecked => cx.t("history-unwatched-explained"),

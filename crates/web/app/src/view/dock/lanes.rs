@@ -18,6 +18,7 @@ use crate::{
     platform::measure,
     state::{
         decimals::{decimals, push_decimals, px},
+        message_filter::MessageFilter,
         timeline::{ProcessState, RegionRole, Trace, Track},
         viewport::{ViewportChange, tick_interval},
     },
@@ -27,6 +28,7 @@ use crate::{
         context::{Ui, ViewContext, bool_attr, term_class},
         dock::{load, log, marks},
         memo::PureComponent,
+        select::Select,
     },
 };
 
@@ -114,12 +116,30 @@ fn x_coordinate(at: VirtualTime, origin: VirtualTime, scale: f64) -> f64 {
     (at.get() as f64 - origin.get() as f64) / 1e6 * scale
 }
 
-/// Renders the scroll and zoom buttons, and a note if some messages are missing from the timeline.
+/// Renders the scroll and zoom buttons, the message filter, and a note if some messages are missing
+/// from the timeline.
 pub fn render_controls(cx: ViewContext<'_>) -> Html {
-    cx.memo(Controls {
+    let controls = cx.memo(Controls {
         is_incomplete: !cx.state.history.timeline.has_all_messages(),
         live_button: render_live_button(cx),
-    })
+    });
+    html! { <>{ controls }{ render_message_filter(cx) }</> }
+}
+
+/// Renders the dropdown that limits the timeline to one type of message.
+pub fn render_message_filter(cx: ViewContext<'_>) -> Html {
+    let onchange = cx.on_change(|key| {
+        DockMsg::MessageFilter(MessageFilter::ALL.into_iter().find(|one| one.key() == key))
+    });
+    let option =
+        |one: MessageFilter| html! { <option value={one.key()}>{ cx.t(one.key()) }</option> };
+    html! {
+        <Select id="timeline-filter" class="in fd-by" label={cx.t("timeline-filter")}
+            value={cx.state.dock.message_filter.map_or("", MessageFilter::key)} {onchange}>
+            <option value="">{ cx.t("timeline-all-messages") }</option>
+            { for MessageFilter::ALL.into_iter().map(option) }
+        </Select>
+    }
 }
 
 #[derive(PartialEq)]
@@ -630,7 +650,12 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
     for trace in cx.state.history.timeline.traces() {
         let (line, from) = message_line_style(trace.message.kind);
-        let span = (view.scale >= from).then(|| line_endpoints(view, trace));
+        // A filter leaves few enough messages to draw them at any scale.
+        let is_shown = match cx.state.dock.message_filter {
+            Some(filter) => filter.matches(trace.message.kind),
+            None => view.scale >= from,
+        };
+        let span = is_shown.then(|| line_endpoints(view, trace));
         let Some((a, b)) = span.flatten() else {
             continue;
         };

@@ -11,8 +11,10 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
+    commands,
     platform::explain,
     state::{
+        admin_entries::AdminEntry,
         decimals::px,
         explanation::Topic,
         is_alive,
@@ -249,12 +251,15 @@ pub fn render_matrix(cx: ViewContext<'_>, columns: u64) -> Html {
         store: without_timestamps(store),
         progress: known_progress(cx, store.id),
     };
+    let admin_entries = &cx.state.history.timeline.admin_entries;
+    let admin_entry = |index| admin_entries.get(frame.region.id, LogIndex::new(index));
     cx.memo(Matrix {
         columns,
         rows: frame.stores.iter().map(row).collect(),
         selected: cx.state.stage.selected,
         is_joint: cx.state.joint().is_some(),
         missing_majorities: (window.first..=window.last).map(lacks).collect(),
+        admin_entries: (window.first..=window.last).map(admin_entry).collect(),
         window,
     })
 }
@@ -269,6 +274,8 @@ struct Matrix {
     is_joint: bool,
     /// The result of [`Self::lacks`] for each visible column.
     missing_majorities: Vec<Option<(bool, bool)>>,
+    /// The administrative command in each visible column, if any.
+    admin_entries: Vec<Option<AdminEntry>>,
 }
 
 #[derive(PartialEq)]
@@ -385,7 +392,11 @@ fn render_axis(cx: Ui<'_>, matrix: &Matrix) -> Html {
                     <circle r="2" /><circle r="4.6" stroke-dasharray="2 1.6" />
                 </g>
             },
-            Some(EntryKind::Normal) | None => Html::default(),
+            Some(EntryKind::Normal) => {
+                let admin = matrix.admin_entries[(index - window.first) as usize];
+                admin.map_or_else(Html::default, |admin| render_admin_icon(cx, admin, x))
+            }
+            None => Html::default(),
         };
         html! {
             <>
@@ -404,6 +415,19 @@ fn render_axis(cx: Ui<'_>, matrix: &Matrix) -> Html {
             }
             { for (window.first..=window.last).map(tick) }
         </>
+    }
+}
+
+fn render_admin_icon(cx: Ui<'_>, entry: AdminEntry, x: f64) -> Html {
+    let command = match entry {
+        AdminEntry::Split => &commands::SPLIT,
+        AdminEntry::Compact => &commands::COMPACT,
+    };
+    html! {
+        <use class="lm-kind" href={format!("#i-{}", command.icon)} x={px(x - 7.0)} y="18" width="14"
+            height="14">
+            <title>{ cx.t(command.label) }</title>
+        </use>
     }
 }
 

@@ -161,7 +161,7 @@ fn fact_icon(body: &FactBody) -> &'static str {
         FactBody::RegionChanged {
             by: RegionChange::Split,
             ..
-        } => "partition",
+        } => "split",
         _ => "client",
     }
 }
@@ -208,9 +208,9 @@ const fn admin_icon(command: &AdminCommand) -> &'static str {
     match command {
         AdminCommand::TransferLeader { .. } => "transfer",
         AdminCommand::Campaign => "bolt",
-        AdminCommand::CompactLog { .. } => "append",
+        AdminCommand::CompactLog { .. } => "compact",
         AdminCommand::SendSnapshot { .. } => "snapshot",
-        AdminCommand::Step(OperatorStep::Split { .. }) => "partition",
+        AdminCommand::Step(OperatorStep::Split { .. }) => "split",
         _ => "client",
     }
 }
@@ -221,7 +221,7 @@ fn operator_mark(request: &OperatorRequest) -> Mark {
         OperatorRequest::RemovePeer { region, store } => (Some(region), Some(store), "x"),
         OperatorRequest::MovePeer { region, to, .. } => (Some(region), Some(to), "move"),
         OperatorRequest::TransferLeader { region, to } => (Some(region), Some(to), "transfer"),
-        OperatorRequest::Split { region, .. } => (Some(region), None, "partition"),
+        OperatorRequest::Split { region, .. } => (Some(region), None, "split"),
         OperatorRequest::Cancel { region } => (Some(region), None, "x"),
         OperatorRequest::TakeOffline { store } => (None, Some(store), "download"),
         OperatorRequest::BringOnline { store } => (None, Some(store), "check"),

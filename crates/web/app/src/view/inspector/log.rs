@@ -79,13 +79,18 @@ fn render_entry(
         ),
         None => cx.t(variants::entry_kind_key(entry.kind)),
     };
+    let symbol = match &view.proposal {
+        Some(Proposal::CompactLog { .. }) => icon("compact"),
+        Some(Proposal::Split(_)) => icon("split"),
+        _ => Html::default(),
+    };
     html! {
         <div class={classes!("vl-row", "lg-row", (!committed).then_some("unc"))} role="row"
             key={entry.index.get()} data-testid="entry">
             <span class="n" role="cell">{ entry.index.get() }</span>
             <span role="cell">{ term_pill(entry.term) }</span>
             <span class="lg-text" role="cell" title={text.clone()}>
-                <em>{ verb.unwrap_or("") }</em>{ text }
+                { symbol }<em>{ verb.unwrap_or("") }</em>{ text }
             </span>
             <span class="n" role="cell">
                 <button type="button" class="lg-held" data-testid="why-entry" data-about="entry"

@@ -35,13 +35,13 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
         <>
             { render_heading(cx.t("heading-peer"), String::new()) }
             { render_fields(cx, false, raft_state_fields(cx, store, peer)) }
+            { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
+            { render_fields(cx, false, region_fields(cx, store, peer)) }
             // Progress and votes are volatile, so a store that is down has neither.
             if is_alive(&store.life) {
                 { render_replication_progress(cx, store, peer) }
                 { render_votes(cx, store, peer) }
             }
-            { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
-            { render_fields(cx, true, region_fields(cx, peer)) }
             { render_heading(cx.t("heading-apply"), String::new()) }
             { render_fields(cx, false, apply_state_fields(cx, peer)) }
         </>
@@ -102,13 +102,31 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
 }
 
 /// The fields for the region's key range, epoch and members, from this peer's local state.
-fn region_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
+fn region_fields(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
-    let stores = join_store_names(region.peers.iter().map(|peer| peer.store));
+    let all_voters = cx.state.voters_seen_by(store);
+    // The peer list is polled and can lag behind the frame, so skip stores that have just left.
+    let is_learner = |id: &StoreId| !all_voters.contains(id) && cx.state.is_member(*id);
+    let stores = region.peers.iter().map(|peer| peer.store);
+    let learners: Vec<StoreId> = stores.filter(is_learner).collect();
+    let (voters, outgoing) = match store_state::joint(store) {
+        Some(joint) => (&joint.new[..], &joint.old[..]),
+        None => (&all_voters[..], &[][..]),
+    };
+    let list = |id, key, stores: &[StoreId]| {
+        let names = join_store_names(stores.iter().copied());
+        match stores {
+            [] => Field::with_note(id, key, &names, &cx.t("nobody")),
+            _ => Field::plain(id, key, &names),
+        }
+    };
     vec![
         Field::plain("range", "field-range", &format_key_range(cx, region)),
-        Field::plain("epoch", "field-epoch", &region.epoch),
-        Field::plain("stores", "field-on-stores", &stores),
+        Field::plain("conf-ver", "field-conf-ver", &region.epoch.conf_ver),
+        Field::plain("version", "field-version", &region.epoch.version),
+        list("voters", "field-voters", voters),
+        list("learners", "field-learners", &learners),
+        list("outgoing", "field-outgoing", outgoing),
     ]
 }
 

@@ -50,7 +50,8 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
     };
 
     let entries = |commands: &[&'static StoreCommand]| -> Html {
-        let entry = |one: &&'static StoreCommand| command_buttons::menu_entry(cx, one.on(id));
+        let entry =
+            |one: &&'static StoreCommand| command_buttons::applicable_menu_entry(cx, one.on(id));
         commands.iter().map(entry).collect()
     };
     let content = html! {
@@ -70,6 +71,10 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
             </div>
             <hr />
             { region::store_menu_entries(cx, store) }
+            <div class="mn-quick">
+                { for commands::GLOBAL_OPERATIONS.iter()
+                    .map(|one| command_buttons::applicable_menu_entry(cx, one.command())) }
+            </div>
             <hr />
             { for commands::STORE_GROUPS.iter().map(|one| {
                 collapsible_group(one.icon, cx.t(one.label), entries(one.commands))

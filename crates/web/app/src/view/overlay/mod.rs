@@ -30,10 +30,12 @@ pub fn render_overlay(cx: ViewContext<'_>) -> Html {
         // These menus are normally anchored to the key space header, which embeds do not have.
         Some(Overlay::RegionMenu) if cx.state.setup.embed => region::render_menu(cx),
         Some(Overlay::SchedulerMenu) if cx.state.setup.embed => menu::render_scheduler_menu(cx),
+        Some(Overlay::MembershipMenu) if cx.state.setup.embed => region::render_membership_menu(cx),
         None
         | Some(
             Overlay::ClusterMenu
             | Overlay::RegionMenu
+            | Overlay::MembershipMenu
             | Overlay::SchedulerMenu
             | Overlay::UntilMenu,
         ) => {
@@ -64,6 +66,7 @@ fn render_backdrop(cx: ViewContext<'_>) -> Html {
         Some(
             Overlay::ClusterMenu
             | Overlay::RegionMenu
+            | Overlay::MembershipMenu
             | Overlay::SchedulerMenu
             | Overlay::UntilMenu
             | Overlay::StoreMenu(..)

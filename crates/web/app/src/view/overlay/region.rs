@@ -1,4 +1,4 @@
-//! The menu for the shown region, and the form for splitting that region.
+//! The menus for the shown region, and the form for splitting that region.
 
 use types::{
     frame::{RegionFrame, StoreFrame},
@@ -11,6 +11,7 @@ use crate::{
     state::page::Overlay,
     update::{Msg, RegionMsg},
     view::{
+        button::button,
         command_buttons,
         context::{ViewContext, bool_attr},
         overlay::{
@@ -41,11 +42,32 @@ pub fn render_menu(cx: ViewContext<'_>) -> Html {
             </div>
             <hr />
             { command_buttons::global_menu_entries(cx, commands::REGION_COMMANDS) }
-            if cx.state.setup.embed && frame.scheduler.is_some() {
+            if frame.scheduler.is_some()
+                && (cx.state.setup.embed || !cx.state.should_show_scheduler()) {
                 <hr />
                 { menu_item(cx, "scheduler-menu", "settings", cx.t("scheduler-menu"), "",
                     Some(Msg::Open(Overlay::SchedulerMenu)), "") }
             }
+        </div>
+    }
+}
+
+/// Renders the menu that adds or removes the peer on each store, or starts a joint change.
+pub fn render_membership_menu(cx: ViewContext<'_>) -> Html {
+    let entry = |store: StoreId| {
+        let command = match cx.state.is_member(store) {
+            true => &commands::REMOVE_PEER,
+            false => &commands::ADD_PEER,
+        };
+        command_buttons::render_menu_entry(cx, command.on(store), Some(store))
+    };
+    let others = [&commands::CHANGE_VOTERS, &commands::ADD_STORE];
+    html! {
+        <div class="menu hang" role="dialog" data-testid="menu"
+            aria-label={cx.t(commands::MEMBERSHIP.label)}>
+            { for cx.state.stores().into_iter().map(entry) }
+            <hr />
+            { command_buttons::global_menu_entries(cx, &others) }
         </div>
     }
 }
@@ -82,7 +104,7 @@ pub fn store_menu_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             <p class={classes!("mn-part", cx.state.region_class(region.id))}>
                 { cx.tr("region-here", [("region", region.id.to_string().into())]) }
             </p>
-            { for commands.map(|command| command_buttons::menu_entry(cx, command)) }
+            { for commands.map(|command| command_buttons::applicable_menu_entry(cx, command)) }
             if is_member { { render_move_peer_dropdown(cx, id) } }
         </>
     }
@@ -122,10 +144,8 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
-    let refused = cx
-        .state
-        .split_action(&cx.state.dialogs.forms.split_key)
-        .err();
+    let key = cx.state.split_form_key();
+    let refused = cx.state.split_action(&key).err();
     let title = cx.tr("split-title", [("region", region.id.to_string().into())]);
     let content = html! {
         <form class="dg-body" onsubmit={cx.on_submit(RegionMsg::Split)} autocomplete="off">
@@ -133,11 +153,15 @@ pub fn render_split_form(cx: ViewContext<'_>) -> Html {
             <div class="dg-act">
                 <input type="text" class="in" data-testid="split-key" data-first=""
                     spellcheck="false" autocapitalize="off"
-                    placeholder={cx.t("split-key-hint")} aria-label={cx.t("split-key-hint")}
+                    placeholder={key} aria-label={cx.t("split-key-hint")}
                     value={cx.state.dialogs.forms.split_key.clone()}
                     oninput={cx.on_input(RegionMsg::TypeKey)} />
                 <button type="submit" class="btn primary" data-testid="split-apply"
                     aria-disabled={bool_attr(refused.is_some())}>{ cx.t("split-apply") }</button>
+                if cx.state.split_action("").is_ok() {
+                    { button(cx, "btn", "split-half", "", "split-half",
+                        RegionMsg::SplitAt(String::new())) }
+                }
             </div>
             if let Some(why) = refused {
                 <p class="cl-error" role="alert" data-testid="split-error">

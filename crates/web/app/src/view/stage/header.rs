@@ -1,26 +1,22 @@
-//! The text and controls drawn over the stage: the title, the toolbar, the labels of partitioned
-//! groups (islands), and the legend.
+//! The text and controls drawn over the stage: the title, the labels of partitioned groups
+//! (islands), and the legend.
 
 use types::{
     frame::ProcessStatus,
     id::StoreId,
-    permission::Permission,
     raft::{MessageKind, Preset, Role},
 };
 use yew::prelude::*;
 
 use crate::{
-    commands,
     i18n::variants,
     state::{
         decimals::px,
         geometry::{Geometry, Island},
-        page::Tool,
         store_state::is_learner,
     },
     update::{Msg, NetworkMsg},
     view::{
-        command_buttons,
         context::{Ui, ViewContext, bool_attr, join_store_names},
         explanation,
         icons::{icon, role_icon},
@@ -45,7 +41,7 @@ pub fn render_title(cx: ViewContext<'_>) -> Html {
     if let Some(title) = joint::render_title(cx) {
         return title;
     }
-    if !cx.state.should_show_details() {
+    if !cx.state.should_show_details() && frame.regions.len() < 2 {
         // Omit the quorum caption: a lesson has its own instructions, and a recording may
         // contradict the caption.
         return match cx.state.shows_lesson() || cx.state.shows_recording() {
@@ -109,22 +105,6 @@ fn render_text_gauge(cx: ViewContext<'_>) -> Html {
                 ("holders", holders.to_string().into()),
                 ("voters", cx.state.voter_count().to_string().into()),
             ]) }</em>
-        </div>
-    }
-}
-
-/// Renders the stage toolbar.
-pub fn render_toolbar(cx: ViewContext<'_>) -> Html {
-    let on = |tool| cx.state.stage.partition.tool == tool;
-    html! {
-        <div class="head-tools" role="toolbar" aria-label={cx.t("tools-label")}>
-            if cx.state.setup.options.allows(Permission::Partition) {
-                { command_buttons::tool_button(cx, commands::SELECT.command(), on(Tool::Select)) }
-                { command_buttons::tool_button(cx, commands::PARTITION.command(),
-                    on(Tool::Partition)) }
-                { command_buttons::tool_button(cx, commands::HEAL.command(), false) }
-            }
-            { command_buttons::tool_button(cx, commands::ADD_STORE.command(), false) }
         </div>
     }
 }
@@ -328,7 +308,8 @@ impl PureComponent for Legend {
                 <div class="lgd">
                     { for (0..LEGEND_ITEMS.len()).map(item) }
                     // The longer variants of the legend have no room for this entry.
-                    if self.counts.is_none() && self.preset != Preset::Etcd {
+                    if self.counts.is_none() && self.others.is_none()
+                        && self.preset != Preset::Etcd {
                         <span class="l-flow">
                             <svg class="ln" width="20" height="8" aria-hidden="true">
                                 <path d="M1 4H18M13 1l5 3l-5 3" />

@@ -73,10 +73,6 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             { header::render_wiped_voters(cx, &geometry) }
             { header::render_island_labels(cx, &geometry) }
             if !cx.state.setup.embed { { header::render_title(cx) } }
-            // A small embed shows the tools below the stage.
-            if !(cx.state.window.small && cx.state.setup.embed || cx.state.watched.is_some()) {
-                { header::render_toolbar(cx) }
-            }
             if is_partitioning { { partition::render_preview(cx, &geometry) } }
             if is_choosing { { joint::render_preview(cx) } }
             if !cx.state.window.small && !cx.state.setup.embed && cx.state.watched.is_none() {

@@ -129,7 +129,13 @@ fn count_cut_links(cx: ViewContext<'_>) -> usize {
 
 fn render_selection_preview(cx: ViewContext<'_>) -> Html {
     let groups = cx.state.partition_groups();
-    let is_disabled = groups.is_none();
+    let is_empty = cx.state.stage.partition.far_side.is_empty();
+    let isolated = cx.state.default_isolated_store().filter(|_| is_empty);
+    let is_disabled = groups.is_none() && isolated.is_none();
+    let apply = match isolated {
+        Some(store) => format!("{} {store}", cx.t("action-isolate")),
+        None => cx.t("partition-apply"),
+    };
     html! {
         <div class="partition-preview" role="status">
             if let Some(groups) = &groups {
@@ -140,7 +146,7 @@ fn render_selection_preview(cx: ViewContext<'_>) -> Html {
             <button type="button" class="btn primary sm" data-testid="partition-apply"
                 aria-disabled={bool_attr(is_disabled)}
                 onclick={on_click(cx, NetworkMsg::Partition { one_way: false })}>
-                { cx.t("partition-apply") }<kbd>{ "Enter" }</kbd>
+                { apply }<kbd>{ "Enter" }</kbd>
             </button>
             <button type="button" class="btn sm" data-testid="partition-one-way"
                 aria-disabled={bool_attr(is_disabled)} title={cx.t("partition-one-way-explained")}
