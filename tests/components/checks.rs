@@ -85,3 +85,29 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() {
     let expected = format!("{} on {follower} has waited", page.frame().region.id);
     assert!(title.contains(&expected), "{title}");
 }
+
+#[wasm_bindgen_test]
+async fn stale_read_shows_witness_without_alarm() {
+    let mut page = Page::with_leader("scheduler=off").await;
+    let store = page.followers()[0];
+    page.put("x", "old").await;
+    page.run_ms(500).await;
+    page.act(Action::FillDisk { store, full: true }).await;
+    page.put("x", "new").await;
+    page.click(&by("tab-client")).await;
+    page.fill(&by("client-key"), "x").await;
+    page.fill(&by("client-replica"), &format!("stale-{}", store.get()))
+        .await;
+    page.click(&by("client-get")).await;
+    page.run_ms(500).await;
+
+    assert_eq!(page.data_attr(&by("verdict"), "kind"), "attributed");
+    assert_eq!(page.text(&by("verdict-operation")), "stale-get x → old");
+    assert!(page.text(&by("verdict")).contains("You asked for this"));
+    assert!(
+        page.text(&by("operation"))
+            .contains("stale read, 0 Raft messages")
+    );
+    assert_eq!(page.data_attr(&by("check-invariants"), "state"), "hold");
+    assert!(!page.has_element(".verdict.bad"));
+}

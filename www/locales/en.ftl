@@ -189,6 +189,10 @@ client-family = Column family
 client-via = Send to the leader or to one store
 client-via-leader = via leader
 client-via-store = via { $store }
+client-replica = Replica and consistency for Get and Scan
+client-leader-read = leader read
+client-follower-read = follower read on { $store }
+client-stale-read = stale read on { $store }
 operations-label = Operations, newest first
 operations-empty = No operations yet. Put a key, then get it.
 

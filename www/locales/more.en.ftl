@@ -235,6 +235,7 @@ why-operation = What happened to { $command }?
 why-replaced = The command had no effect: another entry was committed at its index.
 why-overwritten = Another leader overwrote the entry.
 why-not-taken = No leader has appended the command yet.
+why-read-outside-log = Follower reads and stale reads have no log entry. The chosen replica serves them from its applied state.
 why-wait = Replaying the run…
 job-at = { $at } s replayed.
 why-nothing = No explanation is available yet.
@@ -272,8 +273,12 @@ progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for
 progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
 history-undecided-explained = A response for this key exceeded the limits of the check. Checking continues.
 history-unwatched-explained = The history is unavailable or too long to check.
+history-attributed = not linearizable, as requested
 verdict-at = Invariant violated at { $at } s
 verdict-history = No ordering of operations explains the replies
+verdict-requested = You asked for this. It is not a Raft bug.
+cause-stale-read = Stale read
+    .rule = A stale read skips the leader, so this replica returned an outdated value. Choose a follower read to get the latest one. All other operations are still checked.
 verdict-who = store
 verdict-invariant = invariant
 verdict-key = key
@@ -428,6 +433,15 @@ operation-paused = time is paused
 operation-queued = waiting for the previous operation
 operation-asked = sent to { $store }
 operation-asked-often = sent { $times } times, last to { $store }
+operation-cost = { $how }, { $count ->
+    [one] 1 Raft message
+   *[other] { $count } Raft messages
+}
+served-by-log = through the log
+served-by-read-index = ReadIndex
+served-by-lease = lease read
+served-by-follower-read = follower read
+served-by-stale-read = stale read
 
 # Events
 
@@ -721,6 +735,9 @@ reply-stale-command = not executed; another leader replaced the entry in term { 
 reply-busy-dirty-data = too much applied data is waiting to be flushed
 reply-busy-uncommitted = too many commands are uncommitted
 reply-value-too-long = the value would be { $bytes } bytes long; the limit is { $limit }
+reply-awaiting-snapshot = this replica has no data until its snapshot is installed
+reply-no-read-index = no leader confirmed the read; retry, or choose a stale read
+reply-lagging = this replica did not catch up in time; retry, or choose another one
 reply-undetermined = { $region }: the peer was removed or got a snapshot, so the result is unknown
 reply-session-ahead = this session has already executed a later operation ({ $seq })
 

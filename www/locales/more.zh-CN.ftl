@@ -229,6 +229,7 @@ why-down = 为什么 { $store } 未运行？
 why-replaced = 它的位置上提交了另一个条目，因此它没有生效。
 why-overwritten = 在此日志中，另一个 Leader 的条目占了它的位置。
 why-not-taken = 还没有 Leader 把它写入日志。
+why-read-outside-log = Follower Read 和 Stale Read 没有日志条目，由所选副本根据已应用的状态处理。
 why-wait = 正在重放运行过程…
 job-at = 已完成 { $at } 秒。
 why-nothing = 目前的运行还不能解释这一点。
@@ -263,8 +264,12 @@ progress-snapshot-sent = { $store } 上的 { $region } 已等待快照 { $second
 progress-entries = { $store } 上的 { $region } 已经 { $seconds } 秒没有收到已提交的条目。
 history-undecided-explained = 这个键上有一个响应超出了检查的能力范围。检查仍在继续。
 history-unwatched-explained = 历史无法检查，或者过长。
+history-attributed = 非线性一致（由你的操作导致）
 verdict-at = { $at } s 时违反了不变量
 verdict-history = 没有操作顺序能解释这些响应
+verdict-requested = 这是你的操作导致的，不是 Raft 的缺陷。
+cause-stale-read = Stale Read
+    .rule = Stale Read 不经过 Leader，所以这个副本返回了过期的值。要读到最新值，请选择 Follower Read。其他操作仍在接受检查。
 verdict-who = 节点
 verdict-invariant = 不变量
 verdict-key = 键
@@ -416,6 +421,12 @@ operation-paused = 时间已暂停
 operation-queued = 正在等待上一个操作
 operation-asked = 已发送给 { $store }
 operation-asked-often = 共发送 { $times } 次，最后发给 { $store }
+operation-cost = { $how }，{ $count } 条 Raft 消息
+served-by-log = 经过日志
+served-by-read-index = ReadIndex
+served-by-lease = 租约读
+served-by-follower-read = Follower Read
+served-by-stale-read = Stale Read
 
 # 事件
 
@@ -705,6 +716,9 @@ reply-stale-command = 另一个 Leader 在任期 { $term } 取代了此条目；
 reply-busy-dirty-data = 等待落盘的数据太多
 reply-busy-uncommitted = 等待提交的命令太多
 reply-value-too-long = 值会达到 { $bytes } 字节，上限是 { $limit }
+reply-awaiting-snapshot = 快照安装完成之前，此副本没有数据
+reply-no-read-index = 没有 Leader 确认这次读取；请重试，或改用 Stale Read
+reply-lagging = 此副本未能及时追上；请重试，或选择其他副本
 reply-undetermined = { $region }：该 Peer 已被移除或收到了快照，因此结果未知
 reply-session-ahead = 此会话已执行了更晚的操作 { $seq }
 

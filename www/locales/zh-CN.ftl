@@ -173,6 +173,10 @@ client-family = 列族
 client-via = 发送给 Leader 或某个节点
 client-via-leader = 发给 Leader
 client-via-store = 发给 { $store }
+client-replica = 读取和扫描所用的副本与一致性
+client-leader-read = Leader 读
+client-follower-read = { $store } 上的 Follower Read
+client-stale-read = { $store } 上的 Stale Read
 operations-label = 操作，最新的在前
 operations-empty = 还没有操作。先写入一个键，再读取它。
 

@@ -6,6 +6,7 @@ use types::raft::{ConfState, LogIndex};
 use types::sorted::SortedMap;
 use types::view::{FactBody, RegionChange};
 
+use crate::checks::follower_reads::FollowerReads;
 use crate::counts::Counts;
 use crate::group::Group;
 use crate::observation::{Moment, Observation};
@@ -40,6 +41,7 @@ pub struct Checker {
     /// three values, it replaces the removed peer and is not on disk yet.
     removed: Option<(RegionId, StoreId, EventId)>,
     regions: Regions,
+    follower_reads: FollowerReads,
     /// Whether the checker has observed the run since it began.
     has_full_history: bool,
 }
@@ -88,6 +90,7 @@ impl Checker {
             | Observation::Request(_)
             | Observation::Reply(_)
             | Observation::RouteReply(_) => {
+                self.check_follower_read(moment, store, observation)?;
                 return self.observe_for_region_checks(moment, store, observation);
             }
         };
@@ -183,6 +186,27 @@ impl Checker {
         build_violation(region, group, moment, store, failure)
     }
 
+    fn check_follower_read(
+        &mut self,
+        moment: Moment,
+        store: StoreId,
+        observation: Observation<'_>,
+    ) -> Result<(), Box<Violation>> {
+        if let Observation::Request(request) = observation
+            && let Some(group) = self.groups.get(&request.region)
+        {
+            self.follower_reads
+                .on_request(store, request, group.commit_index());
+        } else if let Observation::Reply(reply) = observation
+            && let Some(read) = self.follower_reads.take_served(reply)
+            && let Some(group) = self.groups.get(&read.region)
+            && let Some(Err(failure)) = group.replica(store).map(|it| read.check_applied(it))
+        {
+            return Err(build_violation(read.region, group, moment, store, failure));
+        }
+        Ok(())
+    }
+
     fn observe_for_region_checks(
         &mut self,
         moment: Moment,
@@ -231,6 +255,7 @@ impl Checker {
 
     fn on_down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {
         self.observe_for_region_checks(moment, store, Observation::Down)?;
+        self.follower_reads.on_down(store);
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
             let check_result = group.observe(moment, store, Observation::Down);

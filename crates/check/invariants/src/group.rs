@@ -72,6 +72,14 @@ impl Group {
         &self.trace
     }
 
+    pub(crate) fn commit_index(&self) -> LogIndex {
+        self.ledger.commit_index()
+    }
+
+    pub(crate) fn replica(&self, store: StoreId) -> Option<&Replica> {
+        self.replicas.get(&store)
+    }
+
     /// Checks an observation and records it.
     pub(crate) fn observe(
         &mut self,

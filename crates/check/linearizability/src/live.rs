@@ -137,6 +137,17 @@ impl LiveHistory {
         self.finish_operation(id, |key, invoked| key.complete(invoked, response));
     }
 
+    /// Checks the `value` returned by a get that is allowed to be stale, and returns a witness if
+    /// the value cannot be linearized. The get affects neither the verdict nor later responses: if
+    /// it fixed the order of two concurrent writes, a correct read could be reported instead.
+    pub fn complete_stale_read(&mut self, id: u64, value: Option<&[u8]>) -> Option<Unexplained> {
+        let (key, invoked) = self.pending.remove(&id)?;
+        let state = self.keys.get_mut(&key)?;
+        self.checked_count += 1;
+        let is_stale = state.remove_stale_read(invoked, value.map(<[u8]>::to_vec));
+        is_stale.then(|| state.witness(key, id))
+    }
+
     /// Removes an operation that definitely had no effect and never will.
     pub fn cancel(&mut self, id: u64) {
         self.finish_operation(id, Key::cancel);
@@ -184,15 +195,7 @@ impl LiveHistory {
                 self.verdict = LiveVerdict::Undecided { key };
             }
             Outcome::Consistent | Outcome::Skipped | Outcome::Undecided => {}
-            Outcome::Broken => {
-                let order = state.order();
-                self.verdict = LiveVerdict::Broken(Unexplained {
-                    key,
-                    operation: id,
-                    order: order.newest,
-                    earlier: order.earlier,
-                });
-            }
+            Outcome::Broken => self.verdict = LiveVerdict::Broken(state.witness(key, id)),
         }
     }
 

@@ -42,6 +42,7 @@ bugs! {
     losses_not_told { decide_reply: drop_stale_command_replies }
     leaves_without_a_word { unknown_result_reply: |_| None }
     leader_not_named { leader_hint: |_| None }
+    follower_read_skips_apply_wait { is_read_index_applied: |_, _| true }
     vote_requests_not_sent { should_send_message: |kind| kind != MessageKind::RequestVote }
     changes_counted_twice {
         needs_proposal: |_| true,

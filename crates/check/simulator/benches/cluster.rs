@@ -33,6 +33,7 @@ const FIVE_CLIENTS: WorkloadPlan = WorkloadPlan {
     compare_and_set_permille: 100,
     batch_permille: 0,
     family_permille: 0,
+    replica_read_permille: 0,
     until: None,
 };
 

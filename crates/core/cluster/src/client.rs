@@ -18,6 +18,7 @@
 //! * A scan reads regions sequentially, each at a different time, like a TiKV raw scan.
 
 mod rejection;
+mod replica_read;
 mod routes;
 mod search;
 
@@ -352,7 +353,7 @@ impl Client {
             self.start_leader_search(id, ctx);
             return;
         }
-        let is_scan = matches!(operation.command(), Command::Scan { .. });
+        let is_scan = matches!(*operation.command().plain(), Command::Scan { .. });
         assert!(
             operation.in_flight.is_none() || is_scan || has_session(ctx),
             "{id} could take effect twice"
@@ -406,7 +407,9 @@ impl Client {
                 let Some(operation) = self.operations.get_mut(&id) else {
                     return;
                 };
-                self.routes.on_success(operation.region, from);
+                if operation.command().consistency().is_none() {
+                    self.routes.on_success(operation.region, from);
+                }
                 let at = ctx.now;
                 match operation.add_result(result, at) {
                     Some(result) => self.finish(id, OperationState::Done { at, result }, ctx),
@@ -414,7 +417,9 @@ impl Client {
                 }
             }
             Err(error) => {
-                self.update_route(id, from, &error);
+                if !self.update_route_from_replica(id, &error) {
+                    self.update_route(id, from, &error);
+                }
                 if suggests_key_moved(&error)
                     && let Some(operation) = self.operations.get(&id)
                 {
@@ -491,6 +496,7 @@ impl Client {
             | ReplyError::KeyNotInRegion { .. }
             | ReplyError::RegionNotFound { .. }
             | ReplyError::Undetermined { .. }
+            | ReplyError::ReplicaNotReady { .. }
             | ReplyError::StaleCommand { .. } => self.routes.try_next_store(region, from),
         }
     }
@@ -727,7 +733,8 @@ impl Client {
                 return;
             }
         }
-        self.submit(command, None, ctx);
+        let (command, via) = self.choose_replica(command);
+        self.submit(command, via, ctx);
     }
 
     /// Drops old finished operations, keeping the newest [`MAX_FRAME_OPERATIONS`] and all open
@@ -755,16 +762,20 @@ impl Client {
 /// Returns the command that continues `scan` in the next region, or `None` if the scan is complete.
 /// The region just read ends at `region_end` and returned `found` key-value pairs.
 fn remaining_scan_command(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
-    let Command::Scan { cf, end, limit, .. } = scan else {
+    let Command::Scan { cf, end, limit, .. } = &*scan.plain() else {
         return None;
     };
     let is_last = region_end.is_empty() || !end.is_empty() && region_end >= end;
     let limit = limit.saturating_sub(found);
-    (!is_last && limit > 0).then(|| Command::Scan {
+    let rest = Command::Scan {
         cf: *cf,
         start: region_end.clone(),
         end: end.clone(),
         limit,
+    };
+    (!is_last && limit > 0).then(|| match scan.consistency() {
+        Some(consistency) => rest.with_consistency(consistency),
+        None => rest,
     })
 }
 

@@ -44,6 +44,7 @@ use crate::{
     projection::Projection,
     queue::{Event, Queue, ceil_ms},
     recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
+    request_costs::RequestCosts,
     rng::Rng,
     round::{HostEffect, Round},
     saved::{MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedStore, newest_operations},
@@ -113,6 +114,8 @@ pub struct Conductor {
     counter: FaultCounter,
     #[serde(skip)]
     meter: LoadMeter,
+    #[serde(skip)]
+    costs: RequestCosts,
     #[serde(skip)]
     buffers: BufferPool,
 }
@@ -187,6 +190,7 @@ impl Conductor {
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
             meter: LoadMeter::default(),
+            costs: RequestCosts::default(),
             buffers: BufferPool::default(),
             region,
         };

@@ -30,6 +30,7 @@ mod projection;
 mod queue;
 mod recording;
 pub mod replay;
+mod request_costs;
 pub mod rng;
 mod round;
 mod saved;

@@ -311,6 +311,10 @@ impl Projection {
         view.or_insert_with(|| RegionView::new(region.clone(), SortedMap::new()))
     }
 
+    pub(crate) fn store_of(&self, peer: PeerId) -> Option<StoreId> {
+        self.store_of.get(&peer).copied()
+    }
+
     /// Records that a leader appended one of the UI client's operations to its log.
     pub(crate) fn on_operation_logged(&mut self, logged: LoggedOperation) {
         if self.logged.len() == MAX_FRAME_OPERATIONS {

@@ -292,6 +292,9 @@ fn operation_size_bytes(operation: &OperationFrame) -> usize {
         Command::Put { key, value, .. } | Command::Append { key, value } => key.len() + value.len(),
         Command::Delete { key, .. } | Command::Get { key, .. } => key.len(),
         Command::Scan { start, end, .. } => start.len() + end.len(),
+        Command::ReplicaRead { key, scan, .. } => {
+            key.len() + scan.as_ref().map_or(0, |(end, _)| end.len())
+        }
         Command::CompareAndSet { key, expected, new } => {
             key.len() + expected.as_ref().map_or(0, Bytes::len) + new.len()
         }

@@ -74,6 +74,14 @@ pub(crate) fn execute_request(
         } => CommandResult::Scan {
             pairs: data.scan(*cf, start, clamp_scan_end(region, end), *limit),
         },
+        Command::ReplicaRead { cf, key, scan, .. } => match scan {
+            None => CommandResult::Get {
+                value: data.get(*cf, key).cloned(),
+            },
+            Some((end, limit)) => CommandResult::Scan {
+                pairs: data.scan(*cf, key, clamp_scan_end(region, end), *limit),
+            },
+        },
         Command::Append { key, value } => {
             let appended = append_value(data.get(DEFAULT_CF, key), value)?;
             data.put(DEFAULT_CF, key, appended);

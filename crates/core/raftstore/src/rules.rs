@@ -43,6 +43,8 @@ pub struct Rules {
     pub unknown_result_reply: fn(RegionId) -> Option<ReplyError>,
     /// See [`leader_hint`].
     pub leader_hint: fn(Option<PeerMeta>) -> Option<PeerMeta>,
+    /// See [`is_read_index_applied`].
+    pub is_read_index_applied: fn(LogIndex, LogIndex) -> bool,
     /// See [`should_send_message`].
     pub should_send_message: fn(MessageKind) -> bool,
     /// See [`is_conf_change_current`].
@@ -95,6 +97,7 @@ pub static CORRECT: Rules = Rules {
     decide_reply,
     unknown_result_reply,
     leader_hint,
+    is_read_index_applied,
     should_send_message,
     is_conf_change_current,
     needs_proposal,

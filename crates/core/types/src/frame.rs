@@ -15,6 +15,7 @@ use crate::{
     joint::JointVoters,
     link::LinkOverride,
     raft::{EntryBrief, LogIndex, LogPosition, MessageKind, Role, Term},
+    replica_read::RequestCost,
     settings::Settings,
     store::{Command, CommandResult, Region, ReplyError},
     time::{ClockRate, VirtualTime},
@@ -56,6 +57,8 @@ pub struct Frame {
     /// The log positions of the most recent operations, oldest first; at most
     /// [`MAX_FRAME_OPERATIONS`].
     pub logged: Vec<LoggedOperation>,
+    /// The costs of the most recent requests, oldest first; at most [`MAX_FRAME_OPERATIONS`].
+    pub costs: Vec<RequestCost>,
     /// All pending administrative requests and the most recent finished ones, oldest first.
     pub admin: Vec<AdminOperation>,
     pub load: LoadFrame,

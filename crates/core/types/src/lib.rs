@@ -29,6 +29,7 @@ pub mod joint;
 pub mod link;
 pub mod permission;
 pub mod raft;
+pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
 pub mod sort;

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     id::{ClientId, PeerId, RegionId, StoreId},
     raft::{ConfChange, LogPosition, Message, MessageKind, Term},
+    replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
 };
 
@@ -183,6 +184,15 @@ pub enum Command {
         /// occurs more than once, the last change wins.
         changes: Vec<Change>,
     },
+    /// A get or a scan that the receiving replica serves even if it is not the leader.
+    ReplicaRead {
+        consistency: Consistency,
+        cf: ColumnFamily,
+        /// The key of a get, or the start key of a scan.
+        key: Bytes,
+        /// The end key and limit of a scan, or `None` for a get.
+        scan: Option<(Bytes, u32)>,
+    },
 }
 
 /// A change to one key in a [`Command::Batch`] (TinyKV: `storage.Modify`).
@@ -250,6 +260,7 @@ impl Command {
             Self::Put { cf, key, .. }
             | Self::Delete { cf, key }
             | Self::Get { cf, key }
+            | Self::ReplicaRead { cf, key, .. }
             | Self::Scan { cf, start: key, .. } => (Some((*cf, key)), &[][..]),
             Self::Append { key, .. } | Self::CompareAndSet { key, .. } => {
                 (Some((ColumnFamily::Default, key)), &[][..])
@@ -276,7 +287,7 @@ impl Command {
             | Self::Append { .. }
             | Self::CompareAndSet { .. }
             | Self::Batch { .. } => true,
-            Self::Get { .. } | Self::Scan { .. } => false,
+            Self::Get { .. } | Self::Scan { .. } | Self::ReplicaRead { .. } => false,
         }
     }
 }
@@ -510,6 +521,9 @@ pub enum ReplyError {
     /// The value would grow beyond [`MAX_VALUE_BYTES`](crate::action::MAX_VALUE_BYTES).
     #[error("the value would be {bytes} bytes long; the limit is {limit}")]
     ValueTooLong { bytes: u64, limit: u64 },
+    /// The replica cannot serve a [`Command::ReplicaRead`] now.
+    #[error("this replica cannot serve the read: {reason}; retry or choose another one")]
+    ReplicaNotReady { reason: NotReady },
 }
 
 /// The reason why a store is overloaded.

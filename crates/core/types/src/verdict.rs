@@ -401,6 +401,35 @@ pub struct HistoryCheck {
     /// The number of history events waiting to be checked.
     pub behind: u64,
     pub verdict: HistoryVerdict,
+    /// The latest violation that the user asked for. It does not affect `verdict`, and checking
+    /// continues.
+    pub attributed: Option<Box<Attributed>>,
+}
+
+impl HistoryCheck {
+    /// The violation to show, with its cause if the user asked for it. An unexpected violation
+    /// takes precedence.
+    #[must_use]
+    pub fn witness(&self) -> Option<(&NonLinearizable, Option<Cause>)> {
+        match (&self.verdict, &self.attributed) {
+            (HistoryVerdict::Broken(witness), _) => Some((witness, None)),
+            (_, Some(attributed)) => Some((&attributed.witness, Some(attributed.cause))),
+            (_, None) => None,
+        }
+    }
+}
+
+/// A user action that knowingly gives up linearizability.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Cause {
+    StaleRead,
+}
+
+/// A linearizability violation that a user action explains, so it does not indicate a bug.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Attributed {
+    pub cause: Cause,
+    pub witness: NonLinearizable,
 }
 
 /// The result of a linearizability check.

@@ -144,6 +144,7 @@ impl TraceRun {
                 .collect(),
             operations: Vec::new(),
             logged: Vec::new(),
+            costs: Vec::new(),
             load: LoadFrame::default(),
             facts: Vec::new(),
             facts_skipped: 0,

@@ -605,7 +605,7 @@ fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame>
 /// Returns the latest read of `key`.
 fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
     let mut newest = frame.operations.iter().rev();
-    newest.find(|op| matches!(&op.command, Command::Get { key: read_key, .. } if read_key == key))
+    newest.find(|op| matches!(&*op.command.plain(), Command::Get { key: read, .. } if read == key))
 }
 
 const fn operation_outcome(state: &OperationState) -> OperationOutcome {

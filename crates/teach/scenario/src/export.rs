@@ -280,6 +280,13 @@ fn format_command(command: &Command) -> Option<String> {
         Command::Append { key, value } => format!("append {} = {}", as_utf8(key)?, as_utf8(value)?),
         Command::Delete { key, .. } => format!("delete {}", as_utf8(key)?),
         Command::Get { key, .. } => format!("get {}", as_utf8(key)?),
+        Command::ReplicaRead { consistency, .. } => {
+            format!(
+                "{}-{}",
+                consistency.name(),
+                format_command(&command.plain())?
+            )
+        }
         _ => return None,
     })
 }

@@ -7,6 +7,7 @@ use types::{
     frame::Frame,
     id::{RegionId, StoreId},
     link::LinkPlan,
+    replica_read::Consistency,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, Command},
     time::{ClockRate, US_PER_MS},
@@ -216,6 +217,10 @@ fn parse_verb(text: &str) -> Option<Result<Verb, String>> {
         "partition" => parse_groups(rest).map(|groups| only(Action::Partition { groups })),
         "heal" if rest.is_empty() => Ok(only(Action::Heal)),
         "put" | "append" | "get" | "delete" => parse_submit(name, rest),
+        "follower-get" | "stale-get" if !rest.contains(" via ") => {
+            Err("expected via, followed by the replica's store".to_owned())
+        }
+        "follower-get" | "stale-get" => parse_submit(name, rest),
         "set" => parse_set(rest).map(only),
         "inject" => match rest.split_once(" into ") {
             Some((bug, on)) => parse_stores(on).map(|on| {
@@ -284,6 +289,8 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, String> {
             value: value.into(),
         },
         "delete" => Command::delete(key),
+        "follower-get" => Command::get(key).with_consistency(Consistency::Linearizable),
+        "stale-get" => Command::get(key).with_consistency(Consistency::Stale),
         _ => Command::get(key),
     };
     Ok(Verb::Submit(command, via))

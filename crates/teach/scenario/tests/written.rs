@@ -6,7 +6,7 @@ use scenario::{Line, Run, Scenario, export_recording, run};
 use types::{action::Action, settings::Settings};
 
 /// Instructions for the property test to choose from.
-const INSTRUCTIONS: [&str; 46] = [
+const INSTRUCTIONS: [&str; 48] = [
     "crash S1",
     "crash S2 S3",
     "restart S1",
@@ -22,6 +22,8 @@ const INSTRUCTIONS: [&str; 46] = [
     "put pear = 2 via S1",
     "append 列表 = 一",
     "get colour",
+    "follower-get colour via S2",
+    "stale-get colour via S3",
     "delete colour",
     "set loss_permille = 100",
     "inject longer_log_wins into S4 S5",

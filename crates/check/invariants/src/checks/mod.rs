@@ -7,6 +7,7 @@ pub(crate) mod batch_whole;
 pub(crate) mod committed_immutable;
 pub(crate) mod current_term;
 pub(crate) mod election_safety;
+pub(crate) mod follower_reads;
 pub(crate) mod leader_completeness;
 pub(crate) mod liveness;
 pub(crate) mod log_matching;

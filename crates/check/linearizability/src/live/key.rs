@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Action, Time, Value,
+    Action, Time, Unexplained, Value,
     configuration::{Block, Configuration, State, Version, Zone},
     explain::{Read, Search},
-    order::Order,
 };
 
 /// A response does not fork configurations if their total size would exceed this many blocks.
@@ -185,9 +184,30 @@ impl Key {
         }
     }
 
-    /// Returns a linearization of the responses so far.
-    pub(super) fn order(&self) -> Order {
-        self.configurations[0].order()
+    /// Reports `operation` together with a linearization of the responses before it.
+    pub(super) fn witness(&self, key: Vec<u8>, operation: u64) -> Unexplained {
+        let order = self.configurations[0].order();
+        Unexplained {
+            key,
+            operation,
+            order: order.newest,
+            earlier: order.earlier,
+        }
+    }
+
+    /// Removes a pending get without recording what it observed. Returns whether `value` is known
+    /// to have no explanation.
+    pub(super) fn remove_stale_read(&mut self, invoked: Time, value: Value) -> bool {
+        self.pending.remove(invoked);
+        self.now += 1;
+        let read = Read {
+            zone: Zone::of_operation(invoked, self.now),
+            value,
+            is_equal: true,
+        };
+        let mut search = Search::new(&self.pending, &read);
+        let mut all = self.configurations.iter();
+        all.all(|it| search.run(it, true).is_empty()) && !search.is_exhausted() && !self.has_evicted
     }
 
     /// Records a write that has returned. This cannot cause a conflict, because no operation has

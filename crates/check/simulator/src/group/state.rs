@@ -74,6 +74,7 @@ impl State {
                 CommandResult::Delete
             }
             Command::Get { cf, key } => self.get(cf, key),
+            Command::ReplicaRead { .. } => self.execute(command.plain().into_owned())?,
             Command::Scan {
                 cf,
                 start,

@@ -1,14 +1,18 @@
 //! Counts the outcomes in the client history, and reserves client IDs for verification.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use types::{
     action::OperationId,
     frame::OperationState,
     id::{ClientId, RegionId},
+    replica_read::Consistency,
+    store::ReplyError,
 };
 
 use cluster::{History, HistoryEvent};
+
+use super::{RareEvent, SeedReport};
 
 /// The first client ID reserved for the soak's own verification clients.
 const FIRST_VERIFICATION_CLIENT: u64 = 1 << 40;
@@ -54,6 +58,43 @@ pub(super) fn count_outcomes(history: &History) -> OutcomeCounts {
         }
     }
     outcomes
+}
+
+/// Adds the outcomes of follower reads and stale reads to `report`.
+pub(super) fn count_replica_reads(history: &History, report: &mut SeedReport) {
+    let mut consistencies = BTreeMap::new();
+    for event in &history.events {
+        match event {
+            HistoryEvent::Invoked {
+                client,
+                operation,
+                command,
+                ..
+            } => {
+                consistencies.extend(command.consistency().map(|it| ((client, operation), it)));
+            }
+            HistoryEvent::Returned {
+                client,
+                operation,
+                state,
+                ..
+            } => {
+                let event = match (consistencies.get(&(client, operation)), state) {
+                    (Some(Consistency::Stale), OperationState::Done { .. }) => RareEvent::StaleRead,
+                    (Some(_), OperationState::Done { .. }) => RareEvent::FollowerRead,
+                    (
+                        _,
+                        OperationState::Failed {
+                            error: ReplyError::ReplicaNotReady { .. },
+                            ..
+                        },
+                    ) => RareEvent::ReplicaNotReady,
+                    _ => continue,
+                };
+                report.add_event_count(event, 1);
+            }
+        }
+    }
 }
 
 #[cfg(test)]
@@ -156,6 +197,26 @@ pub(super) mod tests {
         };
         assert_eq!(outcomes, wanted);
         assert_eq!(count_outcomes(&client_history(None)).late, 0);
+    }
+
+    #[test]
+    fn stale_read_may_return_only_past_values() {
+        for (value, is_good) in [(None, true), (Some("a"), true), (Some("b"), false)] {
+            let mut read = verification_read(Bytes::from_static(b"k"), value, time_from_ms(50));
+            if let HistoryEvent::Invoked { command, .. } = &mut read.events[0] {
+                *command = command.clone().with_consistency(Consistency::Stale);
+            }
+            let mut history = client_history(Some(30));
+            history.extend(read);
+            let operations = history.convert().expect("complete").operations;
+            let history = linearizability::History::new(operations).expect("valid");
+            let verdict = check(&history, Budget::default()).verdict;
+            assert_eq!(
+                matches!(verdict, Verdict::Linearizable { .. }),
+                is_good,
+                "{value:?}"
+            );
+        }
     }
 
     #[test]

@@ -57,6 +57,12 @@ pub enum RareEvent {
     Compaction,
     /// The scheduler finished an operator: a sequence of steps that changes a region.
     OperatorFinished,
+    /// A replica served a linearizable read.
+    FollowerRead,
+    /// A replica served a read from its applied state.
+    StaleRead,
+    /// A replica rejected a read because it had no data or could not catch up.
+    ReplicaNotReady,
 }
 
 impl RareEvent {
@@ -74,6 +80,9 @@ impl RareEvent {
             | Self::DiskFull
             | Self::CorruptRow
             | Self::WipedReturn
+            | Self::FollowerRead
+            | Self::StaleRead
+            | Self::ReplicaNotReady
             | Self::LeanCore => profile.has_clients(),
             Self::BareQuorum => profile.has_single_region(),
             Self::SnapshotInstall => profile.has_raw_groups(),

@@ -60,6 +60,7 @@ const MIXED_WORKLOAD: WorkloadPlan = WorkloadPlan {
     compare_and_set_permille: 250,
     batch_permille: 150,
     family_permille: 200,
+    replica_read_permille: 0,
     until: None,
 };
 

@@ -31,6 +31,7 @@ impl Client {
     /// | unknown | connection refused | never sent |
     /// | open, fixed store | not leader, stale command; no attempt may take effect | failed |
     /// | open | a final error | failed, or unknown if an earlier attempt may take effect |
+    /// | open, fixed replica | any but a new route | as for a final error; never sent if refused |
     /// | open | any other | retry |
     /// | finished | any | unchanged |
     ///
@@ -54,7 +55,8 @@ impl Client {
         );
         operation.is_undetermined |= is_undetermined;
         let may_take_effect = has_pending_attempt || operation.is_undetermined;
-        let is_non_retryable = is_non_retryable(&operation.frame.command, &rejection);
+        let is_non_retryable = is_non_retryable(&operation.frame.command, &rejection)
+            || operation.is_refused_by_replica(&rejection);
         match (&operation.frame.state, rejection) {
             (OperationState::Open, _) if is_undetermined && has_session(ctx) => {
                 self.send(id, ctx);
@@ -79,11 +81,11 @@ impl Client {
             ) if operation.frame.via.is_some() && !may_take_effect => {
                 self.finish(id, OperationState::Failed { at, error }, ctx);
             }
-            (OperationState::Open, Rejection::Error(error)) if is_non_retryable => {
-                let state = if may_take_effect {
-                    OperationState::Unknown { since: at }
-                } else {
-                    OperationState::Failed { at, error }
+            (OperationState::Open, rejection) if is_non_retryable => {
+                let state = match rejection {
+                    _ if may_take_effect => OperationState::Unknown { since: at },
+                    Rejection::Error(error) => OperationState::Failed { at, error },
+                    Rejection::ConnectionRefused => OperationState::NeverSent { at },
                 };
                 self.finish(id, state, ctx);
             }

@@ -150,7 +150,7 @@ impl Conductor {
             }
             Action::Submit { command, via } => {
                 check_command(command)?;
-                via.map_or(Ok(()), |store| self.require_slot(store).map(|_| ()))?;
+                via.map_or(Ok(()), |store| self.check_target_store(command, store))?;
             }
             Action::Set { name, value } => return self.settings_after_change(name, *value),
             _ => action
@@ -158,6 +158,14 @@ impl Conductor {
                 .map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
         }
         Ok(self.settings)
+    }
+
+    /// Checks that `command` can be sent to `store`. A replica read does not wait for a restart.
+    fn check_target_store(&self, command: &Command, store: StoreId) -> Result<(), Misuse> {
+        if !self.require_slot(store)?.is_alive() && command.consistency().is_some() {
+            return Err(Misuse::NotRunning { store });
+        }
+        Ok(())
     }
 
     /// Checks that the store's disk can be wiped. The scheduler's disk cannot be wiped, because it
@@ -275,7 +283,7 @@ fn check_workload(workload: Workload) -> Result<(), Misuse> {
 
 fn check_command(command: &Command) -> Result<(), Misuse> {
     let check_value = |value: &Bytes| check_length(value, MAX_VALUE_BYTES);
-    if let Command::Scan { start, end, .. } = command {
+    if let Command::Scan { start, end, .. } = &*command.plain() {
         check_length(start, MAX_KEY_BYTES)?;
         return check_length(end, MAX_KEY_BYTES);
     }
@@ -295,7 +303,10 @@ fn check_command(command: &Command) -> Result<(), Misuse> {
             values.try_for_each(check_value)?;
             check_batch(changes)
         }
-        Command::Delete { .. } | Command::Get { .. } | Command::Scan { .. } => Ok(()),
+        Command::Delete { .. }
+        | Command::Get { .. }
+        | Command::Scan { .. }
+        | Command::ReplicaRead { .. } => Ok(()),
     }
 }
 

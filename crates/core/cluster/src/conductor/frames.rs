@@ -46,6 +46,7 @@ impl Conductor {
             links: self.network.link_overrides(),
             operations: self.newest_operations(),
             logged: self.projection.logged_operations(),
+            costs: self.costs.to_frame(),
             admin: self.admin.operations(self.now).collect(),
             load: self.meter.frame(self.now),
             facts,

@@ -16,7 +16,7 @@ use types::{
     view::FactBody,
 };
 
-use super::{Conductor, machines::wake_time};
+use super::{Conductor, UI_CLIENT, machines::wake_time};
 use crate::{
     fault_counts::writes_entries,
     network::{Sent, sample_client_latency},
@@ -75,6 +75,9 @@ impl Conductor {
         }
         for fact in output.facts.drain(..) {
             self.admin.on_fact(store, &fact, self.now);
+            let is_local = |peer| self.projection.store_of(peer) == Some(store);
+            let unanswered = &self.clients[&UI_CLIENT].unanswered;
+            self.costs.on_fact((store, &fact), unanswered, &is_local);
             if let FactBody::Proposed { request, at } = fact.body
                 && let Some(operation) = self.ui_operation_for_request(request)
             {

@@ -11,8 +11,9 @@ use types::{
     action::OperationId,
     frame::{MAX_FRAME_OPERATIONS, OperationState},
     id::ClientId,
+    replica_read::Consistency,
     store::{Command, CommandResult},
-    verdict::{HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
+    verdict::{Attributed, Cause, HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
 };
 
 use super::{HistoryEvent, convert};
@@ -34,6 +35,7 @@ pub struct HistoryChecker {
     completed: VecDeque<(Range<u64>, HistoryOp)>,
     /// The next unused operation ID in the linearizability checker.
     next: u64,
+    attributed: Option<Box<Attributed>>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -54,6 +56,7 @@ impl HistoryChecker {
             abandoned: BTreeMap::new(),
             completed: VecDeque::new(),
             next: 0,
+            attributed: None,
         }
     }
 
@@ -133,14 +136,34 @@ impl HistoryChecker {
 
     fn on_complete(&mut self, open: OpenOperation, result: &CommandResult) {
         let (numbers, mut placed) = (open.numbers, open.placed);
-        let actions = convert::key_actions(&placed.command, Some(result)).unwrap_or_default();
-        for (number, (_, completed)) in numbers.clone().zip(actions) {
-            self.live.complete(number, &completed);
+        let mut stale = None;
+        if let (Some(Consistency::Stale), CommandResult::Get { value }) =
+            (placed.command.consistency(), result)
+        {
+            stale = self
+                .live
+                .complete_stale_read(numbers.start, value.as_deref());
+        } else {
+            let actions = convert::key_actions(&placed.command, Some(result)).unwrap_or_default();
+            for (number, (_, completed)) in numbers.clone().zip(actions) {
+                self.live.complete(number, &completed);
+            }
         }
         placed.result = Some(result.clone());
         self.completed.push_back((numbers, placed));
         if self.completed.len() > MAX_RETAINED_OPERATIONS {
             self.completed.pop_front();
+        }
+        if let Some(unexplained) = stale {
+            self.attribute(&unexplained, Cause::StaleRead);
+        }
+    }
+
+    /// Reports a violation as the consequence of a user action instead of as the verdict.
+    fn attribute(&mut self, unexplained: &Unexplained, cause: Cause) {
+        if let HistoryVerdict::Broken(witness) = self.violation_verdict(unexplained) {
+            let witness = *witness;
+            self.attributed = Some(Box::new(Attributed { cause, witness }));
         }
     }
 
@@ -159,6 +182,7 @@ impl HistoryChecker {
             checked: self.live.checked_count(),
             behind: 0,
             verdict,
+            attributed: self.attributed.clone(),
         }
     }
 

@@ -8,6 +8,7 @@ use types::{
     action::OperationId,
     frame::OperationState,
     id::ClientId,
+    replica_read::Consistency,
     store::{Change, ColumnFamily, Command, CommandResult},
     time::VirtualTime,
 };
@@ -71,6 +72,8 @@ impl History {
     ///   operations becomes three clients.
     /// * A batch becomes one operation for each key, all at the same time. If the whole history is
     ///   linearizable, the history of each key is, too.
+    /// * A stale read counts as invoked at time zero. It may then return any value that the key has
+    ///   ever had, but no other.
     ///
     /// # Errors
     ///
@@ -99,12 +102,16 @@ impl History {
             }
             converted.unknown += u64::from(done.is_none());
             let returned = done.map(|(at, _)| at.get());
+            let invoked = match known.command.consistency() {
+                Some(Consistency::Stale) => 0,
+                Some(Consistency::Linearizable) | None => known.invoked.get(),
+            };
             for (register, action) in actions {
                 converted.operations.push(Operation {
-                    client: clients.assign(known.client, known.invoked.get(), returned),
+                    client: clients.assign(known.client, invoked, returned),
                     key: register,
                     action,
-                    invoked: known.invoked.get(),
+                    invoked,
                     returned,
                 });
             }
@@ -190,6 +197,7 @@ pub(super) fn key_actions(
     command: &Command,
     response: Option<&CommandResult>,
 ) -> Result<Vec<KeyAction>, Mismatch> {
+    let command = &*command.plain();
     match (command, response) {
         (Command::Scan { .. }, None | Some(CommandResult::Scan { .. })) => Ok(Vec::new()),
         (Command::Batch { changes }, None | Some(CommandResult::Batch)) => {

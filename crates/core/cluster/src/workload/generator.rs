@@ -6,9 +6,10 @@ use bytes::Bytes;
 use serde::Serialize;
 use types::{
     event::EventId,
-    id::ClientId,
+    id::{ClientId, StoreId},
+    replica_read::Consistency,
     settings::Settings,
-    store::{Change, ColumnFamily, Command, CommandResult},
+    store::{Change, ColumnFamily, Command, CommandResult, PeerMeta},
     time::VirtualTime,
     workload::Workload,
 };
@@ -207,6 +208,20 @@ impl OperationGenerator {
             let cf = self.random_column_family();
             Command::Get { cf, key }
         }
+    }
+
+    /// Decides whether `command` becomes a replica read, and if so, where and of which kind.
+    pub(crate) fn choose_replica<'a>(
+        &mut self,
+        command: &Command,
+        find_peers: impl FnOnce() -> Option<&'a [PeerMeta]>,
+    ) -> Option<(StoreId, Consistency)> {
+        let permille = u64::from(self.plan.replica_read_permille);
+        if permille == 0 || command.is_write() || !self.rng.chance(permille) {
+            return None;
+        }
+        let peer = self.rng.pick(find_peers()?)?;
+        Some((peer.store, self.rng.pick(&Consistency::ALL)?))
     }
 
     fn random_key(&mut self) -> Bytes {

@@ -54,6 +54,9 @@ pub struct WorkloadPlan {
     /// The share of keys in the `lock` or `write` column family, in thousandths. Appends and
     /// compare-and-sets always use the default column family.
     pub family_permille: u32,
+    /// The share of gets and scans that are sent to a random replica, in thousandths. Half of them
+    /// are follower reads, and half are stale reads.
+    pub replica_read_permille: u32,
     /// The time after which clients start no new operations. Tests need this because a cluster
     /// converges only once writes stop.
     pub until: Option<VirtualTime>,
@@ -75,6 +78,7 @@ impl Default for WorkloadPlan {
             compare_and_set_permille: 0,
             batch_permille: 0,
             family_permille: 0,
+            replica_read_permille: 0,
             until: None,
         }
     }
@@ -130,6 +134,7 @@ impl WorkloadPlan {
             && (1..=MAX_WORKLOAD_THINK_MS).contains(&self.think_ms_max)
             && shares.iter().sum::<u64>() <= 1_000
             && self.family_permille <= 1_000
+            && self.replica_read_permille <= 1_000
             && open_is_in_range
     }
 }

@@ -46,7 +46,7 @@ fn command_mix_matches_plan() {
             Command::Scan { .. } => 3,
             Command::CompareAndSet { .. } => 4,
             Command::Batch { .. } => 5,
-            Command::Get { .. } => 6,
+            Command::Get { .. } | Command::ReplicaRead { .. } => 6,
         }] += 1;
     }
     for (count, share) in counts.into_iter().zip([200, 100, 250, 50, 150, 100, 150]) {
@@ -278,5 +278,66 @@ fn reply_long_after_timeout_is_still_checked() {
     assert_eq!(
         (unplaced.operation.client, unplaced.operation.operation),
         get
+    );
+}
+
+impl CheckedClients {
+    fn new() -> Self {
+        let checker = HistoryChecker::new(true);
+        Self { checker, last: 0 }
+    }
+
+    fn record_get(&mut self, command: Command, value: &'static str) -> OperationId {
+        let get = self.record_invocation(1, command);
+        let value = Some(Bytes::from_static(value.as_bytes()));
+        self.record_success(get, CommandResult::Get { value });
+        get.1
+    }
+}
+
+fn stale_get() -> Command {
+    Command::get("k").with_consistency(types::replica_read::Consistency::Stale)
+}
+
+#[test]
+fn violation_after_stale_read_is_still_reported() {
+    let mut clients = CheckedClients::new();
+    for value in ["old", "new"] {
+        let put = clients.record_invocation(1, Command::put("k", value));
+        clients.record_success(put, CommandResult::Put);
+    }
+    clients.record_get(stale_get(), "new");
+    assert_eq!(clients.checker.check().witness(), None);
+
+    let stale = clients.record_get(stale_get(), "old");
+    let check = clients.checker.check();
+    let (witness, cause) = check.witness().expect("the read is stale");
+    assert_eq!(cause, Some(types::verdict::Cause::StaleRead));
+    assert_eq!(
+        (witness.operation.operation, witness.prefix.len()),
+        (stale, 2)
+    );
+    assert_eq!(check.verdict, HistoryVerdict::Linearizable);
+
+    let consistency = types::replica_read::Consistency::Linearizable;
+    let faulty = clients.record_get(Command::get("k").with_consistency(consistency), "old");
+    let check = clients.checker.check();
+    let (witness, cause) = check.witness().expect("the read is stale");
+    assert_eq!((witness.operation.operation, cause), (faulty, None));
+}
+
+/// If the stale read counted, "a" would be the later write, and the correct get would be blamed.
+#[test]
+fn stale_read_does_not_order_concurrent_writes() {
+    let mut clients = CheckedClients::new();
+    let first = clients.record_invocation(2, Command::put("k", "a"));
+    let second = clients.record_invocation(3, Command::put("k", "b"));
+    clients.record_success(first, CommandResult::Put);
+    clients.record_success(second, CommandResult::Put);
+    clients.record_get(stale_get(), "a");
+    clients.record_get(Command::get("k"), "b");
+    assert_eq!(
+        clients.checker.check().verdict,
+        HistoryVerdict::Linearizable
     );
 }

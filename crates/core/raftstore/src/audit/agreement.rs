@@ -221,7 +221,10 @@ fn explicit_writes(command: Command) -> Vec<Acknowledged> {
             let write = |change: Change| write(change.cf, change.key, change.value);
             changes.map(write).collect()
         }
-        Command::Append { .. } | Command::Get { .. } | Command::Scan { .. } => Vec::new(),
+        Command::Append { .. }
+        | Command::Get { .. }
+        | Command::Scan { .. }
+        | Command::ReplicaRead { .. } => Vec::new(),
     }
 }
 

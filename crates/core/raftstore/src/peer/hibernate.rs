@@ -254,6 +254,7 @@ impl Peer {
             && is_written
             && has_no_requests
             && self.reads.is_empty()
+            && self.replica_reads.is_empty()
             && self.receiving.is_none()
             && self.installing.is_none()
             && self.sending.is_idle()

@@ -2,6 +2,7 @@
 //!
 //! * [`ready`]: processes Readys and holds back messages until their writes are durable.
 //! * [`propose`], [`read`]: accept commands; [`apply`]: applies them when they are committed.
+//! * [`replica_read`]: follower reads and stale reads.
 //! * [`change`], [`split`], [`snapshot`]: change the region itself. These are barriers: their rows
 //!   must be on disk before the region continues.
 //! * [`housekeeping`]: periodic tasks.
@@ -15,6 +16,7 @@ mod housekeeping;
 mod propose;
 mod read;
 mod ready;
+mod replica_read;
 pub(crate) mod snapshot;
 mod split;
 
@@ -52,6 +54,7 @@ use self::hibernate::{HibernateState, IdleSince};
 use self::{
     housekeeping::TaskSchedule,
     read::Reads,
+    replica_read::ReplicaReads,
     snapshot::{Installing, Receiving, Sending},
 };
 pub(crate) use self::{housekeeping::needs_lease, ready::can_create_peer};
@@ -157,6 +160,7 @@ pub(crate) struct Peer {
     /// The term of the last applied entry. All requests from earlier terms have been answered.
     replied_term: Term,
     reads: Reads,
+    replica_reads: ReplicaReads,
     in_flight: Option<InFlight>,
     /// Whether the peer is waiting for a barrier (a split, membership change or snapshot) to become
     /// durable.
@@ -214,6 +218,7 @@ impl Peer {
             large_commands: SortedMap::new(),
             replied_term: Term::ZERO,
             reads: Reads::default(),
+            replica_reads: ReplicaReads::default(),
             in_flight: None,
             is_blocked: false,
             other_peers: SortedMap::new(),
@@ -352,7 +357,7 @@ impl Peer {
     pub(crate) fn fail_all_pending_requests(&mut self, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         self.fail_pending_requests(self.raft.log().last_index(), ctx);
-        for id in self.reads.take_all() {
+        for id in [self.reads.take_all(), self.replica_reads.take_all()].concat() {
             ctx.reject_request(id, ReplyError::RegionNotFound { region });
         }
     }

@@ -89,7 +89,7 @@ impl Peer {
     /// have applied a split that this leader has not yet committed. In the 6.824 dialect, a new
     /// leader does not append a no-op entry. Without this call, the split would never commit,
     /// because every new request fails the epoch check.
-    fn append_no_op(&mut self) {
+    pub(super) fn append_no_op(&mut self) {
         // This fails during a leadership transfer, in which case the next leader appends the entry.
         self.raft.propose_no_op().ok();
     }

@@ -14,8 +14,6 @@ use crate::apply;
 /// Reads awaiting a reply.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Reads {
-    /// The most recently assigned read ID.
-    last: u64,
     /// Reads that Raft has not confirmed yet.
     unconfirmed: SortedMap<ReadId, Request>,
     /// Confirmed reads waiting for their read index to be applied.
@@ -41,8 +39,7 @@ impl Reads {
 impl Peer {
     /// Asks Raft for a read index (thesis, section 6.4).
     pub(super) fn request_read_index(&mut self, request: &Request) -> Result<(), ReplyError> {
-        self.reads.last += 1;
-        let id = ReadId(self.reads.last);
+        let id = request.id.read_id();
         self.raft.read_index(id).map_err(|error| match error {
             ReadError::NoLeader => self.not_leader_error(None),
             ReadError::TooMany { .. } => ReplyError::ServerIsBusy {
@@ -56,6 +53,7 @@ impl Peer {
     /// Moves the reads that Raft has confirmed to the queue ordered by read index.
     pub(super) fn on_reads_confirmed(&mut self, states: impl Iterator<Item = ReadState>) {
         for state in states {
+            self.replica_reads.confirm(state);
             if let Some(request) = self.reads.unconfirmed.remove(&state.id) {
                 self.reads
                     .confirmed

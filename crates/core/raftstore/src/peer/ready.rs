@@ -32,6 +32,7 @@ impl Peer {
     /// Fails if a committed entry cannot be applied.
     pub(crate) fn process_readys(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let mut ready = self.spare_ready.take().unwrap_or_default();
+        self.request_replica_read_indexes(ctx);
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
             self.handle_ready(&mut ready, ctx)?;
         }
@@ -47,6 +48,7 @@ impl Peer {
             self.handle_ready(&mut ready, ctx)?;
         }
         self.spare_ready = Some(ready);
+        self.serve_replica_reads(ctx);
         if self.is_blocked {
             // Raft keeps running while the peer is blocked, but its next Ready is deferred. Emit
             // its trace facts now, before they become stale.
@@ -237,7 +239,9 @@ impl Peer {
     pub(crate) fn ticks_to_deadline(&self, election_ticks: u32) -> u64 {
         let raft = u64::from(self.raft.ticks_to_deadline());
         let fetch = self.ticks_to_chunk_retry(u64::from(election_ticks));
-        raft.min(fetch.unwrap_or(raft))
+        let read = self.replica_reads.next_retry_tick();
+        let read = read.map_or(raft, |tick| tick.saturating_sub(self.ticked));
+        raft.min(fetch.unwrap_or(raft)).min(read)
     }
 
     /// When the next snapshot generation step is due. `None` if there is none or the peer is

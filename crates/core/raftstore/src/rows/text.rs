@@ -252,6 +252,8 @@ fn push_command(out: &mut String, command: &Command) {
             ]);
         }
         Command::Delete { cf, key } => emit([("delete ", None), (cf_prefix(*cf), Some(key)), none]),
+        // A correct leader never logs a replica read.
+        Command::ReplicaRead { key, .. } => emit([("read ", Some(key)), none, none]),
         Command::Get { cf, key } => emit([("get ", None), (cf_prefix(*cf), Some(key)), none]),
         Command::Scan {
             cf,

@@ -4,7 +4,7 @@
 
 use types::{
     id::RegionId,
-    raft::{LogPosition, MessageKind},
+    raft::{LogIndex, LogPosition, MessageKind},
     store::{PeerMeta, ReplyError},
 };
 
@@ -140,6 +140,13 @@ pub fn unknown_result_reply(region: RegionId) -> Option<ReplyError> {
 #[must_use]
 pub fn leader_hint(known: Option<PeerMeta>) -> Option<PeerMeta> {
     known
+}
+
+/// Whether a replica may serve a follower read. The read index often arrives before the entries up
+/// to it, and serving the read then would miss acknowledged writes (thesis, section 6.4, step 4).
+#[must_use]
+pub fn is_read_index_applied(read_index: LogIndex, applied: LogIndex) -> bool {
+    read_index <= applied
 }
 
 /// Whether to send a Raft message of the given kind. Always true: if a store dropped some kinds, no

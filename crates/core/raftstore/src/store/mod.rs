@@ -2,6 +2,7 @@
 //!
 //! * [`route`]: validates incoming messages and routes them to peers, creating peers as needed.
 //! * [`lifecycle`]: creates and destroys peers, and changes their ranges.
+//! * [`replica_read`]: routes follower reads and stale reads.
 //! * [`transfer`]: receives snapshots.
 //! * [`admin`]: handles admin commands and scheduler messages.
 //! * [`mod@write`]: batches disk writes.
@@ -9,6 +10,7 @@
 mod admin;
 mod hibernate;
 mod lifecycle;
+mod replica_read;
 mod route;
 mod transfer;
 mod write;
@@ -209,6 +211,10 @@ impl Store {
             if let Input::Request(request) = &delivered.input {
                 if request.is_probe() {
                     self.respond_to_probe(request, output);
+                    continue;
+                }
+                if let Some(consistency) = request.command.consistency() {
+                    self.handle_replica_read(request, consistency, output)?;
                     continue;
                 }
                 self.propose(request, output);

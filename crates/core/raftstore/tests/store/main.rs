@@ -18,5 +18,6 @@ mod harness;
 mod hibernate;
 mod regions;
 mod removed;
+mod replica_reads;
 mod settings;
 mod snapshots;

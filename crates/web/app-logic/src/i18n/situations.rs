@@ -1,8 +1,11 @@
 //! Selects UI strings whose wording depends on the current state.
 
-use types::frame::{OperationFrame, OperationState};
+use types::{
+    frame::{OperationFrame, OperationState},
+    replica_read::{Consistency, ServedBy},
+};
 
-use super::Message;
+use super::{Arg, Message};
 use crate::state::State;
 
 impl State {
@@ -30,6 +33,29 @@ impl State {
             OperationState::Open => Some(Message::new("operation-looks-for-leader")),
             _ => None,
         }
+    }
+
+    /// Describes how a completed operation was served and how many Raft messages it waited for.
+    /// Returns `None` if that is unknown, for example after a reload.
+    #[must_use]
+    pub fn operation_cost(&self, operation: &OperationFrame) -> Option<Message> {
+        if !matches!(operation.state, OperationState::Done { .. }) {
+            return None;
+        }
+        let is_stale = operation.command.consistency() == Some(Consistency::Stale);
+        let (mut key, mut messages) = (is_stale.then_some("served-by-stale-read"), 0);
+        let costs = self.frame.as_ref()?.costs.iter();
+        for cost in costs.filter(|cost| cost.operation == operation.id) {
+            messages += u64::from(cost.messages);
+            key = Some(match cost.served_by {
+                ServedBy::Log => "served-by-log",
+                ServedBy::ReadIndex => "served-by-read-index",
+                ServedBy::Lease => "served-by-lease",
+                ServedBy::FollowerRead => "served-by-follower-read",
+            });
+        }
+        let cost = Message::new("operation-cost").with("how", Message::new(key?));
+        Some(cost.with("count", Arg::Count(messages)))
     }
 
     /// The locale key of the reset confirmation prompt. The wording depends on the state that the
@@ -84,6 +110,33 @@ mod tests {
         frame.operations = vec![make_operation(1, OperationState::Open, 1), queued.clone()];
         let detail = open_page(frame).operation_detail(&queued);
         assert_eq!(detail, Some(Message::new("operation-queued")));
+    }
+
+    #[test]
+    fn cost_sums_requests_of_one_operation() {
+        let (at, result) = (
+            VirtualTime::ZERO,
+            types::store::CommandResult::Get { value: None },
+        );
+        let mut read = make_operation(1, OperationState::Done { at, result }, 1);
+        let mut frame = frame(1_000);
+        frame.costs = Vec::from([1, 2, 1].map(|id| types::replica_read::RequestCost {
+            operation: OperationId::new(id),
+            served_by: ServedBy::FollowerRead,
+            messages: 6,
+        }));
+        let state = open_page(frame);
+        let text = |read: &OperationFrame| {
+            Some(crate::i18n::english().translate(&state.operation_cost(read)?))
+        };
+        assert_eq!(
+            text(&read).as_deref(),
+            Some("follower read, 12 Raft messages")
+        );
+        read.id = OperationId::new(3);
+        assert_eq!(text(&read), None);
+        read.command = read.command.with_consistency(Consistency::Stale);
+        assert_eq!(text(&read).as_deref(), Some("stale read, 0 Raft messages"));
     }
 
     #[test]

@@ -9,6 +9,7 @@ use types::{
     id::StoreId,
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
+    replica_read::NotReady,
     settings::{ElectionWarning, SettingError},
     store::{BusyReason, Change, Command, ReplyError},
     view::SnapshotState,
@@ -365,6 +366,11 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
         ReplyError::SessionAhead { seq } => {
             Message::new("reply-session-ahead").with("seq", seq.to_string())
         }
+        ReplyError::ReplicaNotReady { reason } => Message::new(match reason {
+            NotReady::AwaitingSnapshot => "reply-awaiting-snapshot",
+            NotReady::NoReadIndex => "reply-no-read-index",
+            NotReady::Lagging => "reply-lagging",
+        }),
         ReplyError::ValueTooLong { bytes, limit } => Message::new("reply-value-too-long")
             .with("bytes", bytes.to_string())
             .with("limit", limit.to_string()),
@@ -685,6 +691,9 @@ pub fn command_text(command: &Command) -> String {
                 "scan {}[{start}, {end}) ≤ {limit}",
                 column_family_prefix(*cf)
             )
+        }
+        Command::ReplicaRead { consistency, .. } => {
+            format!("{}-{}", consistency.name(), command_text(&command.plain()))
         }
         Command::Append { key, value } => {
             format!("append {} += {}", display_bytes(key), display_bytes(value))

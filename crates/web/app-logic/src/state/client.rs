@@ -4,6 +4,7 @@ use bytes::Bytes;
 use types::{
     action::{Action, Misuse},
     id::StoreId,
+    replica_read::Consistency,
     store::{ColumnFamily, Command},
 };
 
@@ -18,18 +19,31 @@ pub enum CommandKind {
     CompareAndSet,
 }
 
-/// The name of the command's kind, which is also the first word of the formatted command.
+/// The name of the command's kind. A replica read counts as a get or a scan.
 #[must_use]
 pub const fn command_name(command: &Command) -> &'static str {
     match command {
         Command::Put { .. } => "put",
-        Command::Get { .. } => "get",
+        Command::Get { .. } | Command::ReplicaRead { scan: None, .. } => "get",
         Command::Delete { .. } => "delete",
-        Command::Scan { .. } => "scan",
+        Command::Scan { .. } | Command::ReplicaRead { .. } => "scan",
         Command::Append { .. } => "append",
         Command::CompareAndSet { .. } => "compare-and-set",
         Command::Batch { .. } => "batch",
     }
+}
+
+/// The value of [`Field::Replica`] that selects `replica`, such as `stale-2`.
+#[must_use]
+pub fn replica_option(replica: Option<(StoreId, Consistency)>) -> String {
+    let option = |(store, kind): (StoreId, Consistency)| format!("{}-{}", kind.name(), store.get());
+    replica.map(option).unwrap_or_default()
+}
+
+fn parse_replica_option(text: &str) -> Option<(StoreId, Consistency)> {
+    let (name, store) = text.split_once('-')?;
+    let kind = Consistency::ALL.into_iter().find(|it| it.name() == name)?;
+    Some((StoreId::new(store.parse().ok()?), kind))
 }
 
 /// A field of the form.
@@ -49,6 +63,8 @@ pub enum Field {
     Family,
     /// The store to send the command to.
     Via,
+    /// The replica that serves reads, and their consistency.
+    Replica,
 }
 
 impl Field {
@@ -57,7 +73,7 @@ impl Field {
     #[must_use]
     pub const fn command_on_enter(self) -> CommandKind {
         match self {
-            Self::Key | Self::Family | Self::Via => CommandKind::Get,
+            Self::Key | Self::Family | Self::Via | Self::Replica => CommandKind::Get,
             Self::Value => CommandKind::Put,
             Self::Expected => CommandKind::CompareAndSet,
             Self::End | Self::Limit => CommandKind::Scan,
@@ -82,6 +98,8 @@ pub struct ClientForm {
     pub cf: ColumnFamily,
     /// The store to send to. With `None`, the client finds the leader.
     pub via: Option<StoreId>,
+    /// The replica that serves gets and scans. With `None`, they are sent like writes.
+    pub replica: Option<(StoreId, Consistency)>,
     /// Why the last command was rejected.
     pub error: Option<Misuse>,
 }
@@ -96,6 +114,7 @@ impl Default for ClientForm {
             limit: "20".to_owned(),
             cf: ColumnFamily::Default,
             via: None,
+            replica: None,
             error: None,
         }
     }
@@ -129,6 +148,7 @@ impl ClientForm {
                 self.cf = all.find(|cf| cf.name() == text).unwrap_or_default();
             }
             Field::Via => self.via = text.parse().ok().map(StoreId::new),
+            Field::Replica => self.replica = parse_replica_option(&text),
         }
     }
 
@@ -161,10 +181,11 @@ impl ClientForm {
                 new: bytes(&self.value),
             },
         };
-        Action::Submit {
-            command,
-            via: self.via,
-        }
+        let (command, via) = match self.replica.filter(|_| !command.is_write()) {
+            Some((store, consistency)) => (command.with_consistency(consistency), Some(store)),
+            None => (command, self.via),
+        };
+        Action::Submit { command, via }
     }
 }
 
@@ -181,6 +202,24 @@ mod tests {
             !draft.supports(CommandKind::Append) && !draft.supports(CommandKind::CompareAndSet)
         );
         assert!(draft.supports(CommandKind::Put) && draft.supports(CommandKind::Scan));
+    }
+
+    #[test]
+    fn replica_choice_applies_only_to_reads() {
+        let mut draft = ClientForm::default();
+        let store = StoreId::new(2);
+        for consistency in Consistency::ALL {
+            draft.edit(Field::Replica, replica_option(Some((store, consistency))));
+            let target = |kind| match draft.action(kind) {
+                Action::Submit { command, via } => (via, command.consistency()),
+                other => panic!("{other:?}"),
+            };
+            assert_eq!(target(CommandKind::Get), (Some(store), Some(consistency)));
+            assert_eq!(target(CommandKind::Scan), (Some(store), Some(consistency)));
+            assert_eq!(target(CommandKind::Put), (None, None));
+        }
+        draft.edit(Field::Replica, replica_option(None));
+        assert_eq!(draft.replica, None);
     }
 
     #[test]

@@ -1,7 +1,5 @@
 //! UI layers and the order in which Escape closes them.
 
-use types::verdict::HistoryVerdict;
-
 use super::{
     State,
     page::{Tool, Verdict},
@@ -61,8 +59,8 @@ impl State {
             Verdict::Invariant => self.findings.violation.is_some() && !self.presenter.on,
             Verdict::History => {
                 let frame = self.frame.as_ref();
-                let verdict = frame.map(|frame| &frame.checks.history.verdict);
-                matches!(verdict, Some(HistoryVerdict::Broken(_))) && !self.presenter.on
+                let witness = frame.and_then(|frame| frame.checks.history.witness());
+                witness.is_some() && !self.presenter.on
             }
             Verdict::Why => self.findings.why.is_some(),
         };

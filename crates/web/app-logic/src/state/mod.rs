@@ -590,6 +590,7 @@ pub(crate) mod tests {
             facts: Vec::new(),
             facts_skipped: 0,
             logged: Vec::new(),
+            costs: Vec::new(),
             load: types::workload::LoadFrame::default(),
             admin: Vec::new(),
             arrived: Vec::new(),

@@ -13,7 +13,6 @@ use types::{
     frame::{Frame, ProcessStatus, StoreFrame},
     scheduler::OperatorRequest,
     time::US_PER_MS,
-    verdict::HistoryVerdict,
     view::FactBody,
 };
 
@@ -241,6 +240,9 @@ impl State {
             self.inspector.clear();
         }
         self.client.via.take_if(|store| !stores.contains(store));
+        self.client
+            .replica
+            .take_if(|(store, _)| !stores.contains(store));
         if self.stage.selected.is_none() {
             self.stage.selected = self.leader().map(|store| store.id);
         }
@@ -260,12 +262,13 @@ impl State {
             self.past = None;
             self.reset_run_state();
         }
-        let is_broken = |frame: &Frame| {
-            let verdict = &frame.checks.history.verdict;
-            matches!(verdict, HistoryVerdict::Broken(_))
+        let violator = |frame: &Frame| {
+            let (witness, _) = frame.checks.history.witness()?;
+            Some((witness.operation.client, witness.operation.operation))
         };
-        let was_broken = self.frame.as_deref().is_some_and(is_broken);
-        if is_broken(&frame) && !was_broken && self.findings.verdict.is_none() {
+        let known = self.live_frame().and_then(|frame| violator(frame));
+        let is_new = violator(&frame).is_some_and(|operation| Some(operation) != known);
+        if is_new && self.findings.verdict.is_none() {
             self.findings.verdict = Some(Verdict::History);
         }
         if frame.pace.running && self.host.part == Some(ScenePart::Subject) {

@@ -2,7 +2,7 @@
 
 use types::{
     frame::Frame,
-    verdict::{HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
+    verdict::{Cause, HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
 };
 use yew::prelude::*;
 
@@ -168,6 +168,9 @@ fn history_status(cx: ViewContext<'_>, check: &HistoryCheck) -> (&'static str, S
         HistoryVerdict::Linearizable if check.behind > 0 => {
             ("is-merged", count("history-behind", check.behind))
         }
+        HistoryVerdict::Linearizable if check.attributed.is_some() => {
+            ("wait", cx.t("history-attributed"))
+        }
         HistoryVerdict::Linearizable if check.checked == 0 => ("is-merged", cx.t("history-none")),
         HistoryVerdict::Linearizable => ("is-merged", count("history-yes", check.checked)),
         HistoryVerdict::Undecided { cf, key } => {
@@ -186,7 +189,6 @@ fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Htm
         HistoryVerdict::Unchecked => cx.t("history-unwatched-explained"),
         HistoryVerdict::Linearizable | HistoryVerdict::Broken(_) => cx.t("history-explained"),
     };
-    let is_broken = matches!(check.verdict, HistoryVerdict::Broken(_));
     render_chip(
         cx,
         Chip {
@@ -197,7 +199,7 @@ fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Htm
             text,
             title,
             count: check.checked,
-            opens: is_broken.then_some(Verdict::History),
+            opens: check.witness().map(|_| Verdict::History),
         },
     )
 }
@@ -205,17 +207,17 @@ fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Htm
 /// Renders the check details panel in place of the inspector, or returns `None` if it is closed.
 pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
-    match (cx.state.shown_verdict()?, &frame.checks.history.verdict) {
+    match (cx.state.shown_verdict()?, frame.checks.history.witness()) {
         (Verdict::Invariant, _) => Some(violation::render_panel(
             cx,
             frame,
             cx.state.findings.violation.as_deref()?,
         )),
-        (Verdict::History, HistoryVerdict::Broken(unplaced)) => {
-            Some(render_non_linearizable_panel(cx, unplaced.as_ref()))
+        (Verdict::History, Some((unplaced, cause))) => {
+            Some(render_non_linearizable_panel(cx, unplaced, cause))
         }
         (Verdict::Why, _) => why::render_panel(cx),
-        (Verdict::History, _) => None,
+        (Verdict::History, None) => None,
     }
 }
 
@@ -231,7 +233,7 @@ pub(super) fn render_panel_layout(
         <aside class="insp card" data-testid="verdict" data-kind={kind}
             aria-label={cx.t("verdict-label")}>
             <header class="cd-head">
-                { icon("shieldx") }
+                { icon(if kind == "attributed" { "linear" } else { "shieldx" }) }
                 <div role="alert">
                     <small>{ caption }</small>
                     <h2 data-testid="verdict-name">{ name }</h2>
@@ -251,7 +253,25 @@ pub(super) fn render_detail_row(id: &'static str, label: String, value: String) 
     }
 }
 
-fn render_non_linearizable_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> Html {
+fn render_non_linearizable_panel(
+    cx: ViewContext<'_>,
+    unplaced: &NonLinearizable,
+    cause: Option<Cause>,
+) -> Html {
+    let (kind, caption, name, class) = match cause {
+        None => (
+            "history",
+            "verdict-history",
+            "invariant-linearizable",
+            "in-note bad",
+        ),
+        Some(Cause::StaleRead) => (
+            "attributed",
+            "verdict-requested",
+            "cause-stale-read",
+            "in-note",
+        ),
+    };
     let line = |placed: &HistoryOp| {
         html! {
             <li><code>{ verdicts::format_operation(placed) }</code></li>
@@ -264,7 +284,7 @@ fn render_non_linearizable_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable
     let body = html! {
         <div class="in-body">
             <p class="cd-rule">
-                { cx.locale.attribute("invariant-linearizable", "rule").unwrap_or_default() }
+                { cx.locale.attribute(name, "rule").unwrap_or_default() }
             </p>
             <dl class="kv">
                 { render_detail_row("key", cx.t("verdict-key"),
@@ -273,7 +293,7 @@ fn render_non_linearizable_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable
                     unplaced.operation.client.to_string()) }
             </dl>
             <h3>{ cx.t("verdict-not-placed") }</h3>
-            <p class="in-note bad" data-testid="verdict-operation">
+            <p {class} data-testid="verdict-operation">
                 <code>{ verdicts::format_operation(&unplaced.operation) }</code>
             </p>
             <h3>{ cx.t("verdict-order") }
@@ -282,6 +302,5 @@ fn render_non_linearizable_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable
             <ol class="cd-steps is-order">{ for unplaced.prefix.iter().map(line) }</ol>
         </div>
     };
-    let name = cx.t("invariant-linearizable");
-    render_panel_layout(cx, "history", cx.t("verdict-history"), name, body)
+    render_panel_layout(cx, kind, cx.t(caption), cx.t(name), body)
 }

@@ -2,6 +2,7 @@
 
 use protocol::Goal;
 use types::{
+    action::OperationId,
     frame::{Frame, ProcessStatus, TimelineItem, WhyTopic},
     id::StoreId,
     raft::{LogPosition, RaftFact, Role, VoteVerdict},
@@ -158,18 +159,25 @@ fn describe_topic_status(
             };
         }
         WhyTopic::Entry(store, index) => (store, index),
-        WhyTopic::Operation(_) => match reasons.iter().rev().find_map(find_proposal) {
+        WhyTopic::Operation(id) => match reasons.iter().rev().find_map(find_proposal) {
             Some((store, at)) => match cx.state.is_replacement_committed(store, at) {
                 Some(true) => return Some(cx.t("why-replaced")),
                 Some(false) => return Some(cx.t("why-overwritten")),
                 None => (store, at.index),
             },
+            None if is_read_outside_log(frame, id) => return Some(cx.t("why-read-outside-log")),
             None => return Some(cx.t("why-not-taken")),
         },
         _ => return None,
     };
     let story = cx.state.explain_entry(store, index)?;
     Some(explanation::describe_entry(cx, &story))
+}
+
+/// Whether operation `id`, which has no log entry, is a read that does not need one.
+fn is_read_outside_log(frame: &Frame, id: OperationId) -> bool {
+    let operation = frame.operations.iter().find(|one| one.id == id);
+    operation.is_some_and(|one| one.command.consistency().is_some())
 }
 
 /// Returns a note that explains why a region's first election is not for term 1. Returns `None` if

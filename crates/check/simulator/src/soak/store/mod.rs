@@ -22,7 +22,7 @@ use types::{action::Action, id::StoreId, io::Stop, scheduler::OperatorEnd, time:
 
 use super::{
     Activity, ExpectedUnavailable, InjectedBug, Profile, RareEvent, SeedReport, SoakMetrics,
-    history::count_outcomes,
+    history::{count_outcomes, count_replica_reads},
 };
 use crate::FaultKind;
 use cluster::{
@@ -259,6 +259,7 @@ impl SoakRun {
         let history = self.sim.conductor_mut().take_history();
         self.client_history.extend(history);
         let outcomes = count_outcomes(&self.client_history);
+        count_replica_reads(&self.client_history, report);
         report.events += event.seq;
         let activity = Activity {
             virtual_us: now.get(),

@@ -104,7 +104,7 @@ impl Plan {
             drift_permille: 300,
         };
         let host = random_host_config(seed, &mut rng);
-        let mut clients = random_workload(until, &mut rng);
+        let mut clients = random_workload(seed, until, &mut rng);
         let mut region_commands = Vec::new();
         if has_many_regions {
             clients.keys = to_u32(rng.between(20, 60));
@@ -211,7 +211,10 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
     }
 }
 
-fn random_workload(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
+fn random_workload(seed: u64, until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
+    // A separate RNG keeps the faults of the seeds in `failed-seeds.txt` unchanged.
+    let mut reads_rng = Rng::new(&("replica reads", seed));
+    let has_replica_reads = reads_rng.chance(ENABLE_FAULT_PERMILLE);
     let mut share = |max| {
         let share = rng.between(0, max);
         let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
@@ -245,6 +248,7 @@ fn random_workload(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
         compare_and_set_permille,
         batch_permille,
         family_permille,
+        replica_read_permille: to_u32(reads_rng.between(50, 500)) * u32::from(has_replica_reads),
         until: Some(until),
     }
 }

@@ -5,13 +5,16 @@ use app_logic::{
     commands::{self, Command},
     motion,
     state::{
-        client::{CommandKind, Field},
+        client::{CommandKind, Field, replica_option},
         page::Tool,
     },
     update::{ClientMsg, ClusterMsg, Msg, NetworkMsg, RegionMsg, StoreMsg},
 };
 use cluster::rng::Rng;
-use types::{action::Action, id::StoreId, raft::Preset, settings::Settings, store::ReadMode};
+use types::{
+    action::Action, id::StoreId, raft::Preset, replica_read::Consistency, settings::Settings,
+    store::ReadMode,
+};
 
 use super::{checks::Goal, session::Session};
 
@@ -197,8 +200,12 @@ impl User {
 
     fn submit_client_command(&mut self, session: &mut Session) {
         use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
-        let kind = self.pick(&[Put, Put, Put, Get, Delete, Scan, Append, CompareAndSet]);
+        let kind = self.pick(&[Put, Put, Put, Get, Get, Delete, Scan, Append, CompareAndSet]);
+        let replicas = session.page.stores().into_iter();
+        let replicas = replicas.flat_map(|store| Consistency::ALL.map(|kind| Some((store, kind))));
+        let replicas: Vec<_> = replicas.chain([None; 3]).collect();
         let inputs = [
+            ClientMsg::Edit(Field::Replica, replica_option(self.pick(&replicas))),
             ClientMsg::Edit(Field::Key, self.random_key()),
             ClientMsg::Edit(Field::Value, self.random_key()),
             ClientMsg::Submit(kind),

@@ -1,13 +1,13 @@
 //! The client's form, with which the user reads and writes keys.
 
-use types::{permission::Permission, store::ColumnFamily};
+use types::{permission::Permission, replica_read::Consistency, store::ColumnFamily};
 use yew::prelude::*;
 
 use crate::{
     i18n::variants,
     state::{
         Phase,
-        client::{CommandKind, Field},
+        client::{CommandKind, Field, replica_option},
     },
     update::ClientMsg,
     view::{
@@ -46,6 +46,7 @@ pub fn render_client_form(cx: ViewContext<'_>) -> Html {
                 { render_command_button(cx, CommandKind::Get, "client-get") }
                 { render_command_button(cx, CommandKind::Delete, "client-delete") }
                 { render_cf_select(cx) }
+                { render_replica_select(cx) }
             </div>
             <div class="cl-row">
                 { render_text_field(cx, Field::End, "client-end", &draft.end, "client-end-hint") }
@@ -106,6 +107,28 @@ fn render_store_select(cx: ViewContext<'_>) -> Html {
             onchange={cx.on_change(|text| ClientMsg::Edit(Field::Via, text))}>
             <option value="">{ cx.t("client-via-leader") }</option>
             { for cx.state.stores().into_iter().map(option) }
+        </Select>
+    }
+}
+
+fn render_replica_select(cx: ViewContext<'_>) -> Html {
+    let mut options = Vec::new();
+    let keys = ["client-follower-read", "client-stale-read"];
+    for (consistency, key) in Consistency::ALL.into_iter().zip(keys) {
+        for store in cx.state.stores() {
+            options.push(html! {
+                <option value={replica_option(Some((store, consistency)))}>
+                    { cx.tr(key, [("store", store.to_string().into())]) }
+                </option>
+            });
+        }
+    }
+    html! {
+        <Select id="client-replica" class="in via" label={cx.t("client-replica")}
+            value={replica_option(cx.state.client.replica)}
+            onchange={cx.on_change(|text| ClientMsg::Edit(Field::Replica, text))}>
+            <option value="">{ cx.t("client-leader-read") }</option>
+            { for options }
         </Select>
     }
 }

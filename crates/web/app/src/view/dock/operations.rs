@@ -79,7 +79,7 @@ impl PureComponent for OperationItem {
     }
 }
 
-/// Describes when the operation started, which store received it, and how many times it was sent.
+/// Describes when the operation started, where and how often it was sent, and what it cost.
 fn describe_operation(cx: ViewContext<'_>, op: &OperationFrame) -> String {
     let when = format!("{} s", format_seconds(op.submitted.get()));
     let asked = cx.state.operation_detail(op);
@@ -93,7 +93,9 @@ fn describe_operation(cx: ViewContext<'_>, op: &OperationFrame) -> String {
         | OperationState::Unknown { .. }
         | OperationState::NeverSent { .. } => String::new(),
     };
-    format!("{when}{asked}{took}")
+    let cost = cx.state.operation_cost(op);
+    let cost = cost.map_or_else(String::new, |cost| format!(" · {}", cx.format(&cost)));
+    format!("{when}{asked}{took}{cost}")
 }
 
 /// The operation's result, and whether it is data that the operation read.

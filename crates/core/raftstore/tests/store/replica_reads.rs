@@ -1,0 +1,206 @@
+//! Tests of follower reads and stale reads.
+
+use types::{
+    id::StoreId,
+    io::{Input, StoreOptions},
+    raft::Preset,
+    replica_read::{Consistency, NotReady},
+    scheduler::OperatorStep,
+    store::{AdminCommand, Command, CommandResult, ReadMode, ReplyError, RequestId},
+};
+
+use crate::harness::{R1, TestEnv, config, get, peer, to_bytes};
+
+type Outcome = Result<CommandResult, ReplyError>;
+
+fn follower_get(key: &str) -> Command {
+    get(key).with_consistency(Consistency::Linearizable)
+}
+
+fn stale_get(key: &str) -> Command {
+    get(key).with_consistency(Consistency::Stale)
+}
+
+fn found(value: &str) -> CommandResult {
+    let value = Some(to_bytes(value));
+    CommandResult::Get { value }
+}
+
+const fn not_ready(reason: NotReady) -> Outcome {
+    Err(ReplyError::ReplicaNotReady { reason })
+}
+
+/// Waits longer than a follower read may take, and returns the only reply.
+fn wait_for_reply(env: &mut TestEnv, id: RequestId) -> Outcome {
+    env.run_ms(5_000);
+    let replies = env.replies_to(id);
+    assert_eq!(replies.len(), 1, "{replies:?}");
+    replies[0].result.clone()
+}
+
+/// Writes x = old, and returns the cluster and a follower.
+fn cluster_with(stores: u64, options: StoreOptions) -> (TestEnv, u64) {
+    let mut env = TestEnv::with_options(stores, 3, options);
+    env.write(R1, "x", "old");
+    let follower = 1 + env.wait_for_leader() % 3;
+    (env, follower)
+}
+
+fn default_options() -> StoreOptions {
+    config(1, 1, 1).options
+}
+
+#[test]
+fn every_replica_serves_reads_in_every_mode() {
+    for (preset, read_mode) in Preset::ALL
+        .into_iter()
+        .flat_map(|it| ReadMode::ALL.map(|mode| (it, mode)))
+    {
+        let options = StoreOptions {
+            dialect: preset.dialect(),
+            read_mode,
+            ..default_options()
+        };
+        let (mut env, _) = cluster_with(4, options);
+        env.run_step(R1, OperatorStep::AddLearner { peer: peer(4) });
+        env.run_ms(2_000);
+        let last = env.node(1).view().last;
+        for store in 1..=4 {
+            for command in [follower_get("x"), stale_get("x")] {
+                let result = env.call(store, command).result;
+                assert_eq!(
+                    result,
+                    Ok(found("old")),
+                    "{preset:?} {read_mode:?} S{store}"
+                );
+            }
+        }
+        assert_eq!(env.node(1).view().last, last, "reads must bypass the log");
+    }
+}
+
+#[test]
+fn follower_read_works_before_first_entry_of_term() {
+    let dialect = Preset::Mit6824.dialect();
+    let mut env = TestEnv::with_options(
+        3,
+        3,
+        StoreOptions {
+            dialect,
+            ..default_options()
+        },
+    );
+    let follower = 1 + env.wait_for_leader() % 3;
+    let id = env.submit(follower, follower_get("x"));
+    assert_eq!(
+        wait_for_reply(&mut env, id),
+        Ok(CommandResult::Get { value: None })
+    );
+}
+
+#[test]
+fn isolated_replica_serves_only_stale_reads() {
+    let (mut env, follower) = cluster_with(3, default_options());
+    env.isolated.insert(StoreId::new(follower));
+    env.write(R1, "x", "new");
+    assert_eq!(env.call(follower, stale_get("x")).result, Ok(found("old")));
+    let id = env.submit(follower, follower_get("x"));
+    assert_eq!(
+        wait_for_reply(&mut env, id),
+        not_ready(NotReady::NoReadIndex)
+    );
+}
+
+#[test]
+fn follower_read_survives_leader_change() {
+    let (mut env, follower) = cluster_with(3, default_options());
+    let leader = env.wait_for_leader();
+    env.crash(leader, false);
+    let id = env.submit(follower, follower_get("x"));
+    assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
+}
+
+#[test]
+fn follower_read_fails_if_replica_cannot_apply() {
+    let (mut env, follower) = cluster_with(3, default_options());
+    env.node(follower).disk_stalls = true;
+    env.write(R1, "x", "new");
+    let id = env.submit(follower, follower_get("x"));
+    assert_eq!(wait_for_reply(&mut env, id), not_ready(NotReady::Lagging));
+}
+
+#[test]
+fn follower_read_rechecks_epoch_after_split() {
+    let (mut env, follower) = cluster_with(3, default_options());
+    env.node(follower).disk_stalls = true;
+    env.split_region("m", &[11, 12, 13]);
+    let id = env.submit(follower, follower_get("x"));
+    env.settle();
+    assert_eq!(env.replies_to(id).len(), 0);
+    env.node(follower).disk_stalls = false;
+    env.complete_write(follower);
+    let result = wait_for_reply(&mut env, id);
+    assert!(
+        matches!(result, Err(ReplyError::EpochNotMatch { .. })),
+        "{result:?}"
+    );
+}
+
+#[test]
+fn store_without_initialized_peer_rejects_reads() {
+    let (mut env, _) = cluster_with(4, default_options());
+    for command in [follower_get("x"), stale_get("x")] {
+        let result = env.call(4, command).result;
+        assert_eq!(result, Err(ReplyError::RegionNotFound { region: R1 }));
+    }
+    env.isolated.insert(StoreId::new(4));
+    env.run_step(R1, OperatorStep::AddLearner { peer: peer(4) });
+    let heartbeat = env.first_heartbeat(peer(4));
+    env.deliver(4, Input::Message(heartbeat));
+    for command in [follower_get("x"), stale_get("x")] {
+        assert_eq!(
+            env.call(4, command).result,
+            not_ready(NotReady::AwaitingSnapshot)
+        );
+    }
+}
+
+#[test]
+fn stale_read_is_rejected_during_snapshot_install() {
+    let (mut env, follower) = cluster_with(3, default_options());
+    env.isolated.insert(StoreId::new(follower));
+    env.write(R1, "x", "new");
+    env.run_admin(R1, AdminCommand::CompactLog { keep: 0 });
+    env.isolated.clear();
+    let is_installing = |env: &mut TestEnv| {
+        let snapshot = env.node(follower).view().snapshot;
+        matches!(snapshot, types::view::SnapshotState::Applying { .. })
+    };
+    env.node(follower).disk_stalls = true;
+    for _ in 0..200 {
+        if is_installing(&mut env) {
+            break;
+        }
+        env.complete_write(follower);
+        env.run_ms(50);
+    }
+    let result = env.call(follower, stale_get("x")).result;
+    assert_eq!(result, not_ready(NotReady::AwaitingSnapshot));
+}
+
+#[test]
+fn reads_in_hibernating_region_cause_no_election() {
+    let options = StoreOptions {
+        hibernate_above: 0,
+        ..default_options()
+    };
+    let (mut env, follower) = cluster_with(3, options);
+    env.run_ms(5_000);
+    let term = env.node(follower).view().hard_state.term;
+    assert_eq!(env.call(follower, stale_get("x")).result, Ok(found("old")));
+    assert!(env.node(follower).view().is_hibernating);
+    let id = env.submit(follower, follower_get("x"));
+    assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
+    let view = env.node(follower).view();
+    assert_eq!((view.hard_state.term, view.is_hibernating), (term, true));
+}
