@@ -94,7 +94,7 @@ async fn stale_read_shows_witness_without_alarm() {
     page.run_ms(500).await;
     page.act(Action::FillDisk { store, full: true }).await;
     page.put("x", "new").await;
-    page.click(&by("tab-client")).await;
+    page.click(&by("dock-client")).await;
     page.fill(&by("client-key"), "x").await;
     page.fill(&by("client-replica"), &format!("stale-{}", store.get()))
         .await;

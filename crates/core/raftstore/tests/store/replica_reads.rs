@@ -6,10 +6,10 @@ use types::{
     raft::Preset,
     replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
-    store::{AdminCommand, Command, CommandResult, ReadMode, ReplyError, RequestId},
+    store::{AdminCommand, Command, CommandResult, ReadMode, ReplyError, Request, RequestId},
 };
 
-use crate::harness::{R1, TestEnv, config, get, peer, to_bytes};
+use crate::harness::{R1, TestEnv, config, get, peer, request, to_bytes};
 
 type Outcome = Result<CommandResult, ReplyError>;
 
@@ -42,7 +42,7 @@ fn wait_for_reply(env: &mut TestEnv, id: RequestId) -> Outcome {
 fn cluster_with(stores: u64, options: StoreOptions) -> (TestEnv, u64) {
     let mut env = TestEnv::with_options(stores, 3, options);
     env.write(R1, "x", "old");
-    let follower = 1 + env.wait_for_leader() % 3;
+    let follower = 1 + env.wait_for_leader_of(R1) % 3;
     (env, follower)
 }
 
@@ -65,7 +65,9 @@ fn every_replica_serves_reads_in_every_mode() {
         env.run_step(R1, OperatorStep::AddLearner { peer: peer(4) });
         env.run_ms(2_000);
         let last = env.node(1).view().last;
-        for store in 1..=4 {
+        // A 6.824 cluster has a fixed membership, so it has no learner.
+        let replicas = if preset == Preset::Mit6824 { 3 } else { 4 };
+        for store in 1..=replicas {
             for command in [follower_get("x"), stale_get("x")] {
                 let result = env.call(store, command).result;
                 assert_eq!(
@@ -90,7 +92,7 @@ fn follower_read_works_before_first_entry_of_term() {
             ..default_options()
         },
     );
-    let follower = 1 + env.wait_for_leader() % 3;
+    let follower = 1 + env.wait_for_leader_of(R1) % 3;
     let id = env.submit(follower, follower_get("x"));
     assert_eq!(
         wait_for_reply(&mut env, id),
@@ -114,7 +116,7 @@ fn isolated_replica_serves_only_stale_reads() {
 #[test]
 fn follower_read_survives_leader_change() {
     let (mut env, follower) = cluster_with(3, default_options());
-    let leader = env.wait_for_leader();
+    let leader = env.wait_for_leader_of(R1);
     env.crash(leader, false);
     let id = env.submit(follower, follower_get("x"));
     assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
@@ -191,16 +193,29 @@ fn stale_read_is_rejected_during_snapshot_install() {
 #[test]
 fn reads_in_hibernating_region_cause_no_election() {
     let options = StoreOptions {
-        hibernate_above: 0,
+        hibernate_above: 1,
         ..default_options()
     };
     let (mut env, follower) = cluster_with(3, options);
+    env.split_region("y", &[11, 12, 13]);
     env.run_ms(5_000);
-    let term = env.node(follower).view().hard_state.term;
-    assert_eq!(env.call(follower, stale_get("x")).result, Ok(found("old")));
-    assert!(env.node(follower).view().is_hibernating);
-    let id = env.submit(follower, follower_get("x"));
-    assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
-    let view = env.node(follower).view();
-    assert_eq!((view.hard_state.term, view.is_hibernating), (term, true));
+    let before = env.node(follower).peer(R1).expect("no peer");
+    assert!(before.is_hibernating);
+    for (seq, command, wakes) in [(1, stale_get("x"), false), (2, follower_get("x"), true)] {
+        let epoch = before.region.epoch;
+        let request = Request {
+            epoch,
+            ..request(seq, command)
+        };
+        let id = request.id;
+        env.deliver(follower, Input::Request(request));
+        let view = env.node(follower).peer(R1).expect("no peer");
+        assert_eq!(view.is_hibernating, !wakes);
+        assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
+    }
+    let after = env.node(follower).peer(R1).expect("no peer");
+    assert_eq!(
+        (after.hard_state, after.is_hibernating),
+        (before.hard_state, true)
+    );
 }
