@@ -21,6 +21,7 @@ mod message_menu;
 mod network;
 mod operations;
 mod regions;
+mod report;
 mod stage;
 mod store_state;
 mod workloads;

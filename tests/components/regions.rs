@@ -145,7 +145,7 @@ async fn rejected_scheduler_request_shows_reason() {
     page.click(&by("region-menu")).await;
     page.click(&by("menu-cancel")).await;
     page.run_ms(1_000).await;
-    let text = page.text(&(by("notice") + "[data-notice='AdminFailed']"));
+    let text = page.text(&by("report-details"));
     assert!(text.contains("no running operator"), "{text}");
 }
 

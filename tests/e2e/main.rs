@@ -39,6 +39,7 @@ mod recording;
 mod registry;
 mod releases;
 mod reload;
+mod report;
 mod rows;
 mod scenarios;
 mod screens;

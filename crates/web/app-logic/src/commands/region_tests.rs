@@ -62,7 +62,8 @@ fn frame_with_two_regions() -> Frame {
 fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
     let effects = state.update(Event::Msg(msg), 0.0);
     let sent = |effect| match effect {
-        Effect::Send(message) => Some(*message),
+        // Skip the queries that read the disks before an action.
+        Effect::Send(message) if !matches!(*message, ToConductor::Query { .. }) => Some(*message),
         _ => None,
     };
     effects.into_iter().filter_map(sent).collect()

@@ -4,6 +4,7 @@ mod admin;
 pub mod facts;
 pub mod format;
 pub mod injected_bugs;
+pub mod report;
 mod situations;
 pub mod variants;
 pub mod verdicts;

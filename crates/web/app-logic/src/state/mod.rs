@@ -3,6 +3,7 @@
 pub mod admin_entries;
 pub mod angle;
 pub mod appearance;
+pub mod changes;
 pub mod client;
 pub mod comparison;
 pub mod course;
@@ -34,6 +35,7 @@ pub mod permission;
 pub mod place;
 pub mod presenter;
 pub mod region;
+pub mod report;
 pub mod requests;
 pub mod ring;
 pub mod search;
@@ -90,6 +92,7 @@ use crate::{
         past::Past,
         place::Reload,
         presenter::Presenter,
+        report::Report,
         requests::Requests,
         ring::Ring,
         setup::{Setup, SetupError},
@@ -220,6 +223,8 @@ pub struct State {
     pub lab: lab::Lab,
     pub history: History,
     pub findings: Findings,
+    /// The result of the user's latest action, until the user closes it.
+    pub(crate) report: Option<Report>,
     pub demo: ShownDemo,
     pub appearance: Appearance,
     /// Whether the welcome message, which is shown on a first visit, is still open.

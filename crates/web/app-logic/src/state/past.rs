@@ -33,6 +33,8 @@ pub struct Past {
     pub(crate) played_ms: Option<f64>,
     /// The speed that the user chose for the playback, in thousandths of real time.
     pub(crate) speed: Option<u32>,
+    /// The time at which the slow replay of an action stops, or `None` if none was started.
+    pub(crate) replay_end: Option<VirtualTime>,
     /// The newest frame of the live run.
     pub live: Rc<Frame>,
     /// Whether the live run continues when the user returns to the present.
@@ -61,10 +63,15 @@ impl Past {
     pub const fn is_recording(&self) -> bool {
         self.own.is_some()
     }
+
+    /// Whether the play and speed controls apply to the playback instead of the live cluster.
+    pub(crate) const fn is_playback(&self) -> bool {
+        self.is_recording() || self.replay_end.is_some()
+    }
 }
 
 impl State {
-    /// Whether a recording or a prepared run is being played.
+    /// Whether a recording, a prepared run or the slow replay of an action is being played.
     #[must_use]
     pub fn is_playing_recording(&self) -> bool {
         self.past

@@ -44,7 +44,7 @@ impl State {
     pub fn is_running(&self) -> bool {
         let shown = match &self.past {
             // The page drives the playback of a recording, so the frame's pace does not apply.
-            Some(past) if past.is_recording() => Some(past.played_ms.is_some()),
+            Some(past) if past.is_playback() => Some(past.played_ms.is_some()),
             _ => self.frame.as_ref().map(|frame| frame.pace.running),
         };
         self.phase == Phase::Open

@@ -189,6 +189,7 @@ impl State {
 
     /// Clears the state of the previous run.
     pub(crate) fn reset_run_state(&mut self) {
+        self.close_report();
         self.history.feed.reset();
         self.history.timeline.reset();
         self.history.stalls = Stalls::default();
@@ -279,11 +280,13 @@ impl State {
         self.report_admin_results(&frame);
         self.history.record(&frame);
         self.dialogs.forms.settings.drop_unchanged(frame.settings);
+        let frame = Rc::new(frame);
+        let mut effects = Vec::from_iter(self.follow_report(&frame));
         if let Some(past) = &mut self.past {
-            past.live = Rc::new(frame);
-            return Vec::new();
+            past.live = frame;
+            return effects;
         }
-        self.frame = Some(Rc::new(frame));
+        self.frame = Some(frame);
         if self.phase == Phase::Opening {
             self.phase = Phase::Open;
         }
@@ -295,7 +298,7 @@ impl State {
         }
         self.clear_blocked_operator_notices();
         self.update_selections_for_current_stores();
-        let mut effects = Vec::from_iter(self.report_ready());
+        effects.extend(self.report_ready());
         let is_playback = !self.setup.continues_recording();
         if let Some(run) = self.setup.run.take_if(|_| is_playback) {
             effects.extend(self.open_run(run));
@@ -358,6 +361,7 @@ impl State {
     fn on_action_result(&mut self, id: RequestId, result: Result<ActionOutcome, Misuse>) {
         let purpose = self.requests.queries.remove(&id);
         self.acknowledge_action(id, result.is_ok());
+        self.report_action_result(id, &result);
         self.reload.request = None;
         match (purpose, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
@@ -389,6 +393,17 @@ impl State {
             }
             (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
                 self.notify(PageNotice::NoFile(error));
+                Vec::new()
+            }
+            (Some(purpose @ (Purpose::RowsBefore | Purpose::RowsAfter)), result) => {
+                match (&mut self.report, result) {
+                    (Some(report), Ok(Answer::Rows(rows))) if purpose == Purpose::RowsBefore => {
+                        report.disks.push(rows);
+                    }
+                    (Some(report), Ok(Answer::Rows(rows))) => report.count_rows(&rows),
+                    // The report omits the rows of a disk that cannot be read.
+                    _ => {}
+                }
                 Vec::new()
             }
             (_, result) => {
@@ -458,7 +473,7 @@ impl State {
             self.notify(PageNotice::InThePast);
             return Vec::new();
         }
-        let effects = match is_for_own_servers {
+        let mut effects = match is_for_own_servers {
             true => Vec::new(),
             false if self.shows_state_before_reload() => self.go_live(),
             false => self.cancel_view_jobs(),
@@ -481,7 +496,15 @@ impl State {
             }
             _ => None,
         };
+        if matches!(purpose, Purpose::HostAct(_)) {
+            self.close_report();
+        }
+        // The client and settings forms show their own results.
+        let is_reported = purpose == Purpose::Act;
         let id = self.new_request(purpose);
+        if is_reported {
+            effects.extend(self.start_report(id, &action));
+        }
         self.add_pending_action(id, &action);
         let send = Effect::send(ToConductor::Act { id, action });
         let send = std::iter::once(send).chain(url_update);

@@ -22,6 +22,7 @@ mod past;
 mod place;
 mod presenter;
 mod region;
+mod report;
 mod search;
 #[cfg(test)]
 mod settings_tests;
@@ -57,6 +58,7 @@ pub use self::{
     page::PageMsg,
     past::{PastMsg, Picture},
     region::RegionMsg,
+    report::ReportMsg,
     search::SearchMsg,
     store::StoreMsg,
     time::TimeMsg,
@@ -134,6 +136,8 @@ pub enum Msg {
     Store(StoreMsg),
     /// Shows or splits regions.
     Region(RegionMsg),
+    /// An action in the report on the user's latest action.
+    Report(ReportMsg),
     /// Changes network partitions and links.
     Network(NetworkMsg),
     /// Selects or manipulates an in-flight message.
@@ -177,6 +181,7 @@ msg_from! {
     Past: PastMsg;
     Store: StoreMsg;
     Region: RegionMsg;
+    Report: ReportMsg;
     Network: NetworkMsg;
     Message: MessageMsg;
     Client: ClientMsg;
@@ -384,6 +389,7 @@ impl State {
             Msg::Past(msg) => self.update_past(msg),
             Msg::Store(msg) => self.update_store(msg, real_ms),
             Msg::Region(msg) => self.update_region(msg),
+            Msg::Report(msg) => self.update_report(msg, real_ms),
             Msg::Network(msg) => self.update_network(msg),
             Msg::Message(msg) => self.update_message(msg),
             Msg::Client(msg) => self.update_client(msg),

@@ -201,6 +201,7 @@ impl State {
             subject: None,
             played_ms: None,
             speed: None,
+            replay_end: None,
             live: frame,
             resumes,
             pending_seek: None,
@@ -298,6 +299,7 @@ impl State {
         let elapsed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
         let next = frame.now.plus(elapsed_us as u64);
         let end = self.watched.as_ref().and_then(|run| run.until);
+        let end = end.or(past.replay_end);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         let next = next.min(end);
         self.go_to(match self.watched {
@@ -489,6 +491,7 @@ impl State {
             subject: None,
             played_ms: None,
             speed: None,
+            replay_end: None,
             live: last,
             resumes,
             pending_seek: None,
@@ -690,7 +693,7 @@ impl State {
         frame.pace = past.live.pace.clone();
         let speed = past.speed.unwrap_or(frame.pace.requested_permille);
         frame.pace.requested_permille = speed;
-        if frame.now >= past.live.now && !is_live {
+        if frame.now >= past.replay_end.unwrap_or(past.live.now) && !is_live {
             past.played_ms = None;
         }
         frame.pace.running = past.played_ms.is_some();

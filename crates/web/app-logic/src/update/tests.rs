@@ -73,7 +73,10 @@ fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
 }
 
 fn sent_action(effects: &[Effect]) -> Option<&Action> {
-    match sent_messages(effects)[..] {
+    let mut messages = sent_messages(effects);
+    // Skip the queries that read the disks before an action.
+    messages.retain(|message| !matches!(message, ToConductor::Query { .. }));
+    match messages[..] {
         [ToConductor::Act { action, .. }] => Some(action),
         _ => None,
     }

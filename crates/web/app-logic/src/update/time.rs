@@ -43,6 +43,7 @@ impl State {
             TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_recording) => {
                 self.toggle_playback(real_ms)
             }
+            TimeMsg::PlayOrPause if self.is_within_slow_replay() => self.toggle_playback(real_ms),
             TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
             TimeMsg::PlayOrPause if self.is_running() => self.run(Run::Pause),
             TimeMsg::PlayOrPause => self.run(Run::Play),
@@ -73,6 +74,12 @@ impl State {
             }
             TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),
         }
+    }
+
+    fn is_within_slow_replay(&self) -> bool {
+        let end = self.past.as_ref().and_then(|past| past.replay_end);
+        let now = self.frame.as_ref().map(|frame| frame.now);
+        self.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
     }
 
     /// Returns to the present and runs until the event occurs.
@@ -158,7 +165,7 @@ impl State {
             return Vec::new();
         }
         if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)
-            && past.is_recording()
+            && past.is_playback()
         {
             // Change only the playback speed. The live cluster keeps its own speed.
             past.speed = Some(permille);

@@ -7,7 +7,7 @@ use web_sys::Element;
 use crate::platform::{browser, measure};
 
 /// Matches the scrollable part of a panel.
-const PANEL_SELECTOR: &str = ".ls-body";
+const PANEL_SELECTOR: &str = ".ls-body, .in-body";
 /// The space around a revealed element, in pixels.
 const MARGIN_PX: f64 = 8.0;
 

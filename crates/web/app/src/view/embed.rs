@@ -67,6 +67,7 @@ pub fn render_embed(cx: ViewContext<'_>) -> Html {
             } else {
                 { ruler::render_bare_key_space(cx) }
             }
+            { super::report::render_report(cx) }
             { verdict::render_panel(cx) }
             { render_side_panels(cx) }
             { render_timeline_and_logs(cx) }

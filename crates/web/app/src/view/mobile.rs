@@ -37,6 +37,7 @@ pub fn render_mobile_page(cx: ViewContext<'_>) -> Html {
                 { ruler::render_key_space(cx) }
             }
             { stage::render_stage(cx) }
+            { super::report::render_report(cx) }
             <section class="mo-dock" aria-label={cx.t("panels-label")}>
                 { render_tabs(cx, card.is_none()) }
                 <div class="mo-panel">

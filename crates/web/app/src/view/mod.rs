@@ -23,6 +23,7 @@ pub mod mobile;
 pub mod overlay;
 pub mod own_log;
 pub mod presenter;
+pub mod report;
 pub mod ruler;
 pub mod run_heading;
 pub mod search;
@@ -85,6 +86,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
                 if let Some(compare) = compare::render_comparison(cx) {
                     { compare }
                 } else {
+                    { report::render_report(cx) }
                     { stage::render_stage(cx) }
                     { verdict::render_panel(cx)
                         .or_else(|| welcome::render_welcome(cx))
@@ -100,6 +102,9 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
             { icons::sprite() }
             { content }
             <p class="heard" aria-live="polite">{ stage::describe_leader(cx) }</p>
+            <p class="heard" aria-live="polite" data-testid="report-announcement">
+                { report::announcement(cx) }
+            </p>
             // *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
             if !cx.state.setup.own_raft || cx.state.phase == Phase::BadUrl {
                 { overlay::blocking_screen::render_blocking_screen(cx) }

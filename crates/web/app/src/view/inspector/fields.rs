@@ -23,6 +23,8 @@ pub struct Field {
     pub value: String,
     /// The value as HTML.
     pub shown: Html,
+    /// The value before the user's latest action, if it was different.
+    pub old: Option<Html>,
     /// The *Why?* topic for a click on the value, if any.
     pub topic: Option<WhyTopic>,
 }
@@ -59,6 +61,7 @@ impl Field {
             key,
             value: value.to_string(),
             shown,
+            old: None,
             topic: None,
         }
     }
@@ -74,9 +77,11 @@ impl Field {
 impl PureComponent for Field {
     fn render(&self, cx: Ui<'_>) -> Html {
         html! {
-            <div data-testid="field" data-field={self.id} data-value={self.value.clone()}>
+            <div data-testid="field" data-field={self.id} data-value={self.value.clone()}
+                class={self.old.as_ref().map(|_| "is-changed")}>
                 <dt>{ explanation::glossary_term(cx, self.key) }</dt>
                 <dd>
+                    { render_old_value(self.old.clone()) }
                     if let Some(topic) = self.topic {
                         <button type="button" class="why-ask" title={cx.t("why-ask")}
                             data-testid={format!("why-{}", self.id)}
@@ -88,6 +93,24 @@ impl PureComponent for Field {
                     }
                 </dd>
             </div>
+        }
+    }
+}
+
+/// Renders the value that a field had before it changed, to be followed by its new value.
+pub fn render_old_value(old: Option<Html>) -> Html {
+    old.map_or_else(
+        Html::default,
+        |old| html! { <><del>{ old }</del>{ " → " }</> },
+    )
+}
+
+/// Marks each of `fields` that has a different value in `before`.
+pub fn mark_changes(fields: &mut [Field], before: Vec<Field>) {
+    for old in before {
+        let is_changed = |new: &&mut Field| new.id == old.id && new.value != old.value;
+        if let Some(new) = fields.iter_mut().find(is_changed) {
+            new.old = Some(old.shown);
         }
     }
 }

@@ -16,7 +16,7 @@ use crate::{
         context::{ViewContext, join_store_names, store_id_attr, term_pill},
         explanation,
         inspector::{
-            fields::{Field, render_fields, render_heading},
+            fields::{Field, mark_changes, render_fields, render_heading},
             render_loading_skeleton, render_no_peer_note, shown_peer,
         },
         ruler::format_key_range,
@@ -31,19 +31,27 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
     let Some(peer) = shown_peer(cx, view) else {
         return render_no_peer_note(cx);
     };
+    let before = cx.state.peer_before_action(store, peer);
+    let fields = |list: fn(ViewContext<'_>, &StoreFrame, &PeerView) -> Vec<Field>| {
+        let mut fields = list(cx, store, peer);
+        if let Some((store, peer)) = &before {
+            mark_changes(&mut fields, list(cx, store, peer));
+        }
+        fields
+    };
     html! {
         <>
             { render_heading(cx.t("heading-peer"), String::new()) }
-            { render_fields(cx, false, raft_state_fields(cx, store, peer)) }
+            { render_fields(cx, false, fields(raft_state_fields)) }
             { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
-            { render_fields(cx, false, region_fields(cx, store, peer)) }
+            { render_fields(cx, false, fields(region_fields)) }
             // Progress and votes are volatile, so a store that is down has neither.
             if is_alive(&store.life) {
                 { render_replication_progress(cx, store, peer) }
                 { render_votes(cx, store, peer) }
             }
             { render_heading(cx.t("heading-apply"), String::new()) }
-            { render_fields(cx, false, apply_state_fields(cx, peer)) }
+            { render_fields(cx, false, fields(|cx, _, peer| apply_state_fields(cx, peer))) }
         </>
     }
 }

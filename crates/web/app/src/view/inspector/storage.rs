@@ -9,17 +9,26 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{abbreviated_hex, display_key, hex, truncate},
-    state::is_alive,
+    i18n::{
+        format::{abbreviated_hex, display_key, hex, truncate},
+        report::describe_row_counts,
+    },
+    state::{
+        changes::{RowChange, RowChanges, find_row},
+        is_alive,
+    },
     view::{
         context::ViewContext,
         inspector::{
-            fields::{Field, render_fields, render_heading},
+            fields::{Field, render_fields, render_heading, render_old_value},
             list::{column_header, render_virtual_list},
             render_loading_skeleton, shown_peer,
         },
     },
 };
+
+/// How many deleted, added and changed rows are listed above the other rows, for each of the three.
+const MAX_LISTED_CHANGES: usize = 6;
 
 /// Renders the *Storage* tab.
 pub fn render_storage_tab(
@@ -63,16 +72,80 @@ pub fn render_storage_tab(
             { column_header(cx, "column-bytes", "n") }
         </div>
     };
+    let before = cx.state.rows_before_action(store);
     html! {
         <>
+            { for before.map(|before| render_changes(cx, &RowChanges::new(before, rows))) }
             { render_heading(cx.t("heading-disk"), place) }
             { render_fields(cx, false, top) }
             { render_region_states(cx, rows) }
             { render_heading(cx.t("heading-rows"), cx.t("rows-note")) }
             { render_virtual_list(cx, "row-list", rows.rows.len(), head,
-                |at| render_row(&rows.rows[at])) }
+                |at| render_row(&rows.rows[at], before)) }
         </>
     }
+}
+
+/// Lists the rows that have changed since the user's latest action, with their old and new values.
+fn render_changes(cx: ViewContext<'_>, changes: &RowChanges<'_>) -> Html {
+    let counts = changes.counts();
+    if counts == [0; 3] {
+        return Html::default();
+    }
+    let mut items = Vec::new();
+    for (rows, (class, key)) in changes.0.iter().zip([
+        ("is-deleted", "row-deleted"),
+        ("is-added", "row-added"),
+        ("is-changed", "row-changed"),
+    ]) {
+        for (nth, change) in rows.iter().enumerate().take(MAX_LISTED_CHANGES + 1) {
+            let content = match nth {
+                MAX_LISTED_CHANGES => cx
+                    .tr("rows-more", [("count", (rows.len() - nth).into())])
+                    .into(),
+                _ => render_change(*change),
+            };
+            items.push(html! {
+                <li {class} data-testid={key}><small>{ cx.t(key) }</small>{ content }</li>
+            });
+        }
+    }
+    html! {
+        <>
+            { render_heading(cx.t("heading-changes"), cx.format(&describe_row_counts(counts))) }
+            <ul class="changes" data-reveal="changes">{ for items }</ul>
+        </>
+    }
+}
+
+/// Renders all values of a deleted or added row, or the values that differ in a changed row.
+fn render_change((old, new): RowChange<'_>) -> Html {
+    let Some(RowView { row, fields, .. }) = new.or(old) else {
+        return Html::default();
+    };
+    let line = |name: &str, old: Option<&RowField>, value: &str| {
+        let old = old.map(|old| truncate(&format_value(old), 60).into());
+        html! { <code>{ name.to_owned() }{ render_old_value(old) }{ truncate(value, 60) }</code> }
+    };
+    let mut lines = vec![html! { <b>{ describe_row(row, fields) }</b> }];
+    match old.filter(|_| new.is_some()) {
+        None => lines.push(line("", None, &format_fields(fields))),
+        Some(old) => {
+            for (old, new) in old
+                .fields
+                .iter()
+                .zip(fields)
+                .filter(|(old, new)| old != new)
+            {
+                lines.push(line(
+                    &format!("{} ", new.name),
+                    Some(old),
+                    &format_value(new),
+                ));
+            }
+        }
+    }
+    lines.into_iter().collect()
 }
 
 /// Renders the fields of the shown region's persisted Raft state, apply state and region state.
@@ -118,15 +191,20 @@ fn render_region_states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     }
 }
 
-fn render_row(view: &RowView) -> Html {
+/// Renders a row, highlighted if it differs from the disk `before` the user's latest action.
+fn render_row(view: &RowView, before: Option<&RowsView>) -> Html {
     let RowView { row, key, fields } = view;
+    let change = before.and_then(|before| match find_row(before, &row.key) {
+        None => Some("is-added"),
+        Some(old) => (old.row.value != row.value).then_some("is-changed"),
+    });
     let table = row.key.table();
     let meaning = describe_row(row, fields);
     let values = format_fields(fields);
     let title = format!("{}\n{}\n{values}", table.name(), hex(key));
     html! {
-        <div class="vl-row st-row" role="row" data-testid="row" data-table={table.name()}
-            data-row-key={hex(key)} data-crc={row.value.crc.to_string()}
+        <div class={classes!("vl-row", "st-row", change)} role="row" data-testid="row"
+            data-table={table.name()} data-row-key={hex(key)} data-crc={row.value.crc.to_string()}
             data-bytes={hex(&row.value.bytes)} title={title}>
             <code role="cell">{ abbreviated_hex(key) }</code>
             <span class="st-mean" role="cell">

@@ -190,9 +190,12 @@ pub fn render_notices(cx: ViewContext<'_>) -> Html {
             </div>
         }
     };
+    // The headline already shows why the latest action failed.
+    let reported = cx.state.shown_report().and_then(|it| it.failure.as_ref());
+    let notices = cx.state.notices.iter();
     html! {
         <div class="toasts">
-            { for cx.state.notices.iter().map(notice) }
+            { for notices.filter(|shown| Some(&shown.what) != reported).map(notice) }
             { for cx.state.pending_job().map(|ask| render_job_progress(cx, ask)) }
         </div>
     }

@@ -43,8 +43,9 @@ pub fn render_title(cx: ViewContext<'_>) -> Html {
     }
     if !cx.state.should_show_details() && frame.regions.len() < 2 {
         // Omit the quorum caption: a lesson has its own instructions, and a recording may
-        // contradict the caption.
-        return match cx.state.shows_lesson() || cx.state.shows_recording() {
+        // contradict the caption. The report on an action replaces it.
+        let has_report = cx.state.shown_report().is_some();
+        return match cx.state.shows_lesson() || cx.state.shows_recording() || has_report {
             true => Html::default(),
             false => render_quorum_caption(cx),
         };

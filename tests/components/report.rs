@@ -1,0 +1,147 @@
+//! Tests of the headline that reports an action's result, and of the highlighted changes.
+
+use app_logic::{
+    commands,
+    update::{Event, Msg},
+};
+use types::{action::Action, scheduler::OperatorRequest, workload::Workload};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::page::{Page, by, store_selector};
+
+async fn mount_with_keys(query: &str) -> Page {
+    let mut page = Page::with_leader(query).await;
+    page.put("apple", "1").await;
+    page.put("pear", "2").await;
+    page.run_ms(1_000).await;
+    page
+}
+
+/// Sends `msg` as the user, waits for its consequences, and returns the announced headline.
+async fn perform(page: &mut Page, msg: Msg) -> String {
+    page.inject_event(Event::Msg(msg)).await;
+    page.run_ms(3_500).await;
+    page.text(&by("report-announcement"))
+}
+
+/// The text of a highlighted field of the inspector.
+fn changed_field(page: &Page, id: &str) -> String {
+    page.text(&format!(".is-changed[data-field='{id}'] dd"))
+}
+
+#[wasm_bindgen_test]
+async fn compaction_shows_deleted_rows_and_old_values() {
+    let mut page = mount_with_keys("").await;
+    let leader = page.wait_for_leader().await;
+    page.click(&store_selector(page.followers()[0])).await;
+    perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
+    let title = format!("{leader} compacted its log of R1 up to index 8 and deleted 3 rows.");
+    assert_eq!(page.text(&by("report-title")), title);
+
+    page.click(&by("report-changes")).await;
+    let shown = page.data_attr(&by("inspector"), "store");
+    assert_eq!(shown, leader.get().to_string());
+    assert_eq!(page.find_all(&by("row-deleted")).len(), 3);
+    assert!(page.text(&by("row-added")).contains("R1 raft log 9"));
+    let changes = page.text(".changes");
+    assert!(changes.contains("truncated_state.index 5 → 8"), "{changes}");
+    page.click(&by("tab-raft")).await;
+    assert_eq!(changed_field(&page, "commit"), "8 → 9");
+    assert!(!page.has_element(".is-changed[data-field='term']"));
+
+    page.click(&by("report-close")).await;
+    assert!(!page.has_element(&by("report")) && !page.has_element(".is-changed"));
+}
+
+#[wasm_bindgen_test]
+async fn compaction_under_workload_reports_no_row_count() {
+    let mut page = mount_with_keys("").await;
+    page.act(Action::Workload(Some(Workload::default()))).await;
+    page.run_ms(500).await;
+    let text = perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
+    assert!(
+        text.contains("compacted") && !text.contains("deleted"),
+        "{text}"
+    );
+}
+
+#[wasm_bindgen_test]
+async fn partition_and_heal_report_leader_change() {
+    let mut page = mount_with_keys("").await;
+    let old = page.wait_for_leader().await;
+    let groups = vec![vec![old], page.followers()];
+    page.inject_event(Event::Msg(Msg::Act(Action::Partition { groups })))
+        .await;
+    assert!(
+        page.text(&by("report-details"))
+            .contains("no leader that can reach")
+    );
+    page.run_ms(3_500).await;
+    let new = page.wait_for_leader().await;
+    let text = page.text(&by("report-details"));
+    assert!(text.contains(&format!("{new} is now the leader")), "{text}");
+
+    let text = perform(&mut page, Msg::Act(Action::Heal)).await;
+    let expected =
+        format!("{old} stepped down as leader. {old} caught up from commit index 8 to 9");
+    assert!(text.contains(&expected), "{text}");
+    page.click(&by("report-changes")).await;
+    assert_eq!(changed_field(&page, "term"), "6 → 7");
+}
+
+#[wasm_bindgen_test]
+async fn restart_and_snapshot_report_snapshot_index() {
+    let mut page = mount_with_keys("").await;
+    let store = page.followers()[0];
+    perform(&mut page, Msg::Act(Action::Crash { store })).await;
+    page.put("plum", "3").await;
+    perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
+    let text = perform(&mut page, Msg::Act(Action::Start { store })).await;
+    let expected =
+        format!("{store} restarted from its disk. {store} installed a snapshot at index 10.");
+    assert!(text.starts_with(&expected), "{text}");
+    page.click(&by("report-changes")).await;
+    assert_eq!(changed_field(&page, "applied"), "8 → 10");
+
+    let text = perform(&mut page, Msg::Run(commands::SEND_SNAPSHOT.on(store))).await;
+    let expected = format!("{store} replaced its log and data of R1 with a snapshot at index 11.");
+    assert!(text.starts_with(&expected), "{text}");
+}
+
+#[wasm_bindgen_test]
+async fn split_and_removal_report_ranges_and_voters() {
+    let mut page = mount_with_keys("stores=3").await;
+    let (region, key) = (page.frame().region.id, Some("m".into()));
+    let request = OperatorRequest::Split { region, key };
+    let text = perform(&mut page, Msg::Act(Action::Operator { request })).await;
+    let new = page.frame().regions[1].region.id;
+    let expected = format!("R1 split into R1 [\"\", m) and {new} [m, ∞).");
+    assert!(text.starts_with(&expected), "{text}");
+    assert_eq!(changed_field(&page, "range"), "all keys → [\"\", m)");
+
+    let store = page.followers()[0];
+    let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
+    let others = ["S1", "S2", "S3"]
+        .into_iter()
+        .filter(|it| *it != store.to_string());
+    let others = Vec::from_iter(others).join(" ");
+    let expected = format!("The voters of R1 changed from S1 S2 S3 to {others}.");
+    assert!(text.starts_with(&expected), "{text}");
+    page.click(&by("report-changes")).await;
+    assert!(page.text(".changes").contains("Normal → Tombstone"));
+}
+
+#[wasm_bindgen_test]
+async fn failure_is_notice_only_after_another_action() {
+    let mut page = mount_with_keys("").await;
+    let region = page.frame().region.id;
+    let request = OperatorRequest::Cancel { region };
+    let cancel = Msg::Act(Action::Operator { request });
+    let text = perform(&mut page, cancel.clone()).await;
+    assert!(text.contains("no running operator"), "{text}");
+    assert!(!page.has_element(&by("notice")));
+
+    page.inject_event(Event::Msg(cancel)).await;
+    perform(&mut page, Msg::Act(Action::Heal)).await;
+    assert!(page.text(&by("notice")).contains("no running operator"));
+}
