@@ -1,32 +1,25 @@
-//! Minifies the page, saving about 12 KB (Brotli) on the first visit. Trunk's minifier cannot be
-//! used because it drops the quotes in `data-engine="…"`, which released pages search for
-//! (`www/versions.js`).
-//!
-//! wasm-bindgen appends hashes to import and export names, and these compress poorly. They are
-//! replaced with one hash for the whole program plus a counter, so a script still rejects a module
-//! from another build.
+//! Minifies the page's scripts, styles and import names. Trunk's minifier cannot be used because it
+//! drops the quotes in `data-engine="…"`, which released pages search for (`www/versions.js`).
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result, ensure};
+use wasmparser::{BinaryReader, TypeRef};
 
 use super::MODULE_SUFFIX;
+use super::sections::{self, IMPORT_SECTION_ID};
 use crate::files::{Files, hex_digest};
 
-/// The length of a hash in a name, in hexadecimal digits.
-const HASH_LEN: usize = 16;
-/// The number of hash digits that are replaced by the counter.
-const COUNTER_LEN: usize = 6;
-/// The ID of the WebAssembly code section. All import and export names precede it.
-const CODE_SECTION_ID: u8 = 10;
-/// Size of the WebAssembly module header in bytes.
-const HEADER_LEN: usize = 8;
+/// The length of the hash that identifies a program's bindings, in hexadecimal digits.
+const HASH_LEN: usize = 10;
 
 /// Scripts loaded on every visit. Others, such as `embed.js`, are left readable.
 const STARTUP_SCRIPTS: [&str; 3] = ["boot.js", "early.js", "worker.js"];
 
 impl Files {
-    /// Replaces the hashes in names shared by scripts and modules, and strips comments and
-    /// indentation from the scripts and the page's styles.
-    pub(super) fn minify(&mut self) {
+    /// Shortens the names of imports, and strips comments and indentation from the scripts and the
+    /// page's styles.
+    pub(super) fn minify(&mut self) -> Result<()> {
         let modules = self.names().filter(|name| name.ends_with(MODULE_SUFFIX));
         let modules: Vec<String> = modules.map(str::to_owned).collect();
         for module in modules {
@@ -35,12 +28,11 @@ impl Files {
             else {
                 continue;
             };
-            let (mut new_script, mut new_module) = (old_script.to_vec(), old_module.to_vec());
-            let names = find_hashed_names(&new_script);
-            let names_end = code_section_offset(&new_module);
-            replace_hashes(&mut new_script, &names);
-            replace_hashes(&mut new_module[..names_end], &names);
-            self.add(&script, minify_script(&new_script));
+            let bindings = format!("./{}", module.replace(".wasm", ".js"));
+            let old_script = String::from_utf8(minify_script(old_script))?;
+            let (new_script, new_module) = shorten_imports(&old_script, old_module, &bindings)
+                .with_context(|| format!("cannot shorten the imports of {module}"))?;
+            self.add(&script, new_script.into_bytes());
             self.add(&module, new_module);
         }
         for name in STARTUP_SCRIPTS {
@@ -52,66 +44,48 @@ impl Files {
             let page = minify_styles(&String::from_utf8_lossy(page));
             self.add("index.html", page.into_bytes());
         }
+        Ok(())
     }
 }
 
-/// Whether `text` ends in a separator followed by a hash.
-fn has_hash_suffix(text: &[u8]) -> bool {
-    let Some((rest, hash)) = text.split_last_chunk::<HASH_LEN>() else {
-        return false;
+/// Renames the imports of `module` from the namespace `bindings`, both in the module and in the
+/// minified `script` that defines them.
+///
+/// The names that wasm-bindgen generates are long and end in a hash. Each one is replaced by its
+/// index. The namespace is replaced by a hash of the script and the imports, so that a script still
+/// rejects a module with other bindings.
+fn shorten_imports(script: &str, module: &[u8], bindings: &str) -> Result<(String, Vec<u8>)> {
+    let all = sections::read(module)?;
+    let imports = all.iter().find(|(id, _)| *id == IMPORT_SECTION_ID);
+    let (_, imports) = imports.context("the module has no imports")?;
+    let hash = &hex_digest(&[script.as_bytes(), imports].concat())[..HASH_LEN];
+
+    let mut reader = BinaryReader::new(imports, 0);
+    let count = reader.read_var_u32()? as usize;
+    let mut section = Vec::new();
+    sections::push_number(&mut section, count);
+    let mut keys = BTreeMap::from([(format!("\"{bindings}\""), format!("\"{hash}\""))]);
+    for index in 0..count {
+        let (namespace, name) = (reader.read_string()?, reader.read_string()?);
+        ensure!(namespace == bindings, "{name} is imported from {namespace}");
+        let key = keys.entry(name.to_owned()).or_insert(index.to_string());
+        sections::push_bytes(&mut section, hash.as_bytes());
+        sections::push_bytes(&mut section, key.as_bytes());
+        let start = reader.original_position();
+        reader.read::<TypeRef>()?;
+        section.extend_from_slice(&imports[start..reader.original_position()]);
+    }
+
+    let mut rename = |line: &str| {
+        let (key, value) = line.split_once(':')?;
+        Some(format!("{}:{value}", keys.remove(key)?))
     };
-    let is_digit = |byte: &u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
-    (rest.ends_with(b"_") || rest.ends_with(b"_h")) && hash.iter().all(is_digit)
-}
-
-/// Returns the identifiers in `script` that contain a hash, without any suffix that follows the
-/// hash.
-fn find_hashed_names(script: &[u8]) -> BTreeSet<Vec<u8>> {
-    let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$');
-    let words = script.split(|byte| !is_name_byte(byte));
-    let to_hash = |word: &[u8]| {
-        let end = (HASH_LEN..=word.len()).find(|end| has_hash_suffix(&word[..*end]))?;
-        Some(word[..end].to_vec())
-    };
-    words.filter_map(to_hash).collect()
-}
-
-/// Replaces the hash of each of `names` in `bytes` with a common prefix and a counter. The counter
-/// distinguishes names that differ only in their hash. Names keep their length, so the module's
-/// length fields stay valid.
-fn replace_hashes(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
-    let all: Vec<u8> = names.iter().flatten().copied().collect();
-    let mut shared = hex_digest(&all);
-    shared.truncate(HASH_LEN - COUNTER_LEN);
-    for end in HASH_LEN..=bytes.len() {
-        if !has_hash_suffix(&bytes[..end]) {
-            continue;
-        }
-        let Some(name) = names.iter().find(|name| bytes[..end].ends_with(name)) else {
-            continue;
-        };
-        let stem = &name[..name.len() - HASH_LEN];
-        let has_same_stem = |other: &&Vec<u8>| other.len() == name.len() && other.starts_with(stem);
-        let index = names.range(..name.clone()).filter(has_same_stem).count();
-        bytes[end - HASH_LEN..end]
-            .copy_from_slice(format!("{shared}{index:0COUNTER_LEN$}").as_bytes());
-    }
-}
-
-/// Returns the offset of a module's code section.
-fn code_section_offset(module: &[u8]) -> usize {
-    let mut offset = HEADER_LEN;
-    while let Some((kind, rest)) = module.get(offset..).and_then(<[u8]>::split_first) {
-        if *kind == CODE_SECTION_ID {
-            return offset;
-        }
-        // The section length is LEB128-encoded.
-        let digits = rest.iter().take_while(|byte| **byte >= 0x80).count() + 1;
-        let length = rest.iter().take(digits).rev();
-        let length = length.fold(0, |sum, byte| (sum << 7) | usize::from(byte & 0x7f));
-        offset += 1 + digits + length;
-    }
-    module.len()
+    let lines = script.lines();
+    let lines = lines.map(|line| rename(line).unwrap_or_else(|| line.to_owned()));
+    let script = lines.collect::<Vec<_>>().join("\n");
+    ensure!(keys.is_empty(), "the script lacks {:?}", keys.keys());
+    let module = sections::replace(module, IMPORT_SECTION_ID, &section)?;
+    Ok((script, module))
 }
 
 /// Strips indentation and comment lines. Assumes that the script has no multiline strings.
@@ -154,45 +128,45 @@ fn minify_styles(page: &str) -> String {
 mod tests {
     use super::*;
 
-    const SCRIPT: &str = "__wbg_get_e659fcf7b0e32763: f, __wbg_get_0a59fcf7b0e32763: g, \
-        wasm.invoke__hd1ed28a354836dde_9(1), '0a59fcf7b0e32763'";
+    const SCRIPT: &str = "  __wbg_get_0a: f,\n  __wbg_set_e6: g,\n  \"./app_bg.js\": import0,";
 
-    /// Builds a module whose import and code sections both contain `names`.
-    fn build_module(names: &str) -> Vec<u8> {
-        let mut module = b"\0asm\x01\0\0\0".to_vec();
-        for kind in [2, CODE_SECTION_ID] {
-            let length = names.len();
-            module.extend([kind, (length & 0x7f) as u8 | 0x80, (length >> 7) as u8]);
-            module.extend(names.bytes());
+    /// Builds a module that imports one function for each of `names`.
+    fn build_module(namespace: &str, names: [&str; 2]) -> Vec<u8> {
+        let mut imports = vec![2];
+        for name in names {
+            sections::push_bytes(&mut imports, namespace.as_bytes());
+            sections::push_bytes(&mut imports, name.as_bytes());
+            imports.extend([0, 0]);
         }
-        module
+        sections::write(&[(1, &[1, 0x60, 0, 0]), (IMPORT_SECTION_ID, &imports)])
     }
 
-    /// Returns the minified script and module as lossy UTF-8.
-    fn minify_program(script: &str) -> [String; 2] {
+    /// Returns the minified script and module.
+    fn minify_program(script: &str) -> Result<(String, Vec<u8>)> {
         let mut files = Files::default();
         files.add("app.js", script.into());
-        files.add("app_bg.wasm", build_module(script));
-        files.minify();
-        ["app.js", "app_bg.wasm"].map(|name| {
-            let file = files.get(name).expect("file should exist");
-            String::from_utf8_lossy(file).into_owned()
-        })
+        let module = build_module("./app_bg.js", ["__wbg_set_e6", "__wbg_get_0a"]);
+        files.add("app_bg.wasm", module);
+        files.minify()?;
+        let file = |name| files.get(name).expect("file should exist").to_vec();
+        Ok((String::from_utf8(file("app.js"))?, file("app_bg.wasm")))
     }
 
     #[test]
-    fn replaces_name_hashes_with_counters() {
-        let [script, module] = minify_program(SCRIPT);
-        let shared = &script["__wbg_get_".len()..][..HASH_LEN - COUNTER_LEN];
-        let expected = SCRIPT
-            .replace("get_0a59fcf7b0e32763", &format!("get_{shared}000000"))
-            .replace("get_e659fcf7b0e32763", &format!("get_{shared}000001"))
-            .replace("hd1ed28a354836dde_9", &format!("h{shared}000000_9"));
-        assert_eq!(script, expected);
-        assert_eq!(module.matches(&script).count(), 1);
-        assert!(module.ends_with(SCRIPT), "code must not change");
-        let [other, _] = minify_program(&SCRIPT.replace("0a59", "0a58"));
-        assert!(!other.contains(shared), "builds must not share a prefix");
+    fn imports_are_renamed_in_script_and_module() -> Result<()> {
+        let (script, module) = minify_program(SCRIPT)?;
+        let hash = script.split('"').nth(1).context("no namespace")?;
+        assert_eq!(script, format!("1: f,\n0: g,\n\"{hash}\": import0,"));
+        assert_eq!(module, build_module(hash, ["0", "1"]));
+        let (other, _) = minify_program(&SCRIPT.replace(": f", ": h"))?;
+        assert!(!other.contains(hash), "builds must not share a namespace");
+        Ok(())
+    }
+
+    #[test]
+    fn import_missing_from_script_is_an_error() {
+        let error = minify_program(&SCRIPT.replace("get", "has")).expect_err("should fail");
+        assert!(format!("{error:#}").contains("__wbg_get_0a"), "{error:#}");
     }
 
     #[test]

@@ -5,6 +5,7 @@ mod engine;
 mod minify;
 mod offline;
 mod raftkit;
+mod sections;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -169,7 +170,7 @@ pub(crate) fn post_process_page() -> Result<()> {
     let dir = PathBuf::from(dir);
     let mut files = Files::from_dir(&dir)?;
     files.allow_autoreload()?;
-    files.minify();
+    files.minify()?;
     files.add_raftkit()?;
     files.add_offline_manifest()?;
     files.write(&dir)
