@@ -2,6 +2,7 @@
 
 mod book;
 mod engine;
+mod locals;
 mod minify;
 mod offline;
 mod raftkit;
@@ -22,6 +23,9 @@ use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 /// The file name suffix of a WebAssembly module. The module's JavaScript bindings have the same
 /// name with the suffix `.js`.
 const MODULE_SUFFIX: &str = "_bg.wasm";
+
+/// The modules that every visit loads.
+const STARTUP_MODULES: [&str; 2] = ["app_bg.wasm", "cluster-worker_bg.wasm"];
 
 /// Cargo arguments that select the page's programs and the WebAssembly tests. The tests then reuse
 /// the crates that Trunk has compiled, because Cargo resolves the same features.
@@ -171,12 +175,28 @@ pub(crate) fn post_process_page() -> Result<()> {
     let mut files = Files::from_dir(&dir)?;
     files.allow_autoreload()?;
     files.minify()?;
+    if std::env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release") {
+        files.renumber_locals()?;
+    }
     files.add_raftkit()?;
     files.add_offline_manifest()?;
     files.write(&dir)
 }
 
 impl Files {
+    /// Makes the modules of a first visit compress better.
+    fn renumber_locals(&mut self) -> Result<()> {
+        for name in STARTUP_MODULES {
+            let module = self
+                .get(name)
+                .with_context(|| format!("{name} is missing"))?;
+            let module =
+                locals::renumber(module).with_context(|| format!("cannot parse {name}"))?;
+            self.add(name, module);
+        }
+        Ok(())
+    }
+
     /// Relaxes the content security policy for the inline reload script that `trunk serve` adds.
     /// Other builds are left unchanged.
     fn allow_autoreload(&mut self) -> Result<()> {

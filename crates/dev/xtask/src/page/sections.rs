@@ -4,6 +4,7 @@ use anyhow::Result;
 use wasmparser::Parser;
 
 pub(super) const IMPORT_SECTION_ID: u8 = 2;
+pub(super) const CODE_SECTION_ID: u8 = 10;
 /// The magic number and the version.
 const HEADER: &[u8] = b"\0asm\x01\0\0\0";
 
