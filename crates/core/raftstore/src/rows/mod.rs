@@ -16,6 +16,8 @@ use types::{
     io::Stop,
 };
 
+use crate::crc32;
+
 pub use text::escape_bytes;
 pub use values::{
     ApplyState, LogRun, PeerState, RaftState, RegionState, Session, SnapshotOrigin, StoreIdent,
@@ -106,10 +108,10 @@ pub fn tinykv_key(key: &RowKey) -> Bytes {
 /// The checksum of a row: CRC-32 (IEEE) over the postcard encoding of `key`, then `bytes`.
 #[must_use]
 pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
-    let mut hasher = crc32fast::Hasher::new();
+    let mut hasher = crc32::Hasher::default();
     codec::with_encoded(key, |key| hasher.update(key));
     hasher.update(bytes);
-    hasher.finalize()
+    hasher.value()
 }
 
 /// Encodes a row.

@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, Region},
 };
 
-use crate::{data::Data, rows::Session, sessions::Sessions};
+use crate::{crc32, data::Data, rows::Session, sessions::Sessions};
 
 /// A part of a payload, with its CRC-32 (IEEE).
 #[derive(Debug, Clone)]
@@ -25,7 +25,7 @@ pub(crate) struct Chunks {
     current: Vec<u8>,
     bytes: u64,
     /// The checksum over all full chunks.
-    crc: crc32fast::Hasher,
+    crc: crc32::Hasher,
 }
 
 impl Chunks {
@@ -35,7 +35,7 @@ impl Chunks {
             full: Vec::new(),
             current: Vec::new(),
             bytes: 0,
-            crc: crc32fast::Hasher::new(),
+            crc: crc32::Hasher::default(),
         }
     }
 
@@ -64,12 +64,10 @@ impl Chunks {
         if self.current.is_empty() {
             return;
         }
-        let mut hasher = crc32fast::Hasher::new();
-        hasher.update(&self.current);
-        self.crc.combine(&hasher);
+        self.crc.update(&self.current);
         self.full.push(Chunk {
+            crc: crc32::hash(&self.current),
             bytes: std::mem::take(&mut self.current).into(),
-            crc: hasher.finalize(),
         });
     }
 
@@ -85,7 +83,7 @@ impl Chunks {
 
     /// The CRC-32 (IEEE) of the whole payload.
     pub(crate) fn crc(&self) -> u32 {
-        self.crc.clone().finalize()
+        self.crc.value()
     }
 
     /// Returns the `nth` chunk (zero-based).

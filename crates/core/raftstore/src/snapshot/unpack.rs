@@ -8,7 +8,7 @@ use types::{
 };
 
 use super::Header;
-use crate::{data::Data, rows::Session, sessions::Sessions};
+use crate::{crc32, data::Data, rows::Session, sessions::Sessions};
 
 /// A decoded snapshot payload: the region's metadata, key-value data and client sessions.
 pub(crate) type Unpacked = (Region, Data, Sessions);
@@ -20,7 +20,7 @@ type RawPair<'a> = (ColumnFamily, &'a [u8], &'a [u8]);
 /// can be verified only at the end.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Unpacker {
-    crc: crc32fast::Hasher,
+    crc: crc32::Hasher,
     /// Received bytes that are not decoded yet.
     unread: Vec<u8>,
     /// The region metadata and the number of pairs left to decode, or `None` until the start of the
@@ -82,7 +82,7 @@ impl Unpacker {
             let is_nonempty = region.end.is_empty() || region.start < region.end;
             *region == header.region && is_nonempty && !self.has_stray_key
         };
-        self.crc.clone().finalize() == header.crc
+        self.crc.value() == header.crc
             && self
                 .prefix
                 .as_ref()

@@ -13,6 +13,7 @@ use types::{
 
 use super::super::{Effect, Peer, PeerContext};
 use crate::{
+    crc32,
     refused::Refused,
     rows::{Content, SnapshotOrigin},
     snapshot::{Header, Unpacked, Unpacker},
@@ -248,7 +249,7 @@ impl Peer {
                 if *nth != receiving.received || receiving.is_complete() {
                     return Ok(());
                 }
-                if !receiving.header.is_valid_chunk(*nth, bytes) || crc32fast::hash(bytes) != *crc {
+                if !receiving.header.is_valid_chunk(*nth, bytes) || crc32::hash(bytes) != *crc {
                     return Err(Refused::BadChunk);
                 }
                 receiving.push_chunk(bytes);
