@@ -1,6 +1,6 @@
 //! Generates random operations for one simulated client.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use serde::Serialize;
@@ -9,6 +9,7 @@ use types::{
     id::{ClientId, StoreId},
     replica_read::Consistency,
     settings::Settings,
+    sorted::SortedMap,
     store::{Change, ColumnFamily, Command, CommandResult, PeerMeta},
     time::VirtualTime,
     workload::Workload,
@@ -82,7 +83,7 @@ pub(crate) struct OperationGenerator {
     rng: Rng,
     /// The last known values of keys in the default column family. The client uses them as the
     /// expected values of compare-and-sets.
-    seen: BTreeMap<Bytes, Option<Bytes>>,
+    seen: SortedMap<Bytes, Option<Bytes>>,
     /// The size to which put values are padded. Set only for the user's workload.
     #[serde(skip_serializing_if = "Option::is_none")]
     value_bytes: Option<u32>,
@@ -103,7 +104,7 @@ impl OperationGenerator {
         Self {
             plan,
             rng: Rng::new(&("workload", seed, segment, client)),
-            seen: BTreeMap::new(),
+            seen: SortedMap::new(),
             value_bytes: None,
             keys,
         }

@@ -15,7 +15,7 @@ mod route;
 mod transfer;
 mod write;
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
 use serde::Serialize;
 use types::{
@@ -70,7 +70,7 @@ pub struct Store {
     /// Buffered vote requests for regions whose split this store has not applied yet.
     pub(crate) pending_votes: SortedMap<RegionId, StoreMessage>,
     /// Each peer's next deadline, ordered by tick and then by region.
-    deadlines: BTreeSet<(u64, RegionId)>,
+    deadlines: SortedSet<(u64, RegionId)>,
     deadline_by_region: SortedMap<RegionId, u64>,
     /// The peers that are generating a snapshot. Their steps are scheduled independently of ticks.
     #[serde(skip)]
@@ -121,7 +121,7 @@ impl Store {
             ranges: Ranges::default(),
             tombstones: SortedMap::new(),
             pending_votes: SortedMap::new(),
-            deadlines: BTreeSet::new(),
+            deadlines: SortedSet::new(),
             deadline_by_region: SortedMap::new(),
             generating: SortedSet::new(),
             unwritten: SortedSet::new(),
