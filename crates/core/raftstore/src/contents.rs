@@ -92,7 +92,7 @@ impl Contents {
             (RowKey::Snapshot { region: id, part }, Content::SnapshotChunk(bytes)) => {
                 self.region_mut(*id).chunks.insert(part - 1, bytes);
             }
-            (key, content) => unreachable!("{key:?} was read as {content:?}"),
+            (key, _) => unreachable!("{key:?} does not match its content"),
         }
         Ok(())
     }

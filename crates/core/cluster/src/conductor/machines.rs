@@ -35,7 +35,7 @@ impl Conductor {
             Action::CrashAt { store, moment } => {
                 self.slot_mut(store).planned_crash = moment.map(PlannedCrash::new);
             }
-            _ => unreachable!("not a machine fault: {fault:?}"),
+            _ => unreachable!("not a machine fault"),
         }
     }
 

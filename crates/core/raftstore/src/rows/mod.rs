@@ -124,7 +124,7 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(
         is_valid_content_for_key(&key, content),
-        "{key:?} does not match its content: {content:?}"
+        "{key:?} does not match its content"
     );
     let bytes = match content {
         Content::StoreIdent(value) => encode_small_value(value),
