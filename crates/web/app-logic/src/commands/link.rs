@@ -64,7 +64,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
         if ways.len() == state.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
-        ways.sort_unstable();
+        types::sort::ascending(&mut ways);
         Ok(Msg::Act(Action::Block { ways }))
     })
 };

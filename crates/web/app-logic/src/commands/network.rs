@@ -113,7 +113,7 @@ impl State {
                 .filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
-        ways.sort_unstable();
+        types::sort::ascending(&mut ways);
         ways.dedup();
         Action::Block { ways }
     }
@@ -127,7 +127,7 @@ impl State {
         if !self.is_scheduler_isolated() {
             ways.extend(self.scheduler_links());
         }
-        ways.sort_unstable();
+        types::sort::ascending(&mut ways);
         Action::Block { ways }
     }
 }

@@ -152,7 +152,7 @@ impl Geometry {
         } else {
             geometry.places = place_on_ring(room, center, radius, stores);
         }
-        geometry.places.sort_unstable_by_key(|place| place.store);
+        types::sort::by_key(&mut geometry.places, |place| place.store);
         geometry
     }
 
@@ -242,9 +242,11 @@ impl Geometry {
         let place = |store: &StoreId| stores.iter().position(|id| id == store);
         let mut groups: Vec<Vec<StoreId>> = cut.to_vec();
         for group in &mut groups {
-            group.sort_unstable_by_key(place);
+            types::sort::by_key(group, place);
         }
-        groups.sort_unstable_by_key(|group| (group.len(), group.first().and_then(place)));
+        types::sort::by_key(&mut groups, |group| {
+            (group.len(), group.first().and_then(place))
+        });
         let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
         // Clamp to zero, because the stage has no width until the page is first laid out.

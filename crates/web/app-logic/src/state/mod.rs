@@ -466,7 +466,7 @@ impl State {
         };
         let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
         stores.retain(|store| !self.is_learner(*store));
-        stores.sort_unstable();
+        types::sort::ascending(&mut stores);
         stores
     }
 }

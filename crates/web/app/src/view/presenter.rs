@@ -137,7 +137,7 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         .iter()
         .filter_map(vote)
         .collect();
-    voters.sort_unstable();
+    types::sort::ascending(&mut voters);
     voters.dedup();
     let last = voters.pop()?.to_string();
     if voters.is_empty() {

@@ -547,7 +547,9 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
             }
         }
     }
-    bands.sort_unstable_by_key(|band| (band.term, band.store, band.reaches_edge));
+    types::sort::by_key(&mut bands, |band| {
+        (band.term, band.store, band.reaches_edge)
+    });
     bands
 }
 
