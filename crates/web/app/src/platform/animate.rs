@@ -13,6 +13,9 @@ extern "C" {
     #[wasm_bindgen(method)]
     fn animate(this: &Animated, keyframes: &Object, options: &Object) -> Animation;
 
+    #[wasm_bindgen(method, js_name = getAnimations)]
+    fn animations(this: &Animated) -> Array;
+
     /// A running or finished animation.
     #[derive(Debug)]
     pub type Animation;
@@ -23,6 +26,12 @@ extern "C" {
 
     #[wasm_bindgen(method, setter, js_name = startTime)]
     fn set_start_time(this: &Animation, real_ms: f64);
+}
+
+/// Whether an animation currently affects `element`.
+#[must_use]
+pub fn is_animated(element: &Element) -> bool {
+    element.unchecked_ref::<Animated>().animations().length() > 0
 }
 
 /// When an animation starts and how long it takes.

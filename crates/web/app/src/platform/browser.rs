@@ -310,8 +310,8 @@ pub fn run_effect(effect: &Effect) {
             }
         }
         Effect::Picture(picture) => {
-            // Best effort: if the browser blocks the script, no image is exported.
-            let _ = export_picture(picture.part, picture.format);
+            // Best effort: if the browser blocks the download, no image is exported.
+            let _ = super::picture::export(*picture);
         }
         Effect::Save { name, bytes } => {
             // Best effort: the browser blocks this in an iframe without download permission.
@@ -341,25 +341,16 @@ pub fn run_effect(effect: &Effect) {
     }
 }
 
-/// Runs `picture.js`, which reads its arguments from the attributes of its script element.
-fn export_picture(part: &str, format: &str) -> Result<(), JsValue> {
-    let script = document().create_element("script")?;
-    script.set_attribute("src", &resolve_url("picture.js")?)?;
-    script.set_attribute("data-part", part)?;
-    script.set_attribute("data-format", format)?;
-    script.set_attribute("data-title", &document().title())?;
-    if let Some(root) = document().document_element() {
-        root.append_child(&script)?;
-    }
-    Ok(())
-}
-
-fn download_file(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
+pub(super) fn download_file(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
     let parts = Array::of1(&Uint8Array::from(bytes));
     let kind = BlobPropertyBag::new();
     kind.set_type("application/octet-stream");
     let blob = Blob::new_with_u8_array_sequence_and_options(&parts, &kind)?;
-    let url = Url::create_object_url_with_blob(&blob)?;
+    download_blob(name, &blob)
+}
+
+pub(super) fn download_blob(name: &str, blob: &Blob) -> Result<(), JsValue> {
+    let url = Url::create_object_url_with_blob(blob)?;
     let anchor: HtmlAnchorElement = document().create_element("a")?.unchecked_into();
     anchor.set_href(&url);
     anchor.set_download(name);

@@ -9,6 +9,7 @@ pub mod helper;
 pub mod hooks;
 pub mod lab;
 pub mod measure;
+pub mod picture;
 pub mod place;
 pub mod reveal;
 pub mod touch;

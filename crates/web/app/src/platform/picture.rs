@@ -1,0 +1,151 @@
+//! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
+
+use js_sys::{Promise, encode_uri_component};
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{
+    CanvasRenderingContext2d, CssStyleSheet, Element, HtmlCanvasElement, HtmlElement,
+    HtmlImageElement, XmlSerializer,
+};
+
+use crate::{
+    platform::{
+        animate::is_animated,
+        browser::{document, download_blob, download_file, window},
+    },
+    state::decimals::px,
+    update::Picture,
+};
+
+/// The height of the title above the exported part, in CSS pixels.
+const TITLE_HEIGHT: f64 = 36.0;
+/// Image pixels per CSS pixel in a PNG file.
+const PNG_SCALE: f64 = 2.0;
+/// Selects the controls, which are omitted from the image.
+const CONTROLS: &str = ".past-bar, .heal, .dk-head :is(.btn, .ib, .in)";
+const PAGE_STYLE: &str = "font:400 13px/1.4 var(--font-ui);color:var(--text);background:var(--bg)";
+
+/// An SVG document, with its size in CSS pixels.
+struct Svg {
+    text: String,
+    width: f64,
+    height: f64,
+}
+
+/// Downloads `picture`.
+///
+/// # Errors
+///
+/// Returns an error if the part is not on the page, or if the browser blocks the download.
+pub fn export(picture: Picture) -> Result<(), JsValue> {
+    let source = document().get_element_by_id(picture.part);
+    let svg = render_svg(&source.ok_or("the part is not on the page")?)?;
+    let name = format!("raft-{}.{}", picture.part, picture.format);
+    if picture.format == "svg" {
+        return download_file(&name, svg.text.as_bytes());
+    }
+    spawn_local(async move {
+        if let Err(error) = download_png(&name, &svg).await {
+            web_sys::console::warn_1(&error);
+        }
+    });
+    Ok(())
+}
+
+fn render_svg(source: &Element) -> Result<Svg, JsValue> {
+    let bounds = source.get_bounding_client_rect();
+    let (width, height) = (bounds.width(), bounds.height() + TITLE_HEIGHT);
+    let copy: HtmlElement = source.clone_node_with_deep(true)?.unchecked_into();
+    copy_animated_styles(source, &copy)?;
+    while let Some(control) = copy.query_selector(CONTROLS)? {
+        control.remove();
+    }
+    let style = copy.style();
+    style.set_property("width", &format!("{}px", px(width)))?;
+    style.set_property("height", &format!("{}px", px(bounds.height())))?;
+
+    let title = document().create_element("p")?;
+    let title_height = px(TITLE_HEIGHT);
+    let title_style = format!("height:{title_height}px;margin:0;padding:10px 16px;font-weight:600");
+    title.set_attribute("style", &title_style)?;
+    title.set_text_content(Some(&document().title()));
+    let page = document().create_element("div")?;
+    page.set_attribute("style", PAGE_STYLE)?;
+    if let Some(sprite) = document().query_selector(".sprite")? {
+        page.append_child(&sprite.clone_node_with_deep(true)?)?;
+    }
+    page.append_child(&title)?;
+    page.append_child(&copy)?;
+
+    let content = XmlSerializer::new()?.serialize_to_string(&page)?;
+    let size = format!(r#"width="{}" height="{}""#, px(width), px(height));
+    let css = collect_css();
+    // Slides always use the light theme.
+    let text = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" {size} data-theme=\"light\">\
+         <style><![CDATA[{css}]]></style><foreignObject {size}>{content}</foreignObject></svg>"
+    );
+    Ok(Svg {
+        text,
+        width,
+        height,
+    })
+}
+
+/// Sets the current values of animated properties on `copy`, which is a deep clone of `source`.
+/// Animations are not cloned, and only the computed style has their values.
+fn copy_animated_styles(source: &Element, copy: &Element) -> Result<(), JsValue> {
+    let originals = source.query_selector_all("*")?;
+    let copies = copy.query_selector_all("*")?;
+    for index in 0..originals.length() {
+        if let (Some(original), Some(copy)) = (originals.get(index), copies.get(index))
+            && is_animated(original.unchecked_ref())
+            && let Some(computed) = window().get_computed_style(original.unchecked_ref())?
+        {
+            // SVG elements have the same `style` property.
+            let style = copy.unchecked_ref::<HtmlElement>().style();
+            for name in ["transform", "opacity"] {
+                style.set_property(name, &computed.get_property_value(name)?)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the rules of all style sheets that are readable. In a sandboxed iframe, the linked ones
+/// are not.
+fn collect_css() -> String {
+    let mut css = String::new();
+    let sheets = document().style_sheets();
+    for sheet in (0..sheets.length()).filter_map(|index| sheets.item(index)) {
+        let Ok(rules) = sheet.unchecked_ref::<CssStyleSheet>().css_rules() else {
+            continue;
+        };
+        for rule in (0..rules.length()).filter_map(|index| rules.item(index)) {
+            css.push_str(&rule.css_text());
+            css.push('\n');
+        }
+    }
+    css
+}
+
+async fn download_png(name: &str, svg: &Svg) -> Result<(), JsValue> {
+    let image = HtmlImageElement::new()?;
+    let encoded = String::from(encode_uri_component(&svg.text));
+    image.set_src(&format!("data:image/svg+xml;charset=utf-8,{encoded}"));
+    JsFuture::from(image.decode()).await?;
+
+    let (width, height) = (svg.width * PNG_SCALE, svg.height * PNG_SCALE);
+    let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
+    canvas.set_width(width as u32);
+    canvas.set_height(height as u32);
+    let context = canvas.get_context("2d")?.ok_or("no canvas context")?;
+    let context: CanvasRenderingContext2d = context.unchecked_into();
+    context.draw_image_with_html_image_element_and_dw_and_dh(&image, 0.0, 0.0, width, height)?;
+
+    let mut started = Ok(());
+    let blob = Promise::new(&mut |resolve, _| started = canvas.to_blob(&resolve));
+    started?;
+    let blob = JsFuture::from(blob).await?;
+    download_blob(name, blob.unchecked_ref())
+}
