@@ -13,7 +13,7 @@ use types::{
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, Region, RegionEpoch},
     time::{US_PER_MS, VirtualTime},
-    view::{Fact, FactBody},
+    view::{Fact, FactBody, RegionChange},
 };
 
 /// The number of finished requests retained for display.
@@ -190,11 +190,16 @@ impl TrackedRequest {
         if fact.region != before.id {
             return None;
         }
+        if let Some(state) = merge_outcome(&self.operation.action, before.epoch, &fact.body) {
+            return Some(state);
+        }
         let is_done = match (&self.operation.action, &fact.body) {
             (
                 action,
                 FactBody::RegionChanged {
-                    region, members, ..
+                    region,
+                    members,
+                    by: RegionChange::Split | RegionChange::Membership | RegionChange::Snapshot,
                 },
             ) => is_region_change_applied(action, before.epoch, region, members),
             (
@@ -216,6 +221,41 @@ impl TrackedRequest {
         };
         is_done.then_some(AdminState::Done)
     }
+}
+
+/// Returns the final state of a request if `fact` ends a merge of its region, or prevents the merge
+/// that `action` requests. `before` is the region's epoch when the request was accepted.
+fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Option<AdminState> {
+    let (requested, is_direct) = match action {
+        Action::Admin { request, .. } => match request.command {
+            AdminCommand::Step(OperatorStep::Merge { target }) => (Some(target), true),
+            _ => (None, true),
+        },
+        Action::Operator {
+            request: OperatorRequest::Merge { target, .. },
+        } => (Some(*target), false),
+        _ => (None, false),
+    };
+    let error = match fact {
+        FactBody::Merged { target } if requested == Some(*target) => return Some(AdminState::Done),
+        FactBody::Merged { .. } => AdminError::RegionChanged,
+        FactBody::RegionChanged { region, by, .. }
+            if requested.is_some() && region.epoch > before =>
+        {
+            match by {
+                RegionChange::RollbackMerge => AdminError::MergeRolledBack,
+                // `PrepareMerge` is a no-op at the new epoch. Only the scheduler proposes it again.
+                RegionChange::Split | RegionChange::Membership | RegionChange::CommitMerge
+                    if is_direct =>
+                {
+                    AdminError::RegionChanged
+                }
+                _ => return None,
+            }
+        }
+        _ => return None,
+    };
+    Some(AdminState::Failed(error))
 }
 
 /// Whether `region` and `members` show that the split or membership change in `action` has taken

@@ -175,7 +175,7 @@ fn record_put(row: &Row, changes: &mut Changes) {
                 ..
             } = decode_row(row);
             region_change_mut(*region, changes).peer = Some(match state {
-                PeerState::Tombstone { .. } => PeerOnDisk::Tombstone {
+                PeerState::Tombstone { .. } | PeerState::Merged { .. } => PeerOnDisk::Tombstone {
                     peer,
                     conf_ver: metadata.epoch.conf_ver,
                 },

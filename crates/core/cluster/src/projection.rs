@@ -71,6 +71,9 @@ struct RegionView {
     /// A store that has just started and loaded the newest version of the region from disk. `joint`
     /// and `learners` are updated from that store's next `ConfChanged` fact.
     loaded_by: Option<StoreId>,
+    /// Whether a newer region contains this one's start key, which happens only after a merge. The
+    /// view is hidden but kept, because lagging stores may still have peers of the region.
+    is_replaced: bool,
 }
 
 impl RegionView {
@@ -82,6 +85,7 @@ impl RegionView {
             learners: Vec::new(),
             joint: None,
             loaded_by: None,
+            is_replaced: false,
         }
     }
 }
@@ -163,11 +167,39 @@ impl Projection {
         self.shown = region;
     }
 
-    /// The view of the selected region. Falls back to the region with the lowest start key if the
-    /// selected one does not exist.
+    /// The view of the selected region, or of the region that replaced it. Falls back to the region
+    /// with the lowest start key.
     fn shown_region_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
-        chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
+        let successor = |old: &RegionView| {
+            self.current_views()
+                .find(|view| view.region.contains(&old.region.start))
+        };
+        let chosen = chosen.and_then(|view| {
+            if view.is_replaced {
+                successor(view)
+            } else {
+                Some(view)
+            }
+        });
+        chosen.or_else(|| self.current_views().min_by_key(|view| &view.region.start))
+    }
+
+    fn current_views(&self) -> impl Iterator<Item = &RegionView> {
+        self.regions.values().filter(|view| !view.is_replaced)
+    }
+
+    /// Updates [`RegionView::is_replaced`] after `region` was reported with a new `version`.
+    fn mark_replaced_views(&mut self, region: &Region) {
+        let replaces = |new: &Region, old: &Region| {
+            new.id != old.id && new.epoch.version > old.epoch.version && new.contains(&old.start)
+        };
+        let mut is_replaced = false;
+        for view in self.regions.values_mut() {
+            view.is_replaced |= replaces(region, &view.region);
+            is_replaced |= replaces(&view.region, region);
+        }
+        self.region_view_mut(region).is_replaced = is_replaced;
     }
 
     /// The region that the UI shows.
@@ -193,7 +225,7 @@ impl Projection {
                 joint: view.joint.clone(),
             }
         };
-        let mut frames: Vec<RegionFrame> = self.regions.values().map(frame).collect();
+        let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
         sort::by(&mut frames, |a, b| a.region.start.cmp(&b.region.start));
         frames
     }
@@ -216,7 +248,14 @@ impl Projection {
             let peers = region.peers.iter();
             self.store_of
                 .extend(peers.map(|peer| (peer.id, peer.store)));
-            self.region_view_mut(region).update_region(region)
+            let known = self
+                .newest_region(region.id)
+                .map(|known| known.epoch.version);
+            let is_newest = self.region_view_mut(region).update_region(region);
+            if is_newest && known != Some(region.epoch.version) {
+                self.mark_replaced_views(region);
+            }
+            is_newest
         });
         if let FactBody::RulesChanged { name } = &fact.body {
             self.rules.insert(store, name.clone());
@@ -505,6 +544,7 @@ const fn is_rare_fact(body: &FactBody) -> bool {
             | FactBody::Crashed(_)
             | FactBody::PeerRemoved { .. }
             | FactBody::RegionChanged { .. }
+            | FactBody::Merged { .. }
             | FactBody::Raft(
                 RaftFact::TermChanged { .. }
                     | RaftFact::RoleChanged { .. }
@@ -584,6 +624,7 @@ impl PeerProjection {
             FactBody::Proposed { .. }
             | FactBody::PeerRemoved { .. }
             | FactBody::RulesChanged { .. }
+            | FactBody::Merged { .. }
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
                 frame.timer = Some((

@@ -9,7 +9,7 @@ use types::{
     id::{Incarnation, StoreId},
     io::Stop,
     link::LinkOverride,
-    settings::{SettingError, Settings},
+    settings::{SettingError, Settings, TABLE},
     sort,
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
@@ -97,7 +97,23 @@ pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, kno
 }
 
 /// The version of the encoding of [`SavedCluster`].
-pub const SAVED_VERSION: u32 = 8;
+pub const SAVED_VERSION: u32 = 9;
+
+/// Converts the encoding of version 8, which lacks the settings from `merge_max_bytes` on. It
+/// starts with the segment and the settings, each of which is one varint.
+fn upgrade_version_8(bytes: &[u8]) -> Option<Vec<u8>> {
+    let known = TABLE
+        .iter()
+        .position(|spec| spec.name == "merge_max_bytes")?;
+    let mut varint_ends = (1..).zip(bytes).filter(|(_, byte)| **byte < 0x80);
+    let (head, tail) = bytes.split_at(varint_ends.nth(known)?.0);
+    let mut upgraded = head.to_vec();
+    for spec in &TABLE[known..] {
+        upgraded.extend(codec::encode(&spec.get(&Settings::default())));
+    }
+    upgraded.extend_from_slice(tail);
+    Some(upgraded)
+}
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
 /// The maximum total size of saved commands and results, in bytes.
@@ -159,7 +175,9 @@ impl SavedCluster {
             return Err(SavedError::NotACluster);
         }
         let found = u32::from_le_bytes([head[4], head[5], head[6], head[7]]);
-        if found != SAVED_VERSION {
+        let upgraded = (found == 8).then(|| upgrade_version_8(rest)).flatten();
+        let rest = upgraded.as_deref().unwrap_or(rest);
+        if found != SAVED_VERSION && upgraded.is_none() {
             let known = SAVED_VERSION;
             return Err(SavedError::OtherVersion { found, known });
         }
@@ -388,5 +406,21 @@ mod tests {
             change(&mut saved);
             assert!(SavedCluster::decode(&saved.encode()).is_err(), "{saved:?}");
         }
+    }
+
+    #[test]
+    fn version_8_gets_default_merge_settings() {
+        let saved = SavedCluster::fresh(Settings::default(), None);
+        let head = codec::encode(&(saved.segment, saved.settings));
+        let defaults = TABLE
+            .iter()
+            .skip_while(|spec| spec.name != "merge_max_bytes");
+        let added: usize = defaults
+            .map(|spec| codec::encode(&spec.get(&saved.settings)).len())
+            .sum();
+        let mut old = saved.encode();
+        old[4] = 8;
+        old.drain(8 + head.len() - added..8 + head.len());
+        assert_eq!(SavedCluster::decode(&old), Ok(saved));
     }
 }

@@ -126,6 +126,11 @@ pub(crate) fn execute_request_once(
     };
     let client = request.id.client;
     match sessions.lookup(rules, client, seq) {
+        // All parts of a multi-region scan have the same number, so after a merge, the recorded
+        // result may cover another range.
+        SessionLookup::Repeated(CommandResult::Scan { .. }) if !request.command.is_write() => {
+            execute_request(rules, region, data, request)
+        }
         SessionLookup::Repeated(result) => Ok(result),
         SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
         SessionLookup::New => {

@@ -172,7 +172,7 @@ impl Store {
     fn load_ranges(&mut self, contents: &Contents) -> Result<(), Stop> {
         for rows in contents.regions.values() {
             let Some(state) = &rows.region else { continue };
-            if !matches!(state.state, PeerState::Normal | PeerState::Applying) {
+            if !state.state.has_range() {
                 continue;
             }
             let region = &state.region;
@@ -204,10 +204,7 @@ impl Store {
 
     fn load_region(&mut self, id: RegionId, rows: RegionRows, data: Data) -> Result<(), Stop> {
         let (storage, entries) = match &rows.region {
-            Some(RegionState {
-                state: PeerState::Tombstone { .. },
-                ..
-            }) => {
+            Some(RegionState { state, .. }) if state.is_tombstone() => {
                 let tombstone = rows.region.expect("matched as Some");
                 self.tombstones.insert(id, tombstone);
                 return Ok(());
@@ -224,10 +221,10 @@ impl Store {
         for (client, session) in rows.sessions {
             sessions.load(client, session);
         }
-        let meta = match row.state {
-            PeerState::Normal | PeerState::Applying => row.region.peer_on(self.id),
-            PeerState::Uninitialized | PeerState::Tombstone { .. } => None,
-        };
+        let meta = row
+            .region
+            .peer_on(self.id)
+            .filter(|_| row.state.has_range());
         let (meta, conf_state) = match (meta, row.state) {
             (Some(meta), _) => (meta, Some(row.conf_state)),
             (None, PeerState::Uninitialized) => {
@@ -243,6 +240,12 @@ impl Store {
             sessions,
         };
         let mut peer = make_peer(self, meta, state, entries, conf_state)?;
+        if let PeerState::Merging { prepare } = row.state {
+            peer.merge.prepared = Some(prepare);
+            let missing =
+                || inconsistency_error(id, format!("its merge entry {prepare} is missing"));
+            peer.prepared_merge().ok_or_else(missing)?;
+        }
         match snapshot {
             StoredSnapshot::None => {}
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),

@@ -116,6 +116,24 @@ impl Data {
         right
     }
 
+    /// Adds the pairs of an adjacent region. Its unflushed changes stay unflushed.
+    pub(crate) fn absorb(&mut self, other: Self) {
+        for (cf, key, value) in other.iter() {
+            self.load(cf, key, value.clone());
+        }
+        self.dirty_bytes += other.dirty_bytes;
+        for key in other.dirty {
+            self.dirty.insert(key);
+        }
+    }
+
+    /// Makes the next flush write every pair.
+    pub(crate) fn mark_all_dirty(&mut self) {
+        for (cf, key, value) in self.clone_without_dirty_keys().iter() {
+            self.mark_dirty(cf, key, value.len());
+        }
+    }
+
     /// Returns a split key with about `bytes` bytes of data before it (TinyKV's split check). Never
     /// returns the first key, which would produce an empty region. Only the largest column family
     /// is scanned, with `bytes` scaled to its share of the data.

@@ -14,10 +14,12 @@ use types::{
 
 mod commands;
 mod disk;
+mod merge;
 mod region;
 
 pub use commands::*;
 pub use disk::*;
+pub use merge::*;
 pub use region::*;
 
 /// The rule table for a store and its peers' Raft cores. [`CORRECT`] is the bug-free table.
@@ -83,6 +85,14 @@ pub struct Rules {
     pub last_index_on_restart: fn(LogIndex, LogIndex) -> LogIndex,
     /// See [`applied_index_on_restart`].
     pub applied_index_on_restart: fn(LogIndex, LogIndex) -> LogIndex,
+    /// See [`should_serve_request`].
+    pub should_serve_request: fn(bool) -> bool,
+    /// See [`is_merge_target_current`].
+    pub is_merge_target_current: fn(RegionEpoch, RegionEpoch) -> bool,
+    /// See [`should_catch_up_source`].
+    pub should_catch_up_source: fn() -> bool,
+    /// See [`should_roll_back_merge`].
+    pub should_roll_back_merge: fn(&RollbackCheck) -> bool,
 }
 
 /// The correct rules, used unless a bug is injected.
@@ -117,6 +127,10 @@ pub static CORRECT: Rules = Rules {
     last_position_after_append,
     last_index_on_restart,
     applied_index_on_restart,
+    should_serve_request,
+    is_merge_target_current,
+    should_catch_up_source,
+    should_roll_back_merge,
 };
 
 #[cfg(test)]

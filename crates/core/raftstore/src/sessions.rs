@@ -62,6 +62,19 @@ impl Sessions {
         self.dirty.insert(client);
     }
 
+    /// Adds the sessions of a merged region, keeping each client's later operation.
+    pub(crate) fn absorb(&mut self, other: &Self) {
+        for (client, session) in other.iter() {
+            if self
+                .last
+                .get(&client)
+                .is_none_or(|own| own.seq < session.seq)
+            {
+                self.record(client, session.seq, session.result.clone());
+            }
+        }
+    }
+
     pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = (ClientId, &Session)> {
         self.last.iter().map(|(client, session)| (*client, session))
     }

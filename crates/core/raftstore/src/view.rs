@@ -61,6 +61,7 @@ fn peer_view(peer: &Peer, heartbeat_ticks: u32) -> PeerView {
         applied: peer.applied,
         flushed: peer.flushed,
         is_hibernating: peer.is_hibernating(),
+        is_merging: peer.merge.prepared.is_some(),
         election: (raft.timer().elapsed(), raft.timer().timeout()),
         heartbeat: (raft.timer().heartbeat_elapsed(), heartbeat_ticks),
         progress: raft.progress().map(progress_view).collect(),

@@ -92,6 +92,7 @@ impl Scheduler {
             operators: Operators::default(),
             orphan_peers: SortedMap::new(),
             split_parents: SortedMap::new(),
+            recently_resized: Vec::new(),
             rng: Rng::new(config.seed),
             timers: PatrolTimers::starting_at(now),
             is_prepared: false,

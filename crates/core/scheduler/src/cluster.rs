@@ -5,7 +5,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::Term,
     sorted::{SortedMap, SortedSet},
-    store::RegionEpoch,
+    store::{Region, RegionEpoch},
     time::StoreTime,
 };
 
@@ -42,6 +42,9 @@ pub struct Cluster {
     stores: Stores,
     /// The highest leader term reported for each region since the scheduler started.
     leader_terms: SortedMap<RegionId, Term>,
+    /// Replaced regions that left a gap in the map. Their versions keep a stale region, such as the
+    /// source of a merge, from filling that gap.
+    replaced: Vec<Region>,
 }
 
 impl Cluster {
@@ -83,7 +86,12 @@ impl Cluster {
     ) -> Result<Displaced, Stale> {
         let others = self.map.overlapping(&info.region);
         let others = others.filter(|other| other.id() != info.id());
-        let overlapped: Vec<RegionEpoch> = others.map(RegionInfo::epoch).collect();
+        let mut overlapped: Vec<RegionEpoch> = others.map(RegionInfo::epoch).collect();
+        let is_newer = |old: &&Region| {
+            old.epoch.version > info.epoch().version
+                && (old.contains(&info.region.start) || info.region.contains(&old.start))
+        };
+        overlapped.extend(self.replaced.iter().filter(is_newer).map(|old| old.epoch));
         let check = HeartbeatCheck {
             epoch: info.epoch(),
             known: self.map.get(info.id()).map(RegionInfo::epoch),
@@ -121,7 +129,18 @@ impl Cluster {
             info.region.peers.iter().map(|peer| peer.store).collect()
         };
         let mut touched: SortedSet<StoreId> = stores_of(&info).into_iter().collect();
+        let epoch = info.epoch();
         let displaced = self.map.put(info);
+        let resized = displaced
+            .before
+            .iter()
+            .filter(|old| old.epoch().version != epoch.version);
+        self.replaced.extend(
+            resized
+                .chain(&displaced.evicted)
+                .map(|old| old.region.clone()),
+        );
+        self.replaced.retain(|old| self.map.has_gap_in(old));
         for evicted in &displaced.evicted {
             self.leader_terms.remove(&evicted.id());
             touched.extend(stores_of(evicted));

@@ -155,6 +155,18 @@ impl ClusterMap {
         ids.filter_map(|(_, id)| self.regions.get(id))
     }
 
+    /// Whether some key of `region` is in no known region.
+    pub(crate) fn has_gap_in(&self, region: &Region) -> bool {
+        let mut key = &region.start;
+        while let Some(info) = self.find(key) {
+            key = &info.region.end;
+            if key.is_empty() || !region.contains(key) {
+                return false;
+            }
+        }
+        true
+    }
+
     /// Inserts or replaces a region. The latest report wins, so any overlapping regions are
     /// removed.
     pub fn put(&mut self, info: RegionInfo) -> Displaced {

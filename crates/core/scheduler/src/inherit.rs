@@ -52,7 +52,9 @@ pub fn plan_child_steps(
                 )?);
                 removes = true;
             }
-            OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => {}
+            OperatorStep::TransferLeader { .. }
+            | OperatorStep::Split { .. }
+            | OperatorStep::Merge { .. } => {}
         }
     }
     (removes || child.is_learner(added_peer.id)).then_some(child_steps)

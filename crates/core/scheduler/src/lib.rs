@@ -78,6 +78,7 @@ pub mod heartbeat;
 pub mod ids;
 pub mod inherit;
 pub mod manual;
+mod merge;
 pub mod operator;
 pub mod operators;
 pub mod patrol;

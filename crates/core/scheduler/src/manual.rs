@@ -70,6 +70,7 @@ pub fn plan_steps(
             _ => Ok(vec![OperatorStep::Split { key: key.clone() }]),
         },
         OperatorRequest::Cancel { .. }
+        | OperatorRequest::Merge { .. }
         | OperatorRequest::TakeOffline { .. }
         | OperatorRequest::BringOnline { .. } => Err(AdminError::Unsupported),
     }

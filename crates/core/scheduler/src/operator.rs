@@ -104,14 +104,19 @@ impl Operator {
         self
     }
 
-    /// Sets the deadline for the next step. Two kinds of step have a shorter timeout:
+    /// Sets the deadline for the next step. Three kinds of step have a shorter timeout:
     ///
     /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
     /// - A region with fewer than two keys cannot be split. With a long timeout, it would split
     ///   unexpectedly long after the request.
+    /// - A merge waits for every replica, and would keep the region from being repaired.
     fn reset_step_deadline(&mut self, now: StoreTime) {
         self.deadline = match self.remaining_steps().first() {
-            Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => self
+            Some(
+                OperatorStep::TransferLeader { .. }
+                | OperatorStep::Split { .. }
+                | OperatorStep::Merge { .. },
+            ) => self
                 .overall_deadline
                 .min(now.saturating_plus(self.leader_step_us)),
             _ => self.overall_deadline,
@@ -167,13 +172,33 @@ impl Operator {
             | OperatorStep::AddLearner { peer }
             | OperatorStep::PromoteLearner { peer }
             | OperatorStep::TransferLeader { to: peer } => Some(peer.store),
-            OperatorStep::RemovePeer { .. } | OperatorStep::Split { .. } => None,
+            OperatorStep::RemovePeer { .. }
+            | OperatorStep::Split { .. }
+            | OperatorStep::Merge { .. } => None,
         }
+    }
+
+    /// The region that the operator merges its own region into, if any.
+    #[must_use]
+    pub fn merge_target(&self) -> Option<RegionId> {
+        match self.steps.last()? {
+            OperatorStep::Merge { target } => Some(*target),
+            _ => None,
+        }
+    }
+
+    /// Whether the region's `version` has changed since the operator was created.
+    pub(crate) const fn has_version_changed(&self, info: &RegionInfo) -> bool {
+        info.epoch().version != self.epoch.version
     }
 
     /// The replica that the operator adds, as voter or learner.
     #[must_use]
     pub fn added_peer(&self) -> Option<PeerMeta> {
+        // The move before a merge step is complete, so a failed merge must not undo it.
+        if let [OperatorStep::Merge { .. }] = self.remaining_steps() {
+            return None;
+        }
         self.steps.iter().find_map(|step| match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => Some(*peer),
             _ => None,
@@ -207,6 +232,8 @@ impl Operator {
             OperatorStep::Split { key } => {
                 key.as_ref().is_some_and(|key| !info.region.contains(key))
             }
+            // `PrepareMerge` increments the version once, and a rollback increments it again.
+            OperatorStep::Merge { .. } if info.epoch().version > self.epoch.version + 1 => true,
             _ => (rules.is_operator_superseded)(&check),
         };
         if is_superseded {
@@ -226,6 +253,8 @@ impl Operator {
             OperatorStep::TransferLeader { to } => info.leader == Some(*to),
             OperatorStep::Split { key: Some(key) } => info.region.end == *key,
             OperatorStep::Split { key: None } => info.epoch().version > self.epoch.version,
+            // The source disappears, so only the target's heartbeat can show the result.
+            OperatorStep::Merge { .. } => false,
         }
     }
 
@@ -243,7 +272,9 @@ impl Operator {
                 is_member(peer.id) && !info.is_learner(peer.id)
             }
             OperatorStep::RemovePeer { peer } => !is_member(peer.id),
-            OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => false,
+            OperatorStep::TransferLeader { .. }
+            | OperatorStep::Split { .. }
+            | OperatorStep::Merge { .. } => false,
         });
         changed.count() as u64
     }

@@ -32,7 +32,7 @@ pub enum Refused {
     /// An ID is zero or above [`crate::ids::MAX_OBSERVED_ID`], or an epoch exceeds 2^53 - 1.
     #[error("an ID or epoch out of range")]
     OutOfRange,
-    /// A split request or peer validation refers to a region that is not in the map.
+    /// A split request refers to a region that is not in the map.
     #[error("a message about an unknown region")]
     UnknownRegion,
     /// A split request has a stale region epoch.

@@ -63,7 +63,8 @@ pub enum HeartbeatVerdict {
 /// overwrite the region map with stale data (pitfall X21).
 ///
 /// - For a known region, neither `version` nor `conf_ver` may decrease.
-/// - A new region must not be older than any region that it overlaps.
+/// - A new region must not be older than any region that it overlaps. `version` decides first,
+///   because a merged region does not inherit the `conf_ver` of its source.
 /// - A known region that now overlaps others must have at least their `version`, which increases
 ///   with each split.
 /// - The term must not decrease. PD has checked terms since TiKV 3.0; TinyKV does not.
@@ -78,7 +79,14 @@ pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
             let mut overlapped = check.overlapped.iter().copied();
             overlapped.find(|other| check.epoch.version < other.version)
         }
-        None => check.overlapped.iter().copied().find(|it| is_older(*it)),
+        None => {
+            let order = |epoch: RegionEpoch| (epoch.version, epoch.conf_ver);
+            check
+                .overlapped
+                .iter()
+                .copied()
+                .find(|it| order(check.epoch) < order(*it))
+        }
     };
     let successor = check.known_term.filter(|known| check.term < *known);
     match (newer, successor) {

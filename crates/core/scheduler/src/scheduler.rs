@@ -68,6 +68,8 @@ pub struct Scheduler {
     /// Maps the child region of each requested split to its parent. An entry is removed when the
     /// child sends its first heartbeat.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
+    /// The regions whose `version` changed too recently for an automatic merge, oldest first.
+    pub(crate) recently_resized: Vec<(RegionId, StoreTime)>,
     pub(crate) rng: Rng,
     pub(crate) timers: PatrolTimers,
     /// Whether repair and balancing may start: enough regions have reported, or enough time has
@@ -236,15 +238,10 @@ impl Scheduler {
                 epoch,
                 peer,
             } => {
-                let region = *region;
-                self.cluster
-                    .map()
-                    .get(region)
-                    .ok_or(Refused::UnknownRegion)?;
                 if peer.store != from {
                     return Err(Refused::UnknownMember);
                 }
-                self.notify_if_removed(region, *epoch, *peer, output);
+                self.notify_if_removed(*region, *epoch, *peer, output);
                 Ok(())
             }
         }
@@ -252,7 +249,7 @@ impl Scheduler {
 
     /// Notifies `peer` of its removal if the scheduler knows a membership that is newer than
     /// `epoch` and excludes the peer. The epoch check prevents a peer that is still joining from
-    /// being treated as removed.
+    /// being treated as removed. For an unknown region, the peer must ask the other stores.
     fn notify_if_removed(
         &self,
         region: RegionId,
@@ -261,6 +258,13 @@ impl Scheduler {
         output: &mut Output,
     ) {
         let known = self.cluster.map().get(region).map(|info| &info.region);
+        if known.is_none() {
+            let stores = self.cluster.stores().iter().map(|store| store.id);
+            let stores = stores.filter(|store| *store != peer.store).collect();
+            output
+                .from_scheduler
+                .push((peer.store, FromScheduler::RegionUnknown { region, stores }));
+        }
         let excludes_peer = |known: &&Region| {
             known.epoch.conf_ver > epoch.conf_ver && known.peer(peer.id).is_none()
         };
@@ -293,6 +297,7 @@ impl Scheduler {
             self.notify_if_removed(id, epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
         };
+        self.track_resize(displaced.before.as_ref(), &info);
         if !displaced
             .before
             .is_some_and(|it| it.has_same_persisted_state(&info))
@@ -302,6 +307,7 @@ impl Scheduler {
         let parent = self.split_parents.remove(&info.id());
         for evicted in displaced.evicted {
             self.changed_regions.insert(evicted.id());
+            self.finish_merge(&evicted, &info);
             if parent == Some(evicted.id()) {
                 // The evicted region is the parent of a split. Its next heartbeat will report its
                 // smaller range.
@@ -316,6 +322,7 @@ impl Scheduler {
         let step = self.operators.advance_operator(&info, rules, now);
         output.from_scheduler.extend(step);
         self.remove_orphan_peer(&info, output);
+        self.check_merge(&info, output);
         Ok(())
     }
 
@@ -441,12 +448,18 @@ impl Scheduler {
         let info = self.cluster.map().get(region).cloned();
         let info = info.ok_or(AdminError::SchedulerNotReady)?;
         let new = manual::needs_peer_id(request).then(|| self.allocate_peer_id());
-        let mut steps = manual::plan_steps(&self.plan_context(), &info, request, new.flatten())?;
+        let mut steps = match *request {
+            OperatorRequest::Merge { target, .. } => self.plan_merge(&info, target)?,
+            _ => manual::plan_steps(&self.plan_context(), &info, request, new.flatten())?,
+        };
         let mut requests = vec![event];
         if matches!(request, OperatorRequest::Split { .. }) {
             // A split does not cancel a running replica move. The move continues in both regions
             // after the split.
-            let moves = self.operators.get(region).map(Operator::steps);
+            let running = self.operators.get(region);
+            let moves = running
+                .filter(|it| it.merge_target().is_none())
+                .map(Operator::steps);
             let moves = moves.into_iter().flatten();
             let moves = moves.filter(|step| !matches!(step, OperatorStep::Split { .. }));
             steps.extend(moves.cloned());
@@ -489,7 +502,7 @@ impl Scheduler {
         self.register_and_dispatch_operator(info, operator, output);
     }
 
-    fn register_and_dispatch_operator(
+    pub(crate) fn register_and_dispatch_operator(
         &mut self,
         info: &RegionInfo,
         operator: Operator,

@@ -30,8 +30,8 @@ fn allocated_ids(message: &FromScheduler) -> Vec<u64> {
         FromScheduler::PeerIds { change, first } => {
             (first.get()..).take(change.added.len()).collect()
         }
-        // This message contains only existing IDs.
-        FromScheduler::Removed { .. } => Vec::new(),
+        // These messages contain only existing IDs.
+        FromScheduler::Removed { .. } | FromScheduler::RegionUnknown { .. } => Vec::new(),
         FromScheduler::Step { step, .. } => match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
                 vec![peer.id.get()]

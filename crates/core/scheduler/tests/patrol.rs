@@ -104,7 +104,9 @@ impl MockLeaders {
                 known.learners.retain(|it| *it != peer.id);
                 known.region.epoch.conf_ver += 1;
             }
-            OperatorStep::AddLearner { .. } | OperatorStep::Split { .. } => {}
+            OperatorStep::AddLearner { .. }
+            | OperatorStep::Split { .. }
+            | OperatorStep::Merge { .. } => {}
         }
     }
 

@@ -81,15 +81,14 @@ fn current_or_joining_peer_gets_no_response() {
 }
 
 #[test]
-fn unknown_region_or_wrong_store_is_rejected() {
+fn unknown_region_is_referred_and_wrong_store_is_rejected() {
     let mut rig = scheduler_after_replacement();
     let removed = peer(3, 3);
-    assert_eq!(
-        responses_to(&mut rig, validate_peer_input(9, epoch(1, 1), removed)),
-        []
-    );
-    let refused = rig.scheduler.refusal_counts().get(&Refused::UnknownRegion);
-    assert_eq!(refused, Some(&1));
+    let responses = responses_to(&mut rig, validate_peer_input(9, epoch(1, 1), removed));
+    let [(_, FromScheduler::RegionUnknown { stores, .. })] = &responses[..] else {
+        panic!("{responses:?}");
+    };
+    assert!(!stores.is_empty() && !stores.contains(&removed.store));
     let Input::ToScheduler { message, .. } = validate_peer_input(1, epoch(1, 1), removed) else {
         unreachable!()
     };

@@ -1,6 +1,7 @@
 //! Tests for routing a key to its region and leader.
 
 use scheduler::Refused;
+use types::scheduler::FromScheduler;
 
 use crate::support::{Harness, epoch, first_region, heartbeat, passive_options, peer, region};
 
@@ -123,4 +124,31 @@ fn routes_are_available_right_after_restart() {
     let old = region(1, ("", ""), epoch(1, 1), &first_region().peers);
     rig.send_heartbeat(&heartbeat(&old));
     assert_eq!((rig.find_route("a"), rig.find_route("z")), before);
+}
+
+/// The right half of a split evicts the merged region, which leaves a gap where the source was.
+#[test]
+fn merged_source_cannot_fill_gap_in_map() {
+    let mut rig = Harness::new(passive_options());
+    let source = region(1, ("", "m"), epoch(9, 3), &[peer(1, 1)]);
+    rig.send_heartbeat(&heartbeat(&source));
+    rig.send_heartbeat(&heartbeat(&region(
+        2,
+        ("", ""),
+        epoch(1, 4),
+        &[peer(11, 1)],
+    )));
+    rig.send_heartbeat(&heartbeat(&region(
+        3,
+        ("t", ""),
+        epoch(1, 5),
+        &[peer(21, 1)],
+    )));
+    assert_eq!(rig.find_route("a"), None);
+    let responses = rig.send_heartbeat(&heartbeat(&source));
+    assert_eq!(rig.find_route("a"), None);
+    assert!(matches!(
+        responses[..],
+        [(_, FromScheduler::RegionUnknown { .. })]
+    ));
 }

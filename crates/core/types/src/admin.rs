@@ -108,6 +108,16 @@ pub enum AdminError {
     Interrupted,
     #[error("the request did not complete in time; check that the region has a quorum")]
     TimedOut,
+    #[error("the target is not the region's right neighbor; choose adjacent regions")]
+    NotAdjacent,
+    #[error("the regions have different voters or learners; move them to the same stores")]
+    NotAligned,
+    #[error("a merge is in progress; try again when it is complete")]
+    MergeInProgress,
+    #[error("a merge needs every replica, but {0} is behind; restart or reconnect it")]
+    ReplicaBehind(StoreId),
+    #[error("the merge was rolled back because the target region changed; try again")]
+    MergeRolledBack,
 }
 
 impl AdminError {

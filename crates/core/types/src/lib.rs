@@ -27,6 +27,7 @@ pub mod id;
 pub mod io;
 pub mod joint;
 pub mod link;
+pub mod merge;
 pub mod permission;
 pub mod raft;
 pub mod replica_read;

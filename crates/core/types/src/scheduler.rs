@@ -37,6 +37,12 @@ pub struct SchedulerOptions {
     /// The timeout for a whole operator (the steps that change one region). Operators that only
     /// transfer leadership use `leader_operator_us` instead.
     pub region_operator_us: u64,
+    /// Adjacent regions are merged if their combined size in bytes is at most this. Zero disables
+    /// automatic merges.
+    pub merge_max_bytes: u64,
+    /// A region is not merged automatically for this long after its `version` changes (PD:
+    /// `split-merge-interval`).
+    pub split_merge_interval_us: u64,
 }
 
 impl Default for SchedulerOptions {
@@ -54,6 +60,8 @@ impl Default for SchedulerOptions {
             patrol_us: SECOND / 10,
             leader_operator_us: 10 * SECOND,
             region_operator_us: 600 * SECOND,
+            merge_max_bytes: 0,
+            split_merge_interval_us: 10 * SECOND,
         }
     }
 }
@@ -157,6 +165,12 @@ pub enum FromScheduler {
     },
     /// The response to [`ToScheduler::AskPeerIds`]: consecutive IDs starting at `first`.
     PeerIds { change: VoterChange, first: PeerId },
+    /// The scheduler has no record of a peer's region, which may have been merged. The peer asks
+    /// `stores` whether it was removed.
+    RegionUnknown {
+        region: RegionId,
+        stores: Vec<StoreId>,
+    },
 }
 
 /// One step of an operator, executed by the region's leader.
@@ -185,6 +199,10 @@ pub enum OperatorStep {
         /// The first key of the new region, or `None` to split in the middle.
         key: Option<Bytes>,
     },
+    /// Merges the region into `target`, its right neighbor, which must be on the same stores.
+    Merge {
+        target: RegionId,
+    },
 }
 
 impl OperatorStep {
@@ -196,7 +214,7 @@ impl OperatorStep {
             | Self::AddLearner { .. }
             | Self::PromoteLearner { .. }
             | Self::RemovePeer { .. } => true,
-            Self::TransferLeader { .. } | Self::Split { .. } => false,
+            Self::TransferLeader { .. } | Self::Split { .. } | Self::Merge { .. } => false,
         }
     }
 }
@@ -268,6 +286,11 @@ pub enum OperatorRequest {
     BringOnline {
         store: StoreId,
     },
+    /// Merges a region into `target`, its right neighbor, after moving it to the target's stores.
+    Merge {
+        region: RegionId,
+        target: RegionId,
+    },
 }
 
 impl OperatorRequest {
@@ -280,6 +303,7 @@ impl OperatorRequest {
             | Self::MovePeer { region, .. }
             | Self::TransferLeader { region, .. }
             | Self::Split { region, .. }
+            | Self::Merge { region, .. }
             | Self::Cancel { region } => Some(*region),
             Self::TakeOffline { .. } | Self::BringOnline { .. } => None,
         }
@@ -295,6 +319,7 @@ impl OperatorRequest {
             | Self::TakeOffline { .. } => true,
             Self::TransferLeader { .. }
             | Self::Split { .. }
+            | Self::Merge { .. }
             | Self::Cancel { .. }
             | Self::BringOnline { .. } => false,
         }
@@ -358,6 +383,8 @@ pub enum OperatorReason {
     RemoveExtra,
     /// A learner needs to be promoted to a voter.
     PromoteLearner,
+    /// Two adjacent regions are small enough to be merged.
+    MergeSmall,
 }
 
 /// How an operator ended.

@@ -155,6 +155,11 @@ settings! {
     /// Whether a cluster starts with term 0 and an empty log, instead of at term 5 and index 5 as
     /// in TinyKV.
     empty_log_at_start: Override = Override::Preset, NewCluster, choice::<Override>();
+    /// The scheduler merges two adjacent regions if their combined size is at most this, and at
+    /// most half of `region_max_bytes`. Zero disables automatic merges.
+    merge_max_bytes: u64 = 0, Live, range(0, 1_000_000_000, "bytes");
+    /// How long after a split or merge the scheduler waits before it merges a region.
+    split_merge_interval_ms: u64 = 10_000, Live, range(0, 86_400_000, "ms");
 }
 
 /// The definition of one setting. Forms, share links and recordings represent every value as a
@@ -436,6 +441,12 @@ impl Settings {
             store_down_us: (self.store_down_ms * US_PER_MS).max(store_us),
             leader_operator_us: defaults.leader_operator_us.max(region_us),
             region_operator_us: defaults.region_operator_us.max(region_us),
+            // The margin keeps a merged region from being split again right away.
+            merge_max_bytes: match self.region_max_bytes {
+                0 => self.merge_max_bytes,
+                max => self.merge_max_bytes.min(max / 2),
+            },
+            split_merge_interval_us: self.split_merge_interval_ms * US_PER_MS,
             ..defaults
         }
     }

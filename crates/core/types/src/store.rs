@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     id::{ClientId, PeerId, RegionId, StoreId},
-    raft::{ConfChange, LogPosition, Message, MessageKind, Term},
+    merge::{Merge, MergeMessage},
+    raft::{ConfChange, LogIndex, LogPosition, Message, MessageKind, Term},
     replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
 };
@@ -27,7 +28,7 @@ pub struct PeerMeta {
 pub struct RegionEpoch {
     /// Increases with every membership change.
     pub conf_ver: u64,
-    /// Increases with every split.
+    /// Increases with every split and every step of a merge.
     pub version: u64,
 }
 
@@ -363,6 +364,15 @@ pub enum Proposal {
         to: LogPosition,
     },
     Split(Split),
+    /// Freezes the source of a merge.
+    PrepareMerge(Box<Merge>),
+    /// Extends the target of a merge by the source's range and data.
+    CommitMerge(Box<Merge>),
+    /// Unfreezes the source of a merge that can no longer commit.
+    RollbackMerge {
+        /// The index of the `PrepareMerge` entry.
+        prepare: LogIndex,
+    },
 }
 
 /// A region split. The range before `key` keeps the region's ID, and the rest becomes a new region.
@@ -533,6 +543,8 @@ pub enum BusyReason {
     DirtyData,
     /// Too many proposals are not committed yet.
     Uncommitted,
+    /// The region is frozen until its merge commits or is rolled back.
+    Merging,
 }
 
 impl fmt::Display for BusyReason {
@@ -540,6 +552,7 @@ impl fmt::Display for BusyReason {
         f.write_str(match self {
             Self::DirtyData => "applied data is waiting for the disk",
             Self::Uncommitted => "proposals are waiting to commit",
+            Self::Merging => "the region is being merged",
         })
     }
 }
@@ -563,6 +576,7 @@ pub enum PeerMessage {
         message: TransferMessage,
     },
     Hibernate(HibernateMessage),
+    Merge(MergeMessage),
 }
 
 /// Messages to stop and restart the timers of an idle region (TiKV: `MsgHibernateRequest`,
@@ -634,6 +648,7 @@ impl PeerMessage {
                 HibernateMessage::Agree { .. } => MessageKind::HibernateResponse,
                 HibernateMessage::WakeUp => MessageKind::WakeUp,
             },
+            Self::Merge(_) => MessageKind::Merge,
         }
     }
 
@@ -647,6 +662,7 @@ impl PeerMessage {
             ) => *term,
             Self::Tombstone { .. }
             | Self::Transfer { .. }
+            | Self::Merge(_)
             | Self::Hibernate(HibernateMessage::WakeUp) => Term::ZERO,
         }
     }
@@ -656,7 +672,10 @@ impl PeerMessage {
     pub const fn raft(&self) -> Option<&Message> {
         match self {
             Self::Raft(message) => Some(message),
-            Self::Tombstone { .. } | Self::Transfer { .. } | Self::Hibernate(_) => None,
+            Self::Tombstone { .. }
+            | Self::Transfer { .. }
+            | Self::Hibernate(_)
+            | Self::Merge(_) => None,
         }
     }
 }

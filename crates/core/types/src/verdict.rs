@@ -107,8 +107,11 @@ pub enum Invariant {
     MonotonicRoutes,
     /// M14: a disk transaction that spans several groups is atomic across all of them.
     AtomicBatch,
-    /// M15: a split keeps all keys and values.
+    /// M15: a split or a merge keeps all keys and values.
     DataPreserved,
+    /// M11: a merge joins a frozen source to an adjacent target on the same stores, and is never
+    /// both committed and rolled back.
+    MergeSafety,
 }
 
 impl Invariant {
@@ -129,6 +132,7 @@ impl Invariant {
             Self::RemovalPermanent => Some(8),
             Self::AtomicSnapshot => Some(9),
             Self::DataInRange => Some(10),
+            Self::MergeSafety => Some(11),
             Self::PeerCleanup => Some(12),
             Self::MonotonicRoutes => Some(13),
             Self::AtomicBatch => Some(14),
@@ -191,6 +195,7 @@ impl Invariant {
             Self::MonotonicRoutes => "monotonic routes",
             Self::AtomicBatch => "atomic batch",
             Self::DataPreserved => "data preserved",
+            Self::MergeSafety => "merge safety",
         }
     }
 }
@@ -491,9 +496,7 @@ mod tests {
             .filter(|it| it.label_prefix() == 'M');
         let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();
         numbers.sort_unstable();
-        // M11 covers region merges, which are not implemented.
-        let expected: Vec<u8> = (1..=15).filter(|number| *number != 11).collect();
-        assert_eq!(numbers, expected);
+        assert_eq!(numbers, (1..=15).collect::<Vec<u8>>());
         assert_eq!(Invariant::SplitCoverage.to_string(), "M6 split coverage");
         assert_eq!(
             Invariant::CommittedOnQuorum.to_string(),

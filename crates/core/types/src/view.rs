@@ -95,6 +95,10 @@ pub enum FactBody {
     /// The store reached its scheduled crash point. The conductor reports this on the store's
     /// behalf. The crash affects all of the store's regions, not just [`Fact::region`].
     Crashed(crate::action::CrashMoment),
+    /// The region was merged into `target`. [`FactBody::PeerRemoved`] follows.
+    Merged {
+        target: RegionId,
+    },
 }
 
 impl FactBody {
@@ -123,6 +127,12 @@ pub enum RegionChange {
     Membership,
     /// A snapshot contained a newer version of the region.
     Snapshot,
+    /// The region was frozen as the source of a merge.
+    PrepareMerge,
+    /// The region took over the range of its left neighbor.
+    CommitMerge,
+    /// The region's merge was rolled back.
+    RollbackMerge,
 }
 
 /// The state of a store, as shown in the UI's inspector panel.
@@ -161,6 +171,8 @@ pub struct PeerView {
     pub flushed: LogIndex,
     /// Whether the peer's timers are stopped because the region is idle.
     pub is_hibernating: bool,
+    /// Whether the peer is frozen as the source of a merge.
+    pub is_merging: bool,
     /// Ticks since the election timer was reset, and the election timeout in ticks.
     pub election: (u32, u32),
     /// Ticks since the last heartbeat, and the heartbeat interval in ticks.

@@ -352,7 +352,8 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
         } => bytes.len() as u64,
         PeerMessage::Transfer { .. }
         | PeerMessage::Tombstone { .. }
-        | PeerMessage::Hibernate(_) => 0,
+        | PeerMessage::Hibernate(_)
+        | PeerMessage::Merge(_) => 0,
     };
     PACKET_OVERHEAD_BYTES + BASE_MESSAGE_BYTES + content
 }

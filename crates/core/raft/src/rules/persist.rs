@@ -51,7 +51,8 @@ pub fn decide_message_release(check: &PersistCheck) -> Release {
         | MessageKind::ChunkRefused
         | MessageKind::HibernateRequest
         | MessageKind::HibernateResponse
-        | MessageKind::WakeUp => Release::Immediate,
+        | MessageKind::WakeUp
+        | MessageKind::Merge => Release::Immediate,
         MessageKind::RequestVote => Release::AfterPersist,
         MessageKind::RequestVoteResponse | MessageKind::AppendResponse => {
             if check.accepts || !state_is_durable {

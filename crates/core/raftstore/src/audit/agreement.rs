@@ -120,7 +120,7 @@ fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
         return;
     }
     let (data, to) = replay_log(behind, applied);
-    // Replay stopped at a split, so the replicas cover different ranges.
+    // Replay stopped at a split or merge, so the replicas have different epochs.
     if to < applied {
         return;
     }
@@ -139,7 +139,8 @@ fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     });
 }
 
-/// Applies the log up to `to`, stopping before any split. Returns the data and the index reached.
+/// Applies the log up to `to`, stopping before any split or merge. Returns the data and the index
+/// reached.
 fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
     let (mut data, mut sessions) = (replica.data.clone(), replica.sessions.clone());
     let mut reached = replica.apply.applied;
@@ -159,7 +160,12 @@ fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
                     &request,
                 );
             }
-            Some(Proposal::Split(_)) => break,
+            Some(
+                Proposal::Split(_)
+                | Proposal::PrepareMerge(_)
+                | Proposal::CommitMerge(_)
+                | Proposal::RollbackMerge { .. },
+            ) => break,
             Some(Proposal::CompactLog { .. }) | None => {}
         }
         reached = entry.index;

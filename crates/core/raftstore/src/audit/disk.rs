@@ -54,7 +54,7 @@ pub(super) fn check_disk(
     }
     let owns_range = |rows: &RegionRows| {
         let state = rows.region.as_ref().map(|state| state.state);
-        state.is_none_or(has_range)
+        state.is_none_or(PeerState::has_range)
     };
     let regions = contents.regions.iter();
     for (id, rows) in regions.filter(|(_, rows)| owns_range(rows)) {
@@ -72,10 +72,6 @@ pub(super) fn check_disk(
         }
     }
     (summary, replicas)
-}
-
-const fn has_range(state: PeerState) -> bool {
-    matches!(state, PeerState::Normal | PeerState::Applying)
 }
 
 /// Decodes every valid row. Returns empty contents if the disk has a newer format version.
@@ -122,7 +118,7 @@ fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>)
 /// Lists the kinds of rows that should have been deleted with a removed peer but are still on disk.
 fn leftover_rows(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
     let state = rows.region.as_ref().map(|state| state.state);
-    let is_removed = matches!(state, Some(PeerState::Tombstone { .. }));
+    let is_removed = state.is_some_and(PeerState::is_tombstone);
     let left = [
         ("log", !rows.runs.is_empty()),
         ("raft state", rows.raft.is_some()),
@@ -149,7 +145,7 @@ fn group_data_by_region(
     for ((cf, key), value) in &contents.data {
         let owner = contents.regions.iter().find(|(_, rows)| {
             let state = rows.region.as_ref();
-            let state = state.filter(|state| has_range(state.state));
+            let state = state.filter(|state| state.state.has_range());
             state.is_some_and(|state| state.region.contains(key))
         });
         match owner {

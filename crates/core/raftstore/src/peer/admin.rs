@@ -62,6 +62,8 @@ impl Peer {
                 self.propose_change(std::slice::from_ref(step), false, ctx)
             }
             OperatorStep::TransferLeader { to } => self.transfer_leader(to.id),
+            // The store starts a merge, because it involves two peers.
+            OperatorStep::Merge { .. } => Err(AdminError::Unsupported),
             OperatorStep::Split { key: Some(key) } => self.request_split(key.clone(), ctx),
             OperatorStep::Split { key: None } => {
                 self.check_leader()?;
@@ -79,9 +81,10 @@ impl Peer {
         }
     }
 
-    /// Checks that this peer is the leader and is not in a joint configuration.
-    fn check_stable_leader(&self) -> Result<(), AdminError> {
+    /// Checks that this peer is the leader and is neither merging nor in a joint configuration.
+    pub(super) fn check_stable_leader(&self) -> Result<(), AdminError> {
         self.check_leader()?;
+        self.check_not_merging()?;
         if self.raft.conf_state().is_joint() {
             return Err(AdminError::ChangeInProgress);
         }
@@ -113,6 +116,7 @@ impl Peer {
 
     fn force_snapshot(&mut self, to: PeerId) -> Result<(), AdminError> {
         self.check_leader()?;
+        self.check_not_merging()?;
         if self.raft.transferee().is_some() {
             return Err(AdminError::TransferInProgress);
         }

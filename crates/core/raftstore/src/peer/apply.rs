@@ -110,6 +110,9 @@ impl Peer {
             }
             Proposal::CompactLog { to } => self.apply_compaction(to),
             Proposal::Split(split) => self.apply_split(&split, ctx),
+            Proposal::PrepareMerge(merge) => self.apply_prepare_merge(&merge, ctx),
+            Proposal::CommitMerge(merge) => self.apply_commit_merge(merge, ctx),
+            Proposal::RollbackMerge { prepare } => self.apply_rollback_merge(prepare, ctx),
         }
         Ok(None)
     }

@@ -98,6 +98,8 @@ impl Peer {
         if change.is_leave_joint() {
             return Some(Vec::new());
         }
+        // A change that follows `PrepareMerge` would misalign the source and the target.
+        self.check_not_merging().ok()?;
         let context: ChangeContext = codec::decode(&change.context).ok()?;
         let is_current = (self.rules.is_conf_change_current)(context.epoch, self.region.epoch);
         let fits = context.added.iter().all(|peer| self.can_add_peer(*peer));

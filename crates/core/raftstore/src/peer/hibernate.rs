@@ -255,6 +255,7 @@ impl Peer {
             && has_no_requests
             && self.reads.is_empty()
             && self.replica_reads.is_empty()
+            && self.merge.is_idle()
             && self.receiving.is_none()
             && self.installing.is_none()
             && self.sending.is_idle()

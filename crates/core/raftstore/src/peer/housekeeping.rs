@@ -72,6 +72,7 @@ impl Peer {
         self.check_snapshot_transfers(ctx);
         self.run_pending_compaction();
         self.maybe_compact_locally(ctx);
+        self.drive_merge(ctx);
         let is_leader = self.raft.role() == Role::Leader;
         if is_leader && !self.tasks.was_leader {
             self.tasks.schedule_heartbeat_now();
@@ -171,6 +172,11 @@ impl Peer {
     /// snapshot is cheaper once those entries exceed both `bytes` and the size of the region's
     /// data.
     pub(super) fn max_compactable_index(&self, to: LogIndex, bytes: u64) -> LogIndex {
+        // A frozen peer reads its merge from the `PrepareMerge` entry.
+        let to = self
+            .merge
+            .prepared
+            .map_or(to, |prepare| to.min(prepare.prev()));
         let needed = self.log_retention_index().filter(|needed| *needed < to);
         let is_worth_retaining = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);

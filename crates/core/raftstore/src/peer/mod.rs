@@ -5,6 +5,7 @@
 //! * [`replica_read`]: follower reads and stale reads.
 //! * [`change`], [`split`], [`snapshot`]: change the region itself. These are barriers: their rows
 //!   must be on disk before the region continues.
+//! * [`merge`]: merges the region into its neighbor. Each step is a barrier too.
 //! * [`housekeeping`]: periodic tasks.
 //! * [`mod@hibernate`]: hibernation of idle regions.
 
@@ -13,6 +14,7 @@ mod apply;
 mod change;
 mod hibernate;
 mod housekeeping;
+mod merge;
 mod propose;
 mod read;
 mod ready;
@@ -29,11 +31,12 @@ use types::{
     event::EventId,
     id::{ClientId, PeerId, RegionId},
     io::{Output, StoreOptions},
+    merge::Merge,
     raft::{ConfState, Entry, EntryKind, HardState, LogIndex, LogPosition, Term},
     sorted::SortedMap,
     store::{
-        PeerMessage, PeerMeta, Proposal, Region, Reply, ReplyError, Request, RequestId,
-        StoreMessage,
+        PeerMessage, PeerMeta, Proposal, Region, RegionEpoch, Reply, ReplyError, Request,
+        RequestId, StoreMessage,
     },
     time::StoreTime,
     view::{Fact, FactBody, SnapshotState},
@@ -53,6 +56,7 @@ pub(crate) use self::hibernate::is_keepalive;
 use self::hibernate::{HibernateState, IdleSince};
 use self::{
     housekeeping::TaskSchedule,
+    merge::MergeState,
     read::Reads,
     replica_read::ReplicaReads,
     snapshot::{Installing, Receiving, Sending},
@@ -113,6 +117,15 @@ pub(crate) enum Effect {
     SnapshotReceived,
     /// The peer rejected a request from the scheduler or the user.
     Refused(Refused),
+    /// The leader of a merge's source needs to know whether its own store has persisted `target`.
+    CheckOwnReplica {
+        target: RegionId,
+        epoch: RegionEpoch,
+    },
+    /// The peer is frozen for a merge, which the store must commit or roll back.
+    ResolveMerge,
+    /// The peer is applying `CommitMerge` and needs the state of the source.
+    CommitMerge(Box<Merge>),
 }
 
 /// The region created by a split.
@@ -173,6 +186,7 @@ pub(crate) struct Peer {
     pub(crate) receiving: Option<Box<Receiving>>,
     installing: Option<Box<Installing>>,
     tasks: TaskSchedule,
+    pub(crate) merge: MergeState,
     hibernate_state: HibernateState,
     idle: IdleSince,
     timer: Option<ReportedTimer>,
@@ -227,6 +241,7 @@ impl Peer {
             receiving: None,
             installing: None,
             tasks: TaskSchedule::default(),
+            merge: MergeState::default(),
             hibernate_state: HibernateState::default(),
             idle: IdleSince::default(),
             timer: None,

@@ -40,6 +40,10 @@ impl Peer {
             self.append_no_op();
         }
         apply::check_request(&self.region, request)?;
+        if !(self.rules.should_serve_request)(self.merge.prepared.is_some()) {
+            let reason = BusyReason::Merging;
+            return Err(ReplyError::ServerIsBusy { reason });
+        }
         if is_busy {
             let reason = BusyReason::DirtyData;
             return Err(ReplyError::ServerIsBusy { reason });
@@ -133,6 +137,7 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), AdminError> {
         self.check_leader()?;
+        self.check_not_merging()?;
         let is_in_effect = steps.iter().all(|step| self.is_step_in_effect(step));
         if !(self.rules.needs_proposal)(is_in_effect) {
             return Err(AdminError::NoChange);
@@ -203,7 +208,9 @@ impl Peer {
             }
             OperatorStep::AddLearner { peer } => members.contains(peer.id),
             OperatorStep::RemovePeer { peer } => !members.contains(peer.id),
-            OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => false,
+            OperatorStep::TransferLeader { .. }
+            | OperatorStep::Split { .. }
+            | OperatorStep::Merge { .. } => false,
         }
     }
 
@@ -240,7 +247,9 @@ impl Peer {
                 }
                 OperatorStep::PromoteLearner { peer } => SingleChange::AddVoter(peer.id),
                 OperatorStep::RemovePeer { peer } => SingleChange::Remove(peer.id),
-                OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => continue,
+                OperatorStep::TransferLeader { .. }
+                | OperatorStep::Split { .. }
+                | OperatorStep::Merge { .. } => continue,
             };
             change.changes.push(single);
         }

@@ -112,6 +112,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 PeerState::Uninitialized => "Uninitialized",
                 PeerState::Tombstone { .. } => "Tombstone",
                 PeerState::Applying => "Applying",
+                PeerState::Merging { .. } => "Merging",
+                PeerState::Merged { .. } => "Tombstone (merged)",
             };
             vec![
                 text_field("state", name.to_owned()),
@@ -229,6 +231,13 @@ fn push_entry(out: &mut String, entry: &Entry) {
             push_display(out, &format_args!("split {} at ", split.new_region));
             push_truncated(out, &split.key);
         }
+        Ok(Proposal::PrepareMerge(merge)) => {
+            push_display(out, &format_args!("prepare merge into {}", merge.target.id));
+        }
+        Ok(Proposal::CommitMerge(merge)) => {
+            push_display(out, &format_args!("commit merge of {}", merge.source.id));
+        }
+        Ok(Proposal::RollbackMerge { .. }) => out.push_str("roll back merge"),
         Err(_) => push_display(out, &format_args!("{} unreadable bytes", entry.data.len())),
     }
 }

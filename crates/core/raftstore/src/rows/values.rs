@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use types::{
     codec::{self, DecodeError},
-    id::{PeerId, StoreId},
+    id::{PeerId, RegionId, StoreId},
     raft::{
         ConfState, Entry, EntryBrief, EntryKind, HardState, LogIndex, LogPosition, Message, Term,
     },
@@ -60,6 +60,30 @@ pub enum PeerState {
     /// A snapshot is being installed: its pairs are copied from the snapshot's rows to the data
     /// rows.
     Applying,
+    /// The peer is frozen as the source of a merge.
+    Merging {
+        /// The index of the `PrepareMerge` entry, which describes the merge.
+        prepare: LogIndex,
+    },
+    /// The tombstone of a merged region. No peer of the region is ever created again.
+    Merged {
+        /// The region that took over the range.
+        target: RegionId,
+    },
+}
+
+impl PeerState {
+    /// Whether the peer owns a key range.
+    #[must_use]
+    pub const fn has_range(self) -> bool {
+        matches!(self, Self::Normal | Self::Applying | Self::Merging { .. })
+    }
+
+    /// Whether the peer was destroyed.
+    #[must_use]
+    pub const fn is_tombstone(self) -> bool {
+        matches!(self, Self::Tombstone { .. } | Self::Merged { .. })
+    }
 }
 
 /// A region's metadata as persisted on one store (TinyKV: `RegionLocalState`).

@@ -66,6 +66,8 @@ pub enum CopyReason {
     Snapshot,
     /// A split copies the state to another region.
     Split,
+    /// A merge copies the source's state to the target.
+    Merge,
 }
 
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried

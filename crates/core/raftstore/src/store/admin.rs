@@ -5,7 +5,7 @@ use types::{
     id::{PeerId, RegionId},
     io::{Output, Stop},
     raft::Role,
-    scheduler::{FromScheduler, VoterChange},
+    scheduler::{FromScheduler, OperatorStep, VoterChange},
     store::{AdminCommand, AdminRequest, Region, RegionEpoch, Split},
 };
 
@@ -28,6 +28,9 @@ impl Store {
         if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
             self.count_rejected_input(Refused::AdminCommand);
             result = Err(AdminError::Unsupported);
+        } else if let AdminCommand::Step(OperatorStep::Merge { target }) = command {
+            let started = self.start_merge((*region, *target), Some(self.last_event), output)?;
+            result = started.map(|()| AdminState::Pending);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
                 result = peer.handle_admin_command(command, ctx);
@@ -58,6 +61,13 @@ impl Store {
             FromScheduler::Step {
                 region,
                 epoch,
+                step: OperatorStep::Merge { target },
+            } if self.has_persisted(*region, *epoch) => {
+                self.start_merge((*region, *target), None, output).map(drop)
+            }
+            FromScheduler::Step {
+                region,
+                epoch,
                 step,
             } => self.with_current_leader(*region, *epoch, output, |peer, ctx| {
                 peer.run_operator_step(step, ctx)
@@ -80,6 +90,9 @@ impl Store {
                 self.resume_conf_change(change, *first, output)
             }
             FromScheduler::Removed { region, peer } => self.confirm_removal(region, *peer, output),
+            FromScheduler::RegionUnknown { region, stores } => {
+                self.probe_stores(*region, stores, output)
+            }
         }
     }
 

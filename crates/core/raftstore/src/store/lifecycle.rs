@@ -18,6 +18,15 @@ use crate::{
     storage::PeerStorage,
 };
 
+/// Why a peer is destroyed.
+#[derive(Clone, Copy)]
+pub(super) enum Removal {
+    /// The peer left its region. See [`Store::destroy_peer`] for `reported`.
+    Removed { reported: LogPosition },
+    /// The region was merged. `keeps_data` is set if the target takes over the data rows.
+    Merged { target: RegionId, keeps_data: bool },
+}
+
 impl Store {
     /// Creates a peer that has no range until it receives its first snapshot.
     pub(super) fn create_uninitialized_peer(
@@ -131,19 +140,17 @@ impl Store {
         let id = child.region.id;
         if let Some(tombstone) = self.tombstones.get(&id)
             && (tombstone.region.epoch.conf_ver > child.region.epoch.conf_ver
-                || tombstone.peer > meta.id)
+                || tombstone.peer > meta.id
+                || matches!(tombstone.state, PeerState::Merged { .. }))
         {
             return None;
         }
         let Some(existing) = self.peers.get(&id) else {
             return Some(self.tombstone_vote_state(id));
         };
-        assert!(
-            !existing.is_initialized(),
-            "{id} is initialized on {} before its split",
-            self.id
-        );
-        if existing.meta.id > meta.id {
+        // Merges and further splits can move the new region out of its parent's range, so that a
+        // snapshot initializes it first.
+        if existing.owned_region().is_some() || existing.meta.id > meta.id {
             return None;
         }
         let vote_state = existing.vote_state();
@@ -165,6 +172,16 @@ impl Store {
         reported: LogPosition,
         output: &mut Output,
     ) {
+        self.remove_peer(id, final_region, Removal::Removed { reported }, output);
+    }
+
+    pub(super) fn remove_peer(
+        &mut self,
+        id: RegionId,
+        final_region: Region,
+        removal: Removal,
+        output: &mut Output,
+    ) {
         let Some(mut peer) = self.peers.remove(&id) else {
             return;
         };
@@ -173,9 +190,12 @@ impl Store {
         let mut ctx = self.peer_context(output);
         peer.fail_all_pending_requests(&mut ctx);
         let tombstone = RegionState {
-            state: PeerState::Tombstone {
-                vote_state: peer.vote_state(),
-                committed: peer.committed_position().max(reported),
+            state: match removal {
+                Removal::Removed { reported } => PeerState::Tombstone {
+                    vote_state: peer.vote_state(),
+                    committed: peer.committed_position().max(reported),
+                },
+                Removal::Merged { target, .. } => PeerState::Merged { target },
             },
             region: final_region,
             peer: peer.meta.id,
@@ -186,7 +206,15 @@ impl Store {
         if let Some(region) = peer.owned_region() {
             self.ranges.remove(region);
         }
-        ops.extend(peer.delete_data_ops());
+        if !matches!(
+            removal,
+            Removal::Merged {
+                keeps_data: true,
+                ..
+            }
+        ) {
+            ops.extend(peer.delete_data_ops());
+        }
         ops.extend(peer.storage.destroy_ops(tombstone.clone()));
         self.orphan_ops.extend(ops);
         self.tombstones.insert(id, tombstone);

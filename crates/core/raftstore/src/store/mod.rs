@@ -3,6 +3,7 @@
 //! * [`route`]: validates incoming messages and routes them to peers, creating peers as needed.
 //! * [`lifecycle`]: creates and destroys peers, and changes their ranges.
 //! * [`replica_read`]: routes follower reads and stale reads.
+//! * [`merge`]: merges two regions.
 //! * [`transfer`]: receives snapshots.
 //! * [`admin`]: handles admin commands and scheduler messages.
 //! * [`mod@write`]: batches disk writes.
@@ -11,6 +12,7 @@ mod admin;
 mod hibernate;
 mod lifecycle;
 mod replica_read;
+mod merge;
 mod route;
 mod transfer;
 mod write;
@@ -550,7 +552,19 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         match effect {
-            Effect::RegionUpdated { before, after } => self.update_range(&before, &after),
+            Effect::RegionUpdated { before, after } => {
+                // Only now is the snapshot certain to be installed. If the source were destroyed
+                // earlier, the target could still reach `CommitMerge` through its log.
+                if let Some(source) = self.source_covered_by(&before, &after) {
+                    self.destroy_merged_peer(source, region, false, output);
+                }
+                self.update_range(&before, &after);
+            }
+            Effect::CheckOwnReplica { target, epoch } => {
+                self.check_own_replica(region, (target, epoch), output)?;
+            }
+            Effect::ResolveMerge => self.resolve_merge(region, output)?,
+            Effect::CommitMerge(merge) => self.commit_merge(region, &merge, output)?,
             Effect::MayHibernate => self.try_hibernate(region, output),
             Effect::Split(child) => self.create_split_peer(region, *child, output)?,
             Effect::Removed { region: updated } => {

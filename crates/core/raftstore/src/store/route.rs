@@ -7,6 +7,7 @@ use types::{
     codec,
     id::RegionId,
     io::{Output, Stop},
+    merge::MergeMessage,
     raft::{EntryKind, LogPosition, Message, MessageBody, MessageKind},
     store::{ChangeContext, PeerMessage, PeerMeta, RegionEpoch, StoreMessage},
     view::FIRST_TERM,
@@ -127,6 +128,22 @@ impl Store {
         let PeerMessage::Raft(inner) = &message.body else {
             return Ok(false);
         };
+        if let Some(RegionState {
+            state: PeerState::Merged { target },
+            region,
+            ..
+        }) = self.tombstones.get(&message.region)
+        {
+            // A member's store may still need its peer for `CommitMerge`, so it decides by itself.
+            let notice = match region.peer(message.from.id) {
+                Some(_) => PeerMessage::Merge(MergeMessage::Merged { target: *target }),
+                None => PeerMessage::Tombstone {
+                    committed: LogPosition::default(),
+                },
+            };
+            send_notice(message, region.epoch, notice, output);
+            return Err(Refused::Tombstone);
+        }
         if let Some(tombstone) = self.tombstones.get(&message.region)
             && let PeerState::Tombstone { committed, .. } = tombstone.state
         {
@@ -193,6 +210,7 @@ impl Store {
             PeerMessage::Hibernate(inner) => {
                 self.step_hibernate_message(region, from, inner, output)
             }
+            PeerMessage::Merge(inner) => self.on_merge_message(message, *inner, output),
             PeerMessage::Tombstone { .. } => Ok(()),
         }
     }
@@ -286,6 +304,15 @@ fn send_tombstone(
     committed: LogPosition,
     output: &mut Output,
 ) {
+    send_notice(message, epoch, PeerMessage::Tombstone { committed }, output);
+}
+
+fn send_notice(
+    message: &StoreMessage,
+    epoch: RegionEpoch,
+    notice: PeerMessage,
+    output: &mut Output,
+) {
     let PeerMessage::Raft(inner) = &message.body else {
         return;
     };
@@ -297,8 +324,7 @@ fn send_tombstone(
             | MessageBody::Heartbeat { .. }
     );
     if needs_notice {
-        let tombstone = build_response(message, epoch, PeerMessage::Tombstone { committed });
-        output.messages.push(tombstone);
+        output.messages.push(build_response(message, epoch, notice));
     }
 }
 

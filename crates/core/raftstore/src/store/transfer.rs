@@ -105,7 +105,8 @@ impl Store {
     }
 
     /// Checks that a snapshot can replace a peer's region, and returns its header. The snapshot's
-    /// region must contain the peer, and must not overlap another region of this store.
+    /// region must contain the peer, and must not overlap another region of this store, except
+    /// for one that was merged into it.
     fn check_snapshot(&self, region: RegionId, message: &Message) -> Result<Header, Refused> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
             return Err(Refused::BadSnapshot);
@@ -122,7 +123,8 @@ impl Store {
         }
         let Region { start, end, .. } = &header.region;
         let mut others = self.ranges.overlapping(start, end);
-        let is_disjoint = others.all(|other| other == region);
+        let source = self.source_covered_by(&peer.region, &header.region);
+        let is_disjoint = others.all(|other| other == region || Some(other) == source);
         drop(others);
         if is_disjoint {
             Ok(header)

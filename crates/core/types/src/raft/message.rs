@@ -208,6 +208,8 @@ pub enum MessageKind {
     HibernateResponse,
     /// Tells a hibernating peer to restart its timers.
     WakeUp,
+    /// Coordinates a merge among the peers of its source region.
+    Merge,
 }
 
 impl MessageKind {

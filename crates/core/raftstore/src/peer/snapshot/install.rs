@@ -112,6 +112,8 @@ impl Peer {
             installing.data = Data::default();
         }
         self.waiting.clear();
+        // No snapshot is frozen, so one that replaces a frozen peer follows the rollback.
+        self.merge.prepared = None;
         self.fail_pending_requests(snapshot.last.index, ctx);
         self.reject_overwritten_requests(snapshot.last, ctx);
         let mut ops = self.delete_data_ops();

@@ -252,7 +252,7 @@ impl Peer {
     fn find_cached_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let (last, cached) = self.sending.cached.last_key_value()?;
         let is_current = cached.is_in_use(ctx)
-            && cached.epoch == self.region.epoch
+            && cached.epoch == self.snapshot_point().1
             && cached.snapshot.conf_state == *self.raft.conf_state()
             && *last >= self.raft.log().truncated().index.max(needed);
         is_current.then_some(*last)
@@ -260,8 +260,12 @@ impl Peer {
 
     /// Advances snapshot generation. Returns the snapshot's last index once it is complete.
     fn generate_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
-        let epoch = self.region.epoch;
+        let (index, epoch) = self.snapshot_point();
         let ongoing = self.sending.generation.take();
+        // A frozen region cannot take a manual snapshot that is ahead of the follower's log.
+        if self.merge.prepared.is_some() && index < needed {
+            return None;
+        }
         let is_usable = |generation: &Generation| {
             generation.region.epoch == epoch && generation.last.index >= needed
         };
@@ -293,7 +297,11 @@ impl Peer {
 
     fn start_snapshot_generation(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
         let log = self.raft.log();
-        let index = self.applied;
+        let (index, epoch) = self.snapshot_point();
+        let region = Region {
+            epoch,
+            ..self.region.clone()
+        };
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
         let none = Sessions::default();
@@ -306,9 +314,9 @@ impl Peer {
             last: LogPosition { index, term },
             prefix_hash: log.prefix_hash(index)?,
             conf_state: self.raft.conf_state().clone(),
-            region: self.region.clone(),
             due: ctx.now,
-            packer: Packer::new(&self.region, &self.data, sessions, chunk_bytes),
+            packer: Packer::new(&region, &self.data, sessions, chunk_bytes),
+            region,
         }))
     }
 
