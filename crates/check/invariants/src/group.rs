@@ -282,6 +282,11 @@ impl Group {
             FactBody::Raft(fact) => self.on_raft_fact(store, fact),
             FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
             FactBody::Flushed { to } => order::check_flush(&self.replicas[&store], *to),
+            // M11 justifies this removal, so the `PeerRemoved` that follows is ignored.
+            FactBody::Merged { .. } => {
+                self.remove_peer(store);
+                Ok(())
+            }
             FactBody::PeerRemoved { .. } => {
                 membership::check_removal(&self.replicas[&store], &self.memberships)?;
                 self.remove_peer(store);

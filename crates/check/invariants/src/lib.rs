@@ -25,10 +25,9 @@
 //! before promise) do not trust them and rely only on messages and disk writes.
 //!
 //! R1 to R15 are checked on every observation, and R17 by [`Checker::check_converged`]. R16 covers
-//! the client history and is checked elsewhere. The multi-region invariants M1 to M10 and M13 to
-//! M15 are also checked on every observation, and M12 by [`Checker::check_regions_converged`]. M11
-//! is reserved for region merge, which is not implemented. `docs/internals/checking.md` lists all
-//! invariants.
+//! the client history and is checked elsewhere. The multi-region invariants M1 to M11 and M13 to
+//! M15 are also checked on every observation, and M12 by [`Checker::check_regions_converged`].
+//! `docs/internals/checking.md` lists all invariants.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -69,6 +69,11 @@ bugs! {
             raftstore::rules::peers_of_new_region(own, peers, &ids)
         },
     }
+    merge_source_keeps_serving { should_serve_request: |_| true }
+    merge_without_catching_up { should_catch_up_source: || false }
+    merge_without_epoch_check { is_merge_target_current: |_, _| true }
+    merge_rolled_back_without_proof { should_roll_back_merge: |check| !check.is_leader }
+    merge_without_sessions { should_copy_sessions: |by| by != CopyReason::Merge }
     range_not_claimed { should_update_range_map: |is_first| !is_first }
     clears_every_key {
         data_to_clear: |is_initialized| {

@@ -11,14 +11,20 @@ fn read_repo_file(path: &str) -> String {
 }
 
 #[test]
-fn web_app_lists_each_raft_bug_once() {
+fn web_app_lists_each_raft_and_merge_bug_once() {
     let source = read_repo_file("crates/web/app-logic/src/i18n/injected_bugs.rs");
     let names = source.lines().filter_map(|line| {
         let line = line.trim();
         line.strip_prefix('"')?.strip_suffix("\",")
     });
     let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
-    let all: BTreeSet<&str> = CATALOG.iter().map(|bug| bug.name).collect();
+    let store_bugs = mutants::STORES.iter().map(|bug| bug.name);
+    let merge_bugs = store_bugs.filter(|name| name.starts_with("merge_"));
+    let all: BTreeSet<&str> = CATALOG
+        .iter()
+        .map(|bug| bug.name)
+        .chain(merge_bugs)
+        .collect();
     assert_eq!(offered.len(), all.len());
     assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
 }

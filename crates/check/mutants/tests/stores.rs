@@ -118,6 +118,8 @@ fn soak_detects_store_bugs_that_have_no_dedicated_test() {
     let cases = BUG_SCENARIOS.iter().map(|(bug, ..)| *bug);
     let covered: BTreeSet<&str> = library.bugs_with_demo().chain(cases).collect();
     let bugs = STORES.iter().map(|bug| bug.name);
+    // `tests/merge` has a test for each of these.
+    let bugs = bugs.filter(|bug| !bug.starts_with("merge_"));
     let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();
     let missed = map_on_two_threads(remaining, |name| {
         let (raft, rule_registries) = (None, RULE_REGISTRIES);

@@ -48,6 +48,12 @@ impl SplitHashes {
         Err(region_failure(Invariant::DataPreserved, message))
     }
 
+    /// The previous and the current data hash that `store` reported for `region`.
+    pub(super) fn last_two(&self, store: StoreId, region: RegionId) -> (Option<u64>, Option<u64>) {
+        let hashes = self.hashes.get(&(store, region));
+        hashes.map_or((None, None), |(before, last)| (*before, Some(*last)))
+    }
+
     pub(super) fn on_down(&mut self, store: StoreId) {
         self.hashes.retain(|(owner, _), _| *owner != store);
         self.created.retain(|(owner, _), _| *owner != store);

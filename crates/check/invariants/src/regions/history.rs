@@ -58,9 +58,8 @@ impl RegionHistory {
         self.held.remove(&store);
     }
 
-    pub(super) fn has_region(&self, store: StoreId, region: RegionId) -> bool {
-        let held = self.held.get(&store);
-        held.is_some_and(|held| held.contains_key(&region))
+    pub(super) fn held(&self, store: StoreId, region: RegionId) -> Option<&Region> {
+        self.held.get(&store)?.get(&region)
     }
 
     /// Finds the parent of a split: the region with the same epoch that ends where `child` starts.

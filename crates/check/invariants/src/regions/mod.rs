@@ -2,14 +2,14 @@
 //!
 //! Peer cleanup (M12) and the final key coverage check (M1) use the state of all peers; see
 //! [`views`]. Write batch atomicity (M14) is implemented with the single-group checks because it
-//! needs the group's disks. M11 and parts of M4, M12 and M15 concern region merge, which is not
-//! implemented.
+//! needs the group's disks.
 
 mod conserved;
 mod data_range;
 mod history;
 mod install;
 mod late_split;
+mod merge;
 mod routes;
 mod served;
 mod tiling;
@@ -17,7 +17,7 @@ pub(crate) mod views;
 
 use types::event::EventId;
 use types::id::StoreId;
-use types::raft::{LogIndex, Term};
+use types::raft::{LogIndex, RaftFact, Term};
 use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
 
@@ -35,6 +35,7 @@ pub(crate) struct Regions {
     data: data_range::DataRanges,
     routes: routes::Routes,
     conserved: conserved::SplitHashes,
+    merges: merge::Merges,
 }
 
 /// Builds a [`FailedCheck`] for a multi-region invariant, which has no term or log index.
@@ -51,6 +52,7 @@ impl Regions {
     /// Declares that the run is observed from the beginning, when a single region covered all keys.
     pub(crate) fn assume_full_history(&mut self) {
         self.tiling.assume_full_history();
+        self.merges.sees_whole_run = true;
     }
 
     /// Checks an observation and records it.
@@ -81,10 +83,15 @@ impl Regions {
 
     fn on_fact(&mut self, event: EventId, store: StoreId, fact: &Fact) -> CheckResult {
         // Fast path: most facts come from Raft and affect neither a region's range nor its data.
-        if matches!(fact.body, FactBody::Raft(_)) {
+        if let FactBody::Raft(raft) = &fact.body {
+            if let RaftFact::SnapshotRestored { .. } = raft {
+                self.merges.on_snapshot(store, fact.region);
+            }
             return Ok(());
         }
-        let was_held = self.history.has_region(store, fact.region);
+        let held = self.history.held(store, fact.region);
+        let was_held = held.is_some();
+        self.merges.on_fact(store, fact, held, &self.conserved)?;
         self.history.on_fact(store, fact)?;
         self.served.on_fact(event, store, fact);
         match &fact.body {
@@ -102,6 +109,7 @@ impl Regions {
                     }
                 }
             }
+            FactBody::Merged { .. } => self.tiling.record_merge((store, event), fact.region),
             FactBody::Applied { data_hash, .. } => {
                 self.conserved.check_apply(store, fact.region, *data_hash)?;
             }

@@ -3,7 +3,7 @@
 
 use types::event::EventId;
 use types::id::{RegionId, StoreId};
-use types::sorted::SortedMap;
+use types::sorted::{SortedMap, SortedSet};
 use types::store::Region;
 
 use super::views::find_gap_or_overlap;
@@ -16,6 +16,8 @@ type OutputId = (StoreId, EventId);
 #[derive(Debug, Clone, Default)]
 pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
+    /// The regions that no longer exist, although lagging stores may still report them.
+    merged: SortedSet<RegionId>,
     /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
     /// The batch of facts that last changed a region and may still be incomplete. `None` if key
@@ -39,11 +41,23 @@ impl Tiling {
         find_gap_or_overlap(self.newest.values()).map_or(Ok(()), Err)
     }
 
+    /// Records that `source` was merged. The same batch must report the target's larger range.
+    pub(super) fn record_merge(&mut self, output: OutputId, source: RegionId) {
+        self.merged.insert(source);
+        if self.newest.remove(&source).is_some() {
+            self.open = Some(output);
+        }
+    }
+
     /// Records a region that a store has reported.
     pub(super) fn record_region(&mut self, output: OutputId, region: &Region) {
         let known = self.newest.get(&region.id);
         let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
-        if self.sees_whole_run && is_newer && !region.peers.is_empty() {
+        if self.sees_whole_run
+            && is_newer
+            && !region.peers.is_empty()
+            && !self.merged.contains(&region.id)
+        {
             self.newest.insert(region.id, region.clone());
             self.open = Some(output);
         }

@@ -8,27 +8,27 @@
 
 #[path = "../../../../core/raftstore/tests/store/harness.rs"]
 mod harness;
+#[path = "../support/observer.rs"]
+mod observer;
 #[path = "../support/mod.rs"]
 mod support;
 
 use std::collections::BTreeMap;
 
-use cluster::checker_adapter::{data_change, disk_changes};
-use invariants::{Checker, Moment, Observation};
 use raftstore::RuleRegistry;
 use types::{
     id::{ClientId, PeerId, RegionId, StoreId},
     io::{Input, StoreOptions},
-    raft::{ConfState, Preset},
+    raft::Preset,
     scheduler::{FromScheduler, OperatorStep, ToScheduler},
     store::{
         AdminCommand, AdminRequest, Change, ColumnFamily, Command, CommandResult, PeerMeta, Region,
         Request, RequestId,
     },
-    time::VirtualTime,
 };
 
-use harness::{CrashPlan, CrashPoint, Observer, R1, R2, StoreEvent, TestEnv, config, to_bytes};
+use harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, to_bytes};
+use observer::invariant_observer;
 use support::map_on_two_threads;
 
 /// The region created by the "split in half" step.
@@ -65,7 +65,7 @@ struct Script {
 }
 
 /// The scripts to run. Together they cover every `AdminCommand`, every `OperatorStep` and automatic
-/// log compaction.
+/// log compaction. Merges are covered by `tests/merge`.
 static SCRIPTS: [Script; 2] = [
     Script {
         options: |options| options,
@@ -189,42 +189,6 @@ static SCRIPTS: [Script; 2] = [
         },
     },
 ];
-
-/// Returns an observer that checks the invariants on every event. Failure messages start with
-/// `label`.
-fn invariant_observer(label: String) -> Observer {
-    let voters = (1..=3).map(PeerId::new).collect();
-    let mut checker = Checker::new();
-    checker.assume_full_history();
-    checker.bootstrap(R1, &ConfState::from_voters(voters));
-    Box::new(move |now, event, store, store_event| {
-        let at = VirtualTime::new(now.get());
-        let mut observe = |observation: Observation<'_>| {
-            if let Err(violation) = checker.observe(Moment { at, event }, store, observation) {
-                panic!("{label}: {violation}");
-            }
-        };
-        match store_event {
-            StoreEvent::Request(request) => observe(Observation::Request(request)),
-            StoreEvent::Output(output) => {
-                for fact in &output.facts {
-                    observe(Observation::Fact(fact));
-                }
-                for message in &output.messages {
-                    observe(Observation::Sent(message));
-                }
-                for reply in &output.replies {
-                    observe(Observation::Reply(reply));
-                }
-            }
-            StoreEvent::Written(write) => {
-                disk_changes(write).for_each(|change| observe(Observation::Disk(&change)));
-                observe(Observation::Data(&data_change(write)));
-            }
-            StoreEvent::Down => observe(Observation::Down),
-        }
-    })
-}
 
 /// Builds a batch that writes the same key and value to two column families.
 fn two_cf_batch(key: &str, value: &str) -> Command {

@@ -16,8 +16,10 @@ use cluster::{HostEvent, Observed};
 /// Metrics computed from the observed events of all stores.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SoakMetrics {
-    /// The cluster's first region. Leader uptime is measured only for this region.
+    /// The region with the lowest keys. Leader uptime is measured only for this region.
     first: RegionId,
+    /// The regions that were `first` until they were merged.
+    former_firsts: BTreeSet<RegionId>,
     leaders: BTreeSet<StoreId>,
     since: VirtualTime,
     leader_us: u64,
@@ -27,6 +29,8 @@ pub(crate) struct SoakMetrics {
     splits: BTreeMap<(RegionId, u64), PendingSplit>,
     /// Regions that a split created, with their first version.
     children: BTreeSet<(RegionId, u64)>,
+    /// The peers that have applied `PrepareMerge` and not rolled back.
+    frozen: BTreeSet<(StoreId, RegionId)>,
     counts: RegionCounts,
 }
 
@@ -42,6 +46,14 @@ pub(crate) struct RegionCounts {
     pub(crate) snapshots: u64,
     /// Peers removed.
     pub(crate) removals: u64,
+    /// Applications of `CommitMerge`, counted on every store.
+    pub(crate) merges_committed: u64,
+    /// Applications of `RollbackMerge`, counted on every store.
+    pub(crate) merges_rolled_back: u64,
+    /// Source peers that were destroyed, whether or not their store applied `CommitMerge`.
+    pub(crate) merged_peers: u64,
+    /// Source peers that were destroyed before they had applied `PrepareMerge`.
+    pub(crate) lagging_sources: u64,
 }
 
 /// A split that some stores have not applied yet.
@@ -55,7 +67,7 @@ struct PendingSplit {
 #[derive(Debug, Clone, Default)]
 struct Election {
     candidates: BTreeSet<StoreId>,
-    is_won: bool,
+    winner: Option<StoreId>,
 }
 
 impl SoakMetrics {
@@ -96,9 +108,44 @@ impl SoakMetrics {
                 RegionChange::Split => self.record_split(store, region),
                 RegionChange::Snapshot => self.counts.snapshots += 1,
                 RegionChange::Membership => {}
+                RegionChange::PrepareMerge => drop(self.frozen.insert((store, region.id))),
+                RegionChange::CommitMerge => {
+                    self.counts.merges_committed += 1;
+                    if region.start.is_empty() && self.first != region.id {
+                        self.follow_first_region(region.id, at);
+                    }
+                }
+                RegionChange::RollbackMerge => {
+                    self.counts.merges_rolled_back += 1;
+                    self.frozen.remove(&(store, region.id));
+                }
             },
             FactBody::PeerRemoved { .. } => self.counts.removals += 1,
+            FactBody::Merged { .. } => {
+                self.counts.merged_peers += 1;
+                self.counts.lagging_sources +=
+                    u64::from(!self.frozen.contains(&(store, fact.region)));
+            }
             _ => {}
+        }
+    }
+
+    /// Measures leader uptime for `target` from now on, unless it was merged itself.
+    fn follow_first_region(&mut self, target: RegionId, at: VirtualTime) {
+        if self.former_firsts.contains(&target) {
+            return;
+        }
+        self.former_firsts
+            .insert(std::mem::replace(&mut self.first, target));
+        for store in self.leaders.clone() {
+            self.update_leader_status(store, false, at);
+        }
+        let elected = self.elections.iter().filter(|((id, _), _)| *id == target);
+        if let Some(leader) = elected
+            .filter_map(|(_, election)| election.winner)
+            .next_back()
+        {
+            self.update_leader_status(leader, true, at);
         }
     }
 
@@ -109,7 +156,7 @@ impl SoakMetrics {
                 election.candidates.insert(store);
             }
             Role::Leader => {
-                election.is_won = true;
+                election.winner = Some(store);
                 let pending = self.splits.iter_mut().filter(|((id, _), _)| *id == region);
                 pending.for_each(|(_, split)| split.had_election = true);
             }
@@ -176,7 +223,8 @@ impl SoakMetrics {
 
     /// Returns the number of terms with two or more candidates and no leader.
     pub(crate) fn split_votes(&self) -> u64 {
-        let is_split = |election: &&Election| election.candidates.len() > 1 && !election.is_won;
+        let is_split =
+            |election: &&Election| election.candidates.len() > 1 && election.winner.is_none();
         let split = self.elections.values().filter(is_split).count();
         u64::try_from(split).unwrap_or(u64::MAX)
     }

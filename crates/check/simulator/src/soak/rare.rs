@@ -63,6 +63,16 @@ pub enum RareEvent {
     StaleRead,
     /// A replica rejected a read because it had no data or could not catch up.
     ReplicaNotReady,
+    /// A store applied `CommitMerge`.
+    Merge,
+    /// A store applied `RollbackMerge`.
+    MergeRollback,
+    /// The scheduler finished merging two small regions by itself.
+    MergeByScheduler,
+    /// A source peer was merged before it had applied `PrepareMerge`.
+    MergeLaggingSource,
+    /// A source peer was destroyed without `CommitMerge`: by a snapshot or after a removal.
+    MergeMissed,
 }
 
 impl RareEvent {
@@ -99,6 +109,11 @@ impl RareEvent {
             | Self::PeerRemoved
             | Self::Membership
             | Self::Compaction
+            | Self::Merge
+            | Self::MergeRollback
+            | Self::MergeByScheduler
+            | Self::MergeLaggingSource
+            | Self::MergeMissed
             | Self::OperatorFinished => profile.has_multi_region(),
         }
     }

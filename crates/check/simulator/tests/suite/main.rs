@@ -14,6 +14,7 @@ mod links;
 mod machines;
 mod many_regions;
 mod many_seeds;
+mod merge;
 mod operations;
 mod planned_crashes;
 mod replay;

@@ -62,7 +62,10 @@ impl SoakRun {
         for known in self.scheduler_memberships() {
             all.entry(known.region.id).or_insert(known);
         }
-        let unavailable = self.find_unavailable_regions(&in_core, &all);
+        let merged = self.merged_regions();
+        in_core.retain(|id, _| !merged.contains_key(id));
+        all.retain(|id, _| !merged.contains_key(id));
+        let unavailable = self.find_unavailable_regions(&in_core, &all, &merged);
         let latest = |(id, Membership { region, .. }): (RegionId, Membership)| {
             let mut stores_with_peer: Vec<StoreId> =
                 region.peers.iter().map(|peer| peer.store).collect();
@@ -83,14 +86,24 @@ impl SoakRun {
     /// configuration known to the healed stores (`in_core`). To commit, it needs a quorum in its
     /// `latest` configuration. One unavailable region can make others unavailable, so this iterates
     /// to a fixed point.
-    fn find_unavailable_regions(&self, in_core: &Memberships, latest: &Memberships) -> Unavailable {
+    fn find_unavailable_regions(
+        &self,
+        in_core: &Memberships,
+        latest: &Memberships,
+        merged: &BTreeMap<RegionId, RegionId>,
+    ) -> Unavailable {
         let mut unavailable = Unavailable::new();
         loop {
             let memberships = in_core.iter().chain(latest);
             let others = memberships.filter(|(id, _)| !unavailable.contains_key(id));
-            let more: Vec<_> = others
+            let mut more: Vec<_> = others
                 .filter_map(|(id, it)| Some((*id, self.unavailability_reason(it, &unavailable)?)))
                 .collect();
+            // The leftover source peers of an unavailable target keep blocking their range.
+            let sources = merged
+                .iter()
+                .filter(|(id, _)| !unavailable.contains_key(id));
+            more.extend(sources.filter_map(|(id, target)| Some((*id, *unavailable.get(target)?))));
             if more.is_empty() {
                 return unavailable;
             }
@@ -122,7 +135,7 @@ impl SoakRun {
     }
 
     /// Reads the region states on a store's disk, including the tombstones of removed peers.
-    fn region_states(&self, store: StoreId) -> impl Iterator<Item = RegionState> {
+    pub(super) fn region_states(&self, store: StoreId) -> impl Iterator<Item = RegionState> {
         let [first, last] =
             [RegionId::ZERO, RegionId::new(MAX_SAFE)].map(|region| RowKey::RegionState { region });
         let disk = self.sim.disk(store).into_iter();

@@ -4,6 +4,7 @@
 mod final_write;
 mod fixed_steps;
 mod membership;
+mod merge;
 mod message_faults;
 mod operator;
 mod plan;
@@ -18,7 +19,13 @@ use std::collections::BTreeMap;
 
 use invariants::{Checker, Moment};
 use linearizability::{Budget, History, Verdict, check};
-use types::{action::Action, id::StoreId, io::Stop, scheduler::OperatorEnd, time::VirtualTime};
+use types::{
+    action::Action,
+    id::StoreId,
+    io::Stop,
+    scheduler::{OperatorEnd, OperatorView},
+    time::VirtualTime,
+};
 
 use super::{
     Activity, ExpectedUnavailable, InjectedBug, Profile, RareEvent, SeedReport, SoakMetrics,
@@ -317,7 +324,21 @@ impl SoakRun {
             (RareEvent::PeerRemoved, regions.removals),
             (RareEvent::Membership, counts.conf_changes),
             (RareEvent::Compaction, counts.compactions),
-            (RareEvent::OperatorFinished, self.count_finished_operators()),
+            (
+                RareEvent::OperatorFinished,
+                self.count_finished_operators(|_| true),
+            ),
+            (RareEvent::Merge, regions.merges_committed),
+            (RareEvent::MergeRollback, regions.merges_rolled_back),
+            (
+                RareEvent::MergeByScheduler,
+                self.count_finished_operators(merge::is_automatic_merge),
+            ),
+            (RareEvent::MergeLaggingSource, regions.lagging_sources),
+            (
+                RareEvent::MergeMissed,
+                regions.merged_peers - regions.merges_committed,
+            ),
         ] {
             report.add_event_count(event, times);
         }
@@ -325,12 +346,13 @@ impl SoakRun {
 
     /// Counts the scheduler operators that finished and have not been evicted from the scheduler's
     /// history.
-    fn count_finished_operators(&self) -> u64 {
+    fn count_finished_operators(&self, is_wanted: fn(&OperatorView) -> bool) -> u64 {
         let node = self.sim.node(StoreId::SCHEDULER);
         let scheduler = node.and_then(|node| node.scheduler());
         let ended = scheduler.map(|scheduler| scheduler.operators().ended());
         let ended = ended.into_iter().flatten();
-        let finished = ended.filter(|ended| ended.end == Some(OperatorEnd::Finished));
+        let finished =
+            ended.filter(|ended| ended.end == Some(OperatorEnd::Finished) && is_wanted(ended));
         u64::try_from(finished.count()).expect("count fits in u64")
     }
 

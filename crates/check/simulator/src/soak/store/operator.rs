@@ -36,11 +36,13 @@ pub(super) enum RegionCommand {
     Balance,
     /// Cancels the scheduler operator that is running on the region.
     Cancel,
+    /// Merges a region into its right neighbor, through the scheduler or directly.
+    Merge,
 }
 
 #[derive(Debug)]
 pub(super) struct Operator {
-    rng: Rng,
+    pub(super) rng: Rng,
     region_commands: Vec<RegionCommand>,
     /// Stores taken offline. Random commands take at most one offline at a time.
     offline: Vec<StoreId>,
@@ -131,6 +133,7 @@ impl SoakRun {
                 }
             }
             RegionCommand::Add | RegionCommand::Remove => {}
+            RegionCommand::Merge => self.merge_region(&leader, &leaders),
             RegionCommand::Transfer => self.transfer_leader(&leader),
             RegionCommand::Compact => {
                 let keep = self.operator.rng.below(6);
@@ -164,12 +167,17 @@ impl SoakRun {
         }
     }
 
-    fn send_admin_command(&mut self, store: StoreId, region: RegionId, command: AdminCommand) {
+    pub(super) fn send_admin_command(
+        &mut self,
+        store: StoreId,
+        region: RegionId,
+        command: AdminCommand,
+    ) {
         let request = AdminRequest { region, command };
         self.act(Action::Admin { store, request });
     }
 
-    fn send_operator_request(&mut self, request: OperatorRequest) {
+    pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
         self.act(Action::Operator { request });
     }
 
@@ -177,7 +185,7 @@ impl SoakRun {
         self.operator.rng.pick(&leader.region.peers)
     }
 
-    fn random_follower(&mut self, leader: &RegionLeader) -> Option<PeerMeta> {
+    pub(super) fn random_follower(&mut self, leader: &RegionLeader) -> Option<PeerMeta> {
         let mut others = leader.region.peers.clone();
         others.retain(|peer| peer.store != leader.store);
         self.operator.rng.pick(&others)
@@ -190,7 +198,7 @@ impl SoakRun {
         self.operator.rng.pick(&stores)
     }
 
-    fn split_region(&mut self, leader: &RegionLeader) {
+    pub(super) fn split_region(&mut self, leader: &RegionLeader) {
         let region = leader.region.id;
         let keys = u64::from(self.plan.clients.keys);
         let key = format!("k{:03}", self.operator.rng.below(keys));
@@ -203,7 +211,7 @@ impl SoakRun {
         }
     }
 
-    fn transfer_leader(&mut self, leader: &RegionLeader) {
+    pub(super) fn transfer_leader(&mut self, leader: &RegionLeader) {
         let region = leader.region.id;
         let Some(to) = self.random_follower(leader) else {
             return;
@@ -218,7 +226,7 @@ impl SoakRun {
     }
 
     /// Replaces a peer with a new peer on another store, using joint consensus.
-    fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
+    pub(super) fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
         let (Some(old), Some(store)) = (
             self.random_follower(leader),
             self.random_store_without_peer(leader),

@@ -108,8 +108,7 @@ impl Plan {
         let mut region_commands = Vec::new();
         if has_many_regions {
             clients.keys = to_u32(rng.between(20, 60));
-            region_commands = RegionCommand::VARIANTS.to_vec();
-            region_commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
+            region_commands = random_region_commands(&mut rng);
         }
         let mut script = random_script(seed, &settings, until, &kinds, timing);
         add_large_writes(&settings, &mut script, &mut rng);
@@ -175,6 +174,16 @@ fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     }
 }
 
+fn random_region_commands(rng: &mut Rng) -> Vec<RegionCommand> {
+    let mut commands = RegionCommand::VARIANTS.to_vec();
+    commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
+    // A merge has more steps for faults to interrupt than any other command.
+    if commands.contains(&RegionCommand::Merge) {
+        commands.extend([RegionCommand::Merge; 3]);
+    }
+    commands
+}
+
 fn pick_random<T: Copy>(all: &[T], rng: &mut Rng) -> T {
     all[rng.index(all.len())]
 }
@@ -207,6 +216,8 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
             0
         },
         snapshot_chunk_bytes: rng.between(30, 600),
+        merge_max_bytes: if rng.chance(500) { region_max_bytes } else { 0 },
+        split_merge_interval_ms: rng.between(0, 2_000),
         ..settings
     }
 }

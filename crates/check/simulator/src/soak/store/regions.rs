@@ -32,9 +32,14 @@ const FINAL_WRITE_KEY_SUFFIX: &[u8] = b"\0fresh";
 /// How long healed regions may take to converge, in minimum election timeouts. This is longer than
 /// for one group, because the replicas on dead stores are replaced one by one.
 const CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 400;
-/// Settings that cause continuous splits and rebalancing. They are disabled during healing so that
-/// regions can converge.
-const REGION_CHANGE_SETTINGS: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
+/// Settings that cause continuous splits, merges and rebalancing. They are disabled during healing
+/// so that regions can converge.
+const REGION_CHANGE_SETTINGS: [&str; 4] = [
+    "balance_region",
+    "balance_leader",
+    "merge_max_bytes",
+    "region_max_bytes",
+];
 
 impl SoakRun {
     /// Disables automatic splits and rebalancing. The scheduler can still repair regions that lost
@@ -193,6 +198,16 @@ impl SoakRun {
                 .get(&seen.region)
                 .filter(|it| it.expected_unavailable.is_some());
             excused.is_none_or(|latest| latest.region.peer(seen.peer).is_some())
+        });
+        // A source peer stays until its store applies the merge, which needs the target's quorum.
+        let merged = self.merged_regions();
+        peers.retain(|seen| {
+            let mut targets = std::iter::successors(merged.get(&seen.region), |id| merged.get(id));
+            !targets.any(|id| {
+                latest
+                    .get(id)
+                    .is_some_and(|it| it.expected_unavailable.is_some())
+            })
         });
         // Include unavailable regions, because their key ranges must not count as gaps.
         let lost = latest

@@ -27,10 +27,15 @@ pub(super) enum Goal {
     Leader(RegionId, StoreId),
     /// A region starts at this key.
     Boundary(String),
+    /// The region no longer exists.
+    Merged(RegionId),
 }
 
 impl Goal {
     pub(super) fn is_met(&self, frame: &Frame) -> bool {
+        if let Self::Merged(id) = self {
+            return frame.regions.iter().all(|it| it.region.id != *id);
+        }
         frame.regions.iter().any(|region_frame| {
             let RegionFrame { region, .. } = region_frame;
             let has_peer = |store: &StoreId| region.peer_on(*store).is_some();
@@ -45,6 +50,7 @@ impl Goal {
                 Self::NoPeer(id, store) => region.id == *id && !has_peer(store),
                 Self::Leader(id, store) => region.id == *id && region_frame.leader == Some(*store),
                 Self::Boundary(key) => region.start == key,
+                Self::Merged(_) => false,
             }
         })
     }
@@ -110,7 +116,11 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     let all_have_quorum =
         |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
     for id in regions.iter().map(|region_frame| region_frame.region.id) {
-        let is_done = |session: &Session| is_caught_up(session, id) || !all_have_quorum(session);
+        let is_done = |session: &Session| {
+            is_caught_up(session, id)
+                || Goal::Merged(id).is_met(session.frame())
+                || !all_have_quorum(session)
+        };
         ensure!(
             run_until(session, RECOVERY_TIMEOUT_MS, is_done)?,
             "a voter of {id} does not catch up, or its joint phase does not end"

@@ -17,7 +17,7 @@ use super::{
     checks::{self, Goal},
     run, run_phases,
     session::Session,
-    user::{User, change_voters, split_region},
+    user::{User, change_voters, merge_regions, split_region},
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -147,6 +147,24 @@ fn reload_with_lagging_peer_reports_no_violation() -> Result<()> {
     session.reload();
     session.run_ms(1_000)?;
     session.heal_faults();
+    checks::check_regions_recover(&mut session)
+}
+
+#[test]
+fn merged_region_stays_hidden_after_reload() -> Result<()> {
+    let mut session = start_cluster(3, true)?;
+    assert!(merge_regions(&mut session).is_none());
+    assert!(split_region(&mut session, "m"));
+    wait_for_goals(&mut session, &[Goal::Boundary("m".to_owned())])?;
+    let moved = request_voter_change(&mut session, &[1, 4, 5]);
+    wait_for_goals(&mut session, &[moved])?;
+    let merged = merge_regions(&mut session).expect("the merge was not sent");
+    wait_for_goals(&mut session, &[merged])?;
+    session.reload();
+    session.run_ms(3_000)?;
+    let frame = session.frame();
+    assert_eq!(frame.regions.len(), 1);
+    assert!(frame.region.id != R1 && frame.region.start.is_empty());
     checks::check_regions_recover(&mut session)
 }
 

@@ -108,9 +108,10 @@ impl User {
         let region = session.frame().region.id;
         let stores = session.page.stores();
         let (store, other) = (self.pick(&stores), self.pick(&stores));
-        let (command, goal) = match self.rng.below(12) {
+        let (command, goal) = match self.rng.below(15) {
             0..=2 => return self.set_random_voters(session),
-            3 => return self.split_at_random_key(session),
+            3 | 11 => return self.split_at_random_key(session),
+            12 | 13 => return merge_regions(session),
             4 => {
                 let action = session.page.move_peer_action(store, other).ok()?;
                 session.send_inputs([Msg::Act(action)]);
@@ -245,6 +246,13 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
 /// the request.
 pub(super) fn split_region(session: &mut Session, key: &str) -> bool {
     session.send_inputs([RegionMsg::TypeKey(key.to_owned()), RegionMsg::Split].map(Msg::from))
+}
+
+/// Merges the selected region with a neighbor, if the page allows it.
+pub(super) fn merge_regions(session: &mut Session) -> Option<Goal> {
+    let is_sent = session.click(commands::MERGE.command());
+    let (_, action) = session.actions.last().filter(|_| is_sent)?;
+    action.as_ref()?.region().map(Goal::Merged)
 }
 
 fn apply_tool_to_stores(

@@ -1,0 +1,68 @@
+//! Region merges in a multi-region run: the simulated operator's merge command, and the merged
+//! regions that the final checks must leave out.
+
+use std::collections::BTreeMap;
+
+use raftstore::rows::PeerState;
+use types::{
+    action::Action,
+    id::RegionId,
+    scheduler::{OperatorReason, OperatorRequest, OperatorStep, OperatorView},
+    store::{AdminCommand, PeerMeta},
+};
+
+use super::{SoakRun, operator::RegionLeader};
+
+/// Whether the scheduler created the operator by itself, and it had no replicas left to move.
+pub(super) fn is_automatic_merge(operator: &OperatorView) -> bool {
+    operator.reason == OperatorReason::MergeSmall && operator.steps.len() == 1
+}
+
+impl SoakRun {
+    /// Merges a region into its right neighbor. Often disturbs the merge at the same time, which
+    /// would rarely happen by chance.
+    pub(super) fn merge_region(&mut self, source: &RegionLeader, leaders: &[RegionLeader]) {
+        let is_next = |other: &&RegionLeader| source.region.is_left_neighbor_of(&other.region);
+        let Some(right) = leaders.iter().find(is_next) else {
+            return;
+        };
+        let (region, target) = (source.region.id, right.region.id);
+        if source.region.is_aligned_with(&right.region) && self.operator.rng.chance(700) {
+            let step = OperatorStep::Merge { target };
+            self.send_admin_command(source.store, region, AdminCommand::Step(step));
+        } else {
+            self.send_operator_request(OperatorRequest::Merge { region, target });
+        }
+        let other = if self.operator.rng.chance(700) {
+            right
+        } else {
+            source
+        };
+        match self.operator.rng.below(8) {
+            0 | 1 => self.split_region(other),
+            2 => self.replace_peer_jointly(other),
+            3 => self.transfer_leader(other),
+            4 => self.merge_region(right, leaders),
+            // The store passes the replica check without a write, and then falls behind.
+            5 | 6 => {
+                if let Some(PeerMeta { store, .. }) = self.random_follower(source) {
+                    self.act(Action::StallDisk { store });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Maps each merged region to its target, according to the tombstones on all disks.
+    pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
+        let states = self
+            .store_ids()
+            .into_iter()
+            .flat_map(|store| self.region_states(store));
+        let merged = states.filter_map(|row| match row.state {
+            PeerState::Merged { target } => Some((row.region.id, target)),
+            _ => None,
+        });
+        merged.collect()
+    }
+}
