@@ -63,6 +63,26 @@ async fn split_form_adds_region_to_key_space() {
 }
 
 #[wasm_bindgen_test]
+async fn boundary_button_merges_adjacent_regions() {
+    let mut page = mount_with_keys("replicas=3").await;
+    assert!(!page.has_element(&by("merge-boundary")));
+    for key in ["s", "m", "Enter"] {
+        page.press(key).await;
+    }
+    wait_for_split(&mut page).await;
+    let right = page.frame().regions[1].region.id;
+    page.click(&by("merge-boundary")).await;
+    page.run_until(|frame| (frame.regions.len() == 1).then_some(()))
+        .await;
+    let region = page.frame().region.clone();
+    assert_eq!(
+        (region.id, region.start.len(), region.end.len()),
+        (right, 0, 0)
+    );
+    assert!(!page.has_element(&by("merge-boundary")));
+}
+
+#[wasm_bindgen_test]
 async fn first_split_adds_no_scheduler_controls() {
     let mut page = mount_with_keys("").await;
     assert!(page.has_element(&by("ruler")) && !page.has_element(&by("scheduler")));

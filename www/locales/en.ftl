@@ -122,6 +122,7 @@ message-chunk-refused = Snapshot chunk refused
 message-hibernate-request = Hibernate request
 message-hibernate-response = Hibernate reply
 message-wake-up = Wake-up
+message-merge = Merge
 message-yes = granted
 message-no = refused
 message-now = election

@@ -62,6 +62,8 @@ message-hibernate-response = The follower agrees to hibernate until the region i
     .source = TiKV: hibernate regions
 message-wake-up = Restarts the timers of a hibernated region.
     .source = TiKV: hibernate regions
+message-merge = Checks the replicas before a merge, or reports its outcome.
+    .source = TiKV: region merge
 
 # Log grid
 
@@ -124,6 +126,8 @@ field-truncated = Entries up to this index were compacted and replaced by a snap
     .source = Raft §7 · RaftTruncatedState
 field-flushed = The last applied index flushed to disk. Later entries are reapplied after a restart.
     .source = TinyKV: RaftApplyState.AppliedIndex
+field-merge = The peer has applied PrepareMerge and serves no requests until the merge commits or is rolled back.
+    .source = TiKV: region merge
 field-snapshot = Whether the peer is generating, sending, receiving or installing a snapshot.
     .source = Raft §7 · SnapState
 field-heartbeat = Ticks since the leader last sent heartbeats.
@@ -205,6 +209,8 @@ settings-log-gc-entries = TinyKV: RaftLogGcCountLimit
 settings-max-raft-state-bytes = MIT 6.824: maxraftstate
 settings-region-max-bytes = TinyKV: RegionMaxSize
 settings-region-split-bytes = TinyKV: RegionSplitSize
+settings-merge-max-bytes = PD: max-merge-region-size
+settings-split-merge-interval-ms = PD: split-merge-interval
 settings-split-check-ticks = TinyKV: SplitRegionCheckTickInterval
 settings-region-heartbeat-ticks = TinyKV: SchedulerHeartbeatTickInterval
 settings-store-heartbeat-ticks = TinyKV: SchedulerStoreHeartbeatTickInterval

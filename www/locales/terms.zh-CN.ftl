@@ -62,6 +62,8 @@ message-hibernate-response = Follower 同意在 Region 无人使用时停止心�
     .source = TiKV: hibernate regions
 message-wake-up = 让休眠的 Region 重新开始计时。
     .source = TiKV: hibernate regions
+message-merge = 在合并前检查副本，或报告合并的结果。
+    .source = TiKV: region merge
 
 # 各节点的日志
 
@@ -124,6 +126,8 @@ field-truncated = 到此为止的条目已删除，由快照代替。
     .source = Raft §7 · RaftTruncatedState
 field-flushed = 磁盘上的数据包含到此为止已应用的全部内容。重启后会重新应用其余部分。
     .source = TinyKV: RaftApplyState.AppliedIndex
+field-merge = Peer 已应用 PrepareMerge，在合并提交或回滚之前不处理请求。
+    .source = TiKV: region merge
 field-snapshot = Peer 是否正在生成、发送、接收或安装快照。
     .source = Raft §7 · SnapState
 field-heartbeat = 自 Leader 上次发送心跳以来的 tick 数。
@@ -205,6 +209,8 @@ settings-log-gc-entries = TinyKV: RaftLogGcCountLimit
 settings-max-raft-state-bytes = MIT 6.824: maxraftstate
 settings-region-max-bytes = TinyKV: RegionMaxSize
 settings-region-split-bytes = TinyKV: RegionSplitSize
+settings-merge-max-bytes = PD: max-merge-region-size
+settings-split-merge-interval-ms = PD: split-merge-interval
 settings-split-check-ticks = TinyKV: SplitRegionCheckTickInterval
 settings-region-heartbeat-ticks = TinyKV: SchedulerHeartbeatTickInterval
 settings-store-heartbeat-ticks = TinyKV: SchedulerStoreHeartbeatTickInterval

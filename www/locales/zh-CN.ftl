@@ -106,6 +106,7 @@ message-chunk-refused = 快照分块被拒绝
 message-hibernate-request = 休眠请求
 message-hibernate-response = 休眠响应
 message-wake-up = 唤醒
+message-merge = 合并
 message-yes = 同意
 message-no = 拒绝
 message-now = 选举

@@ -206,6 +206,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
             OperatorRequest::TransferLeader { to, .. } => {
                 format!("transfer {} via scheduler", store_name(*to))
             }
+            OperatorRequest::Merge { region, target } => format!("merge {region} into {target}"),
             OperatorRequest::Split { key: None, .. } => "split".to_owned(),
             OperatorRequest::Split { key: Some(key), .. } => format!("split {}", as_utf8(key)?),
             _ => return None,
@@ -309,6 +310,9 @@ fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Opti
         AdminCommand::AddVoter { store: on } => format!("add {on} via {store}"),
         AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
             format!("remove {} via {store}", peer.store)
+        }
+        AdminCommand::Step(OperatorStep::Merge { target }) => {
+            format!("merge {} into {target} via {store}", request.region)
         }
         AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => {
             format!("split {} via {store}", as_utf8(key)?)

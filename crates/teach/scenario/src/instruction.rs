@@ -248,6 +248,7 @@ fn parse_verb(text: &str) -> Option<Result<Verb, String>> {
             None => Err("expected via, followed by the leader's store".to_owned()),
         },
         "change" => parse_joint_change(rest),
+        "merge" => parse_merge(rest).map(only),
         "drop" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),
         "hold" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Hold, from, to)),
         "release" => {
@@ -446,6 +447,27 @@ impl Instruction {
         };
         vec![action]
     }
+}
+
+/// Parses `R1 into R2`, which goes to the scheduler, or `R1 into R2 via S1`.
+fn parse_merge(text: &str) -> Result<Action, String> {
+    let (regions, via) = text.split_once(" via ").unwrap_or((text, "scheduler"));
+    let (region, target) = regions
+        .split_once(" into ")
+        .ok_or("expected two regions, as in R1 into R2")?;
+    let (region, target) = (parse_region(region)?, parse_region(target)?);
+    Ok(match parse_store(via)? {
+        StoreId::SCHEDULER => Action::Operator {
+            request: OperatorRequest::Merge { region, target },
+        },
+        store => {
+            let command = AdminCommand::Step(OperatorStep::Merge { target });
+            Action::Admin {
+                store,
+                request: AdminRequest { region, command },
+            }
+        }
+    })
 }
 
 fn build_change_voters_action(

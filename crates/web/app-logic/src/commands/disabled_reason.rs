@@ -92,6 +92,8 @@ pub enum DisabledReason {
     KeyOutside,
     /// The region has no keys, so it cannot be split in half.
     NoKeys,
+    /// There is no other region to merge with.
+    OnlyRegion,
     /// The link already has the requested setting.
     LinkUnchanged,
     /// The message is no longer in flight.
@@ -165,6 +167,7 @@ impl DisabledReason {
             Self::NoWorkload => "why-no-workload",
             Self::KeyOutside => "why-key-outside",
             Self::NoKeys => "why-no-keys",
+            Self::OnlyRegion => "why-only-region",
             Self::LinkUnchanged => "why-link-is-so",
             Self::Arrived => "why-arrived",
             Self::AlreadyHeld => "why-in-hand",

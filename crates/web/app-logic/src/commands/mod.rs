@@ -8,6 +8,7 @@
 mod cluster;
 mod disabled_reason;
 mod link;
+mod merge;
 mod message;
 mod network;
 mod page;
@@ -32,8 +33,8 @@ use types::{
 };
 
 pub use self::{
-    cluster::*, disabled_reason::DisabledReason, link::*, message::*, network::*, page::*,
-    region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
+    cluster::*, disabled_reason::DisabledReason, link::*, merge::*, message::*, network::*,
+    page::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
 };
 use crate::{
     motion::MessageKey,

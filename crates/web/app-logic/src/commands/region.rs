@@ -25,6 +25,7 @@ pub static REGION_COMMANDS: &[&Definition] = &[
     &MEMBERSHIP,
     &CHANGE_VOTERS,
     &SPLIT,
+    &super::MERGE,
     &COMPACT,
     &CANCEL_OPERATOR,
 ];

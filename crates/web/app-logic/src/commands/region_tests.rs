@@ -69,6 +69,25 @@ fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
     effects.into_iter().filter_map(sent).collect()
 }
 
+#[test]
+fn merge_needs_scheduler_only_for_misaligned_regions() {
+    let merge = |frame: Frame| dispatched_action(&open_page(frame), commands::MERGE.command());
+    let mut frame = frame_with_two_regions();
+    let (region, target) = (frame.regions[0].region.id, frame.region.id);
+    let step = AdminCommand::Step(types::scheduler::OperatorStep::Merge { target });
+    assert_eq!(
+        merge(frame.clone()),
+        Ok(commands::admin_action(S1, region, step))
+    );
+    frame.regions[0].region.peers.pop();
+    let request = OperatorRequest::Merge { region, target };
+    assert_eq!(merge(frame.clone()), Ok(Action::Operator { request }));
+    frame.scheduler = None;
+    assert_eq!(merge(frame.clone()), Err(DisabledReason::NoScheduler));
+    frame.regions.remove(0);
+    assert_eq!(merge(frame), Err(DisabledReason::OnlyRegion));
+}
+
 /// The action that a click on `command` sends to the cluster.
 fn dispatched_action(state: &State, command: Command) -> Result<Action, DisabledReason> {
     match state.availability(command)? {

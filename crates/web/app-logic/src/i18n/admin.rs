@@ -63,6 +63,9 @@ pub(super) fn describe_operator_request(request: &OperatorRequest) -> Message {
             key: Some(key),
         } => about("done-operator-split", region).with("key", display_bytes(key)),
         OperatorRequest::Split { region, key: None } => about("done-operator-split-halves", region),
+        OperatorRequest::Merge { region, target } => {
+            about("done-operator-merge", region).with("target", target.to_string())
+        }
         OperatorRequest::Cancel { region } => about("done-operator-cancel", region),
         OperatorRequest::TakeOffline { store } => store_message("done-operator-offline", *store),
         OperatorRequest::BringOnline { store } => store_message("done-operator-online", *store),
@@ -89,6 +92,9 @@ fn describe_operator_step(step: &OperatorStep, store: StoreId) -> Message {
             store_message("done-split", store).with("key", display_bytes(key))
         }
         OperatorStep::Split { key: None } => store_message("done-split-halves", store),
+        OperatorStep::Merge { target } => {
+            store_message("done-merge", store).with("target", target.to_string())
+        }
     }
 }
 
@@ -130,5 +136,10 @@ fn describe_error(error: AdminError) -> Message {
         AdminError::Canceled => Message::new("admin-canceled"),
         AdminError::Interrupted => Message::new("admin-interrupted"),
         AdminError::TimedOut => Message::new("admin-timed-out"),
+        AdminError::NotAdjacent => Message::new("admin-not-adjacent"),
+        AdminError::NotAligned => Message::new("admin-not-aligned"),
+        AdminError::MergeInProgress => Message::new("admin-merge-in-progress"),
+        AdminError::ReplicaBehind(store) => store_message("admin-replica-behind", store),
+        AdminError::MergeRolledBack => Message::new("admin-merge-rolled-back"),
     }
 }

@@ -88,6 +88,9 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
         FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
+        FactBody::Merged { target } => {
+            Message::new("fact-merged").with("target", target.to_string())
+        }
         FactBody::Crashed(moment) => Message::new(match moment {
             CrashMoment::BeforeVote => "fact-crashed-vote",
             CrashMoment::AfterAppend => "fact-crashed-append",
@@ -105,6 +108,9 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
         RegionChange::Split => "fact-region-split",
         RegionChange::Membership => "fact-region-membership",
         RegionChange::Snapshot => "fact-region-snapshot",
+        RegionChange::PrepareMerge => "fact-region-prepare-merge",
+        RegionChange::CommitMerge => "fact-region-commit-merge",
+        RegionChange::RollbackMerge => "fact-region-rollback-merge",
     };
     let stores: Vec<String> = region
         .peers

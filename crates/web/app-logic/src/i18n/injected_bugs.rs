@@ -4,7 +4,7 @@
 use super::{Locale, Message};
 
 /// The bugs grouped by chapter. Each item holds the heading's locale key and the bug names.
-pub const CHAPTERS: [(&str, &[&str]); 5] = [
+pub const CHAPTERS: [(&str, &[&str]); 6] = [
     (
         "bugs-election",
         &[
@@ -78,6 +78,16 @@ pub const CHAPTERS: [(&str, &[&str]); 5] = [
             "late_write_marks_newer_entries",
             "applied_before_it_is_durable",
             "entries_skipped_when_handed_over",
+        ],
+    ),
+    (
+        "bugs-merge",
+        &[
+            "merge_source_keeps_serving",
+            "merge_without_catching_up",
+            "merge_without_epoch_check",
+            "merge_rolled_back_without_proof",
+            "merge_without_sessions",
         ],
     ),
 ];

@@ -90,6 +90,7 @@ pub const fn message_key(kind: MessageKind) -> &'static str {
         MessageKind::HibernateRequest => "message-hibernate-request",
         MessageKind::HibernateResponse => "message-hibernate-response",
         MessageKind::WakeUp => "message-wake-up",
+        MessageKind::Merge => "message-merge",
     }
 }
 
@@ -359,6 +360,7 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
         ReplyError::ServerIsBusy { reason } => match reason {
             BusyReason::DirtyData => Message::new("reply-busy-dirty-data"),
             BusyReason::Uncommitted => Message::new("reply-busy-uncommitted"),
+            BusyReason::Merging => Message::new("reply-busy-merging"),
         },
         ReplyError::Undetermined { region } => {
             Message::new("reply-undetermined").with("region", region.to_string())

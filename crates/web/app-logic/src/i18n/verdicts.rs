@@ -46,6 +46,7 @@ pub const fn invariant_key(invariant: Invariant) -> &'static str {
         Invariant::MonotonicRoutes => "invariant-routes-forward",
         Invariant::AtomicBatch => "invariant-batch-whole",
         Invariant::DataPreserved => "invariant-pairs-conserved",
+        Invariant::MergeSafety => "invariant-merge-safety",
     }
 }
 

@@ -326,6 +326,7 @@ fn is_listed(body: &FactBody) -> bool {
         | FactBody::Proposed { .. }
         | FactBody::RegionChanged { .. }
         | FactBody::PeerRemoved { .. }
+        | FactBody::Merged { .. }
         | FactBody::RulesChanged { .. }
         | FactBody::Crashed(_) => true,
         FactBody::Raft(fact) => match fact {

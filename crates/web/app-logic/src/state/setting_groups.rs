@@ -66,6 +66,8 @@ pub const GROUPS: [Group; 7] = [
             "region_max_bytes",
             "region_split_bytes",
             "split_check_ticks",
+            "merge_max_bytes",
+            "split_merge_interval_ms",
             "balance_region",
             "balance_leader",
             "repair",

@@ -89,6 +89,7 @@ fn message_icon(message: &MessageFrame) -> &'static str {
         (MessageKind::ChunkRequest | MessageKind::Chunk, _) => "snapshot",
         (MessageKind::HibernateRequest | MessageKind::HibernateResponse, _) => "pause",
         (MessageKind::WakeUp, _) => "bolt",
+        (MessageKind::Merge, _) => "merge",
     }
 }
 
@@ -111,7 +112,7 @@ const fn trail_css_class(kind: MessageKind) -> &'static str {
         | MessageKind::ChunkRefused => "k-snapshot",
         MessageKind::TimeoutNow | MessageKind::TransferLeader => "k-transfer",
         MessageKind::ReadIndex | MessageKind::ReadIndexResponse => "k-read",
-        MessageKind::Tombstone => "k-transfer",
+        MessageKind::Tombstone | MessageKind::Merge => "k-transfer",
     }
 }
 

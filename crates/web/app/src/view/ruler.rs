@@ -1,6 +1,7 @@
 //! The key space: every region in key order, and the scheduler.
 
 use types::{
+    action::Action,
     frame::{Frame, ProcessStatus, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
     permission::Permission,
@@ -157,6 +158,8 @@ struct RegionSegment {
     max_size: u64,
     /// The relative width. It is rounded, so that the growth of one region rarely affects others.
     flex_grow: String,
+    /// The action that merges the region with its left neighbor, if a button offers it.
+    merge: Option<Action>,
 }
 
 impl RegionSegment {
@@ -175,6 +178,7 @@ impl RegionSegment {
             color: cx.state.region_class(region.id),
             size: item.size,
             max_size: frame.settings.region_max_bytes,
+            merge: merge_button_action(cx, frame, region),
             // Add a minimum width for small regions.
             flex_grow: decimals(1.0 + share * frame.regions.len() as f64, 2),
         }
@@ -239,6 +243,7 @@ fn render_region_segment(cx: Ui<'_>, item: &RegionSegment) -> Html {
                     <span class="ru-ep">{ format!("epoch {}", region.epoch) }</span>
                 </div>
             </div>
+            { render_merge_button(cx, item) }
             { render_size_bar(item) }
             if item.can_split { { render_split_points(cx, region) } }
             if !region.start.is_empty() {
@@ -276,6 +281,31 @@ fn render_size_bar(item: &RegionSegment) -> Html {
     };
     let share = (bytes as f64 / limit as f64).min(1.0) * 100.0;
     html! { <i class="ru-bar" style={format!("width:{}%", px(share))}></i> }
+}
+
+/// The action of the merge button at the start of `region`. Only the boundaries of the selected
+/// region have a button.
+fn merge_button_action(cx: ViewContext<'_>, frame: &Frame, region: &Region) -> Option<Action> {
+    let is_offered = (region.id == frame.region.id || frame.region.is_left_neighbor_of(region))
+        && cx.state.availability(commands::MERGE.command()).is_ok();
+    is_offered.then(|| cx.state.merge_action(&region.start).ok())?
+}
+
+/// Renders the merge button on a region's left boundary. A list option cannot contain a focusable
+/// element, so keyboard users run the command instead.
+fn render_merge_button(cx: Ui<'_>, item: &RegionSegment) -> Html {
+    let Some(action) = item.merge.clone() else {
+        return Html::default();
+    };
+    let send = cx.send.clone();
+    let onclick = Callback::from(move |event: MouseEvent| {
+        event.stop_propagation();
+        send.emit(Msg::Act(action.clone()));
+    });
+    html! {
+        <span class="ru-merge" data-testid="merge-boundary" aria-hidden="true"
+            title={cx.t("ruler-merge")} {onclick}>{ icon("merge") }</span>
+    }
 }
 
 /// Whether the store that hosts a region's last known leader is still running.

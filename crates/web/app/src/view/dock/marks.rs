@@ -159,6 +159,10 @@ fn fact_icon(body: &FactBody) -> &'static str {
         FactBody::Raft(RaftFact::SnapshotRestored { .. }) => "snapshot",
         FactBody::Crashed(_) => "power",
         FactBody::RegionChanged {
+            by: RegionChange::CommitMerge,
+            ..
+        } => "merge",
+        FactBody::RegionChanged {
             by: RegionChange::Split,
             ..
         } => "split",
@@ -208,6 +212,7 @@ const fn admin_icon(command: &AdminCommand) -> &'static str {
     match command {
         AdminCommand::TransferLeader { .. } => "transfer",
         AdminCommand::Campaign => "bolt",
+        AdminCommand::Step(OperatorStep::Merge { .. }) => "merge",
         AdminCommand::CompactLog { .. } => "compact",
         AdminCommand::SendSnapshot { .. } => "snapshot",
         AdminCommand::Step(OperatorStep::Split { .. }) => "split",
@@ -223,6 +228,7 @@ fn operator_mark(request: &OperatorRequest) -> Mark {
         OperatorRequest::TransferLeader { region, to } => (Some(region), Some(to), "transfer"),
         OperatorRequest::Split { region, .. } => (Some(region), None, "split"),
         OperatorRequest::Cancel { region } => (Some(region), None, "x"),
+        OperatorRequest::Merge { region, .. } => (Some(region), None, "merge"),
         OperatorRequest::TakeOffline { store } => (None, Some(store), "download"),
         OperatorRequest::BringOnline { store } => (None, Some(store), "check"),
     };

@@ -77,11 +77,23 @@ fn render_entry(
                 ("region", split.new_region.to_string().into()),
             ],
         ),
+        Some(Proposal::PrepareMerge(merge)) => cx.tr(
+            "entry-prepare-merge",
+            [("region", merge.target.id.to_string().into())],
+        ),
+        Some(Proposal::CommitMerge(merge)) => cx.tr(
+            "entry-commit-merge",
+            [("region", merge.source.id.to_string().into())],
+        ),
+        Some(Proposal::RollbackMerge { .. }) => cx.t("entry-rollback-merge"),
         None => cx.t(variants::entry_kind_key(entry.kind)),
     };
     let symbol = match &view.proposal {
         Some(Proposal::CompactLog { .. }) => icon("compact"),
         Some(Proposal::Split(_)) => icon("split"),
+        Some(
+            Proposal::PrepareMerge(_) | Proposal::CommitMerge(_) | Proposal::RollbackMerge { .. },
+        ) => icon("merge"),
         _ => Html::default(),
     };
     html! {

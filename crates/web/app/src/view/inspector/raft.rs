@@ -140,7 +140,7 @@ fn region_fields(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Ve
 
 /// The fields for the applied, flushed and truncated indexes and the snapshot state.
 fn apply_state_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
-    vec![
+    let mut fields = vec![
         Field::plain("applied", "field-applied", &peer.applied),
         Field::plain("flushed", "field-flushed", &peer.flushed),
         Field::with_note(
@@ -150,7 +150,11 @@ fn apply_state_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
             &format!("t{}", peer.truncated.term.get()),
         ),
         snapshot_field(cx, peer.snapshot),
-    ]
+    ];
+    if peer.is_merging {
+        fields.push(Field::plain("merge", "field-merge", &cx.t("merge-frozen")));
+    }
+    fields
 }
 
 /// The peer's snapshot state.
