@@ -198,7 +198,7 @@ mod tests {
         },
     };
 
-    /// Merges a source with data hash 3 into a target with hash 4, resulting in `merged` and `hash`.
+    /// Merges regions with the data hashes 3 and 4, resulting in `merged` and `hash`.
     fn check_merge(merged: &Region, hash: u64) -> Option<Invariant> {
         let (source, target) = (region(1, "", "m", (1, 3)), region(2, "m", "", (1, 2)));
         let applied = |id, data_hash| {
