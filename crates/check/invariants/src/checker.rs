@@ -8,6 +8,7 @@ use types::view::{FactBody, RegionChange};
 
 use crate::checks::follower_reads::FollowerReads;
 use crate::counts::Counts;
+use crate::generations::Generations;
 use crate::group::Group;
 use crate::observation::{Moment, Observation};
 use crate::regions::views::ReportedPeer;
@@ -33,7 +34,10 @@ pub struct ConvergenceInput<'a> {
 /// Only the first [`Violation`] is meaningful, since later ones may be caused by it.
 #[derive(Debug, Clone, Default)]
 pub struct Checker {
-    groups: SortedMap<RegionId, Group>,
+    /// The groups by region and generation. An unsafe recovery starts a new group, which is checked
+    /// like any other but need not agree with the old one.
+    groups: SortedMap<(RegionId, u64), Group>,
+    generations: Generations,
     /// For each running store, the event in which its process started. A peer that starts in a
     /// later event was created while the store was running.
     booted: SortedMap<StoreId, EventId>,
@@ -62,7 +66,10 @@ impl Checker {
     /// Sets the initial membership of a group. Call this before reporting any observation for the
     /// group. Otherwise the first reported membership is accepted unchecked.
     pub fn bootstrap(&mut self, region: RegionId, membership: &ConfState) {
-        self.groups.entry(region).or_default().bootstrap(membership);
+        self.groups
+            .entry((region, 0))
+            .or_default()
+            .bootstrap(membership);
     }
 
     /// Checks and records one observation.
@@ -94,21 +101,12 @@ impl Checker {
                 return self.observe_for_region_checks(moment, store, observation);
             }
         };
-        if let Observation::Fact(fact) = observation
-            && let FactBody::RegionChanged {
-                members,
-                by: RegionChange::Split,
-                ..
-            } = &fact.body
-            && self.has_full_history
-            && !self.groups.contains_key(&region)
-        {
-            // A new region inherits its membership from the split. This is reliable only if the
-            // checker has observed the whole run. Otherwise, other stores may have applied the
-            // split and later membership changes before the checker started.
-            self.bootstrap(region, members);
-        }
-        let group = self.groups.entry(region).or_default();
+        let key = (
+            region,
+            self.generations.attribute(store, region, observation),
+        );
+        self.prepare_groups(store, key, observation);
+        let group = self.groups.entry(key).or_default();
         let check_result = self.regions.observe(moment.event, store, observation);
         check_result.map_err(|failure| build_violation(region, group, moment, store, failure))?;
         let check_result = group.observe(moment, store, observation);
@@ -130,6 +128,44 @@ impl Checker {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Handles the facts that create a group, or remove a peer from outside its group's log.
+    fn prepare_groups(&mut self, store: StoreId, key: (RegionId, u64), seen: Observation<'_>) {
+        let Observation::Fact(fact) = seen else {
+            return;
+        };
+        match &fact.body {
+            // A new region inherits its membership from the split. This is reliable only if the
+            // checker has observed the whole run. Otherwise, other stores may have applied the
+            // split and later membership changes before the checker started.
+            FactBody::RegionChanged {
+                members,
+                by: RegionChange::Split,
+                ..
+            } if self.has_full_history && !self.groups.contains_key(&key) => {
+                self.groups.entry(key).or_default().bootstrap(members);
+            }
+            FactBody::Recovering(state) => {
+                for region in &state.plan.regions {
+                    let voters = region.peers.iter().map(|peer| peer.id).collect();
+                    let group = self.groups.entry((region.id, region.epoch.generation()));
+                    group
+                        .or_default()
+                        .bootstrap(&ConfState::from_voters(voters));
+                }
+            }
+            FactBody::PeerRemoved { .. } if self.generations.is_superseded(store, fact.region) => {
+                self.groups.entry(key).or_default().remove_peer(store);
+            }
+            _ => {}
+        }
+    }
+
+    /// The group of the last peer of `region` that started on `store`.
+    fn group_on(&self, store: StoreId, region: RegionId) -> Option<&Group> {
+        self.groups
+            .get(&(region, self.generations.of(store, region)))
     }
 
     /// Discards the recorded state of a store whose disk changed without being reported to the
@@ -182,7 +218,7 @@ impl Checker {
         failure: FailedCheck,
     ) -> Box<Violation> {
         let empty = Group::default();
-        let group = self.groups.get(&region).unwrap_or(&empty);
+        let group = self.group_on(store, region).unwrap_or(&empty);
         build_violation(region, group, moment, store, failure)
     }
 
@@ -230,10 +266,14 @@ impl Checker {
         moment: Moment,
         input: &ConvergenceInput<'_>,
     ) -> Result<(), Box<Violation>> {
-        let Some(group) = self.groups.get(&input.region) else {
+        let stores = input.stores.iter().copied();
+        let newest = stores
+            .rev()
+            .max_by_key(|store| self.generations.of(*store, input.region));
+        let store = newest.unwrap_or_default();
+        let Some(group) = self.group_on(store, input.region) else {
             return Ok(());
         };
-        let store = input.stores.first().copied().unwrap_or_default();
         let check_result = group.check_converged(input.stores, input.written);
         check_result.map_err(|failure| build_violation(input.region, group, moment, store, failure))
     }
@@ -257,7 +297,7 @@ impl Checker {
         self.observe_for_region_checks(moment, store, Observation::Down)?;
         self.follower_reads.on_down(store);
         self.booted.remove(&store);
-        for (region, group) in self.groups.iter_mut() {
+        for ((region, _), group) in self.groups.iter_mut() {
             let check_result = group.observe(moment, store, Observation::Down);
             check_result
                 .map_err(|failure| build_violation(*region, group, moment, store, failure))?;

@@ -159,7 +159,7 @@ impl Group {
 
     /// Removes a peer but keeps its persisted log. A leader that has not yet applied the removal
     /// may still count the entries that the peer acknowledged.
-    fn remove_peer(&mut self, store: StoreId) {
+    pub(crate) fn remove_peer(&mut self, store: StoreId) {
         if let Some(replica) = self.replicas.get(&store) {
             self.removed.insert(replica.peer, replica.disk.log.clone());
         }
@@ -297,6 +297,7 @@ impl Group {
             | FactBody::TimerReset { .. }
             | FactBody::TimerStopped
             | FactBody::RulesChanged { .. }
+            | FactBody::Recovering(_)
             | FactBody::Crashed(_) => Ok(()),
         }
     }

@@ -34,6 +34,7 @@
 mod checker;
 mod checks;
 mod counts;
+mod generations;
 mod group;
 mod ledger;
 mod mirror;

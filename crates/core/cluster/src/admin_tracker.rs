@@ -292,6 +292,7 @@ fn is_region_change_applied(
         AdminCommand::Step(OperatorStep::PromoteLearner { peer }) => {
             has_changed && members.is_voter(peer.id)
         }
+        AdminCommand::Recover(_) => region.epoch.generation() > before.generation(),
         AdminCommand::AddVoter { store } => has_changed && is_voter(store),
         AdminCommand::ChangeVoters { voters } => {
             has_changed && voters.len() == members.voters.len() && voters.iter().all(is_voter)

@@ -14,6 +14,7 @@ mod manual_clients;
 mod merge;
 mod messages;
 mod planned_crash;
+mod recovery;
 mod rounds;
 mod workload;
 
@@ -45,6 +46,7 @@ use crate::{
     queue::{Event, Queue, ceil_ms},
     recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
     request_costs::RequestCosts,
+    recovery::RecoveryTracker,
     rng::Rng,
     round::{HostEffect, Round},
     saved::{MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedStore, newest_operations},
@@ -106,6 +108,8 @@ pub struct Conductor {
     projection: Projection,
     #[serde(skip)]
     admin: AdminTracker,
+    #[serde(skip)]
+    recovery: RecoveryTracker,
     #[serde(skip)]
     history: History,
     #[serde(skip)]
@@ -186,6 +190,7 @@ impl Conductor {
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
+            recovery: RecoveryTracker::new(segment),
             history: History::default(),
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
@@ -406,6 +411,7 @@ impl Conductor {
     /// Takes the workload clients' history since the last call. See also
     /// [`Conductor::enable_ui_client_history`].
     pub fn take_history(&mut self) -> History {
+        self.recovery.mask_results(&mut self.history);
         std::mem::take(&mut self.history)
     }
 

@@ -29,6 +29,7 @@ pub mod progress_probe;
 mod projection;
 mod queue;
 mod recording;
+mod recovery;
 pub mod replay;
 mod request_costs;
 pub mod rng;

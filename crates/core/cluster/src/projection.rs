@@ -1,6 +1,9 @@
 //! The UI's view of the stores, derived from their facts (trace events) and completed writes.
 //!
-//! The view never affects the simulation and is excluded from the state hash.
+//! The view is excluded from the state hash. It affects the simulation only through the plan of an
+//! unsafe recovery.
+
+pub(crate) mod quorum;
 
 use std::collections::VecDeque;
 
@@ -40,6 +43,8 @@ pub(crate) struct Projection {
     shown: RegionId,
     regions: SortedMap<RegionId, RegionView>,
     store_of: SortedMap<PeerId, StoreId>,
+    /// The regions of later generations, each as it was first reported.
+    recovered: Vec<Region>,
     /// For each store, the times at which its writes became durable during the last second.
     durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
     /// The injected bug that each store reported, if any.
@@ -96,6 +101,8 @@ struct PeerProjection {
     frame: StoreFrame,
     /// The membership that the peer has applied.
     members: Option<ConfState>,
+    /// The region as of the peer's applied index.
+    region: Option<Region>,
 }
 
 impl RegionView {
@@ -131,7 +138,13 @@ impl RegionView {
     }
 
     fn leader(&self) -> Option<&StoreFrame> {
-        let frames = self.peers.values().map(|entry| &entry.frame);
+        let generation = self.region.epoch.generation();
+        let is_old = |region: &Region| region.epoch.generation() < generation;
+        let peers = self
+            .peers
+            .values()
+            .filter(|it| !it.region.as_ref().is_some_and(is_old));
+        let frames = peers.map(|entry| &entry.frame);
         let leaders = frames.filter(|frame| frame.role == Role::Leader);
         leaders.max_by_key(|frame| frame.term)
     }
@@ -149,6 +162,7 @@ impl Projection {
             shown: region.id,
             regions: SortedMap::from([(region.id, view)]),
             store_of: peers.map(|peer| (peer.id, peer.store)).collect(),
+            recovered: Vec::new(),
             durable_at: SortedMap::new(),
             rules: SortedMap::new(),
             lost: VecDeque::new(),
@@ -171,6 +185,7 @@ impl Projection {
     /// with the lowest start key.
     fn shown_region_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
+        let chosen = chosen.filter(|it| !self.is_superseded(it.region.epoch, &it.region.start));
         let successor = |old: &RegionView| {
             self.current_views()
                 .find(|view| view.region.contains(&old.region.start))
@@ -226,6 +241,7 @@ impl Projection {
             }
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
+        frames.retain(|it| !self.is_superseded(it.region.epoch, &it.region.start));
         sort::by(&mut frames, |a, b| a.region.start.cmp(&b.region.start));
         frames
     }
@@ -237,6 +253,10 @@ impl Projection {
         at: VirtualTime,
         fact: Fact,
     ) {
+        if let FactBody::Recovering(_) = fact.body {
+            // This fact contains all of the region's data, which is too much for a frame.
+            return;
+        }
         let before = self.max_term_and_commit(fact.region);
         let reported = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
@@ -251,6 +271,7 @@ impl Projection {
             let known = self
                 .newest_region(region.id)
                 .map(|known| known.epoch.version);
+            self.record_generation(region);
             let is_newest = self.region_view_mut(region).update_region(region);
             if is_newest && known != Some(region.epoch.version) {
                 self.mark_replaced_views(region);
@@ -566,6 +587,7 @@ impl PeerProjection {
         Self {
             frame: empty_store_frame(store),
             members: None,
+            region: None,
         }
     }
 
@@ -592,9 +614,13 @@ impl PeerProjection {
         clock: &StoreClock,
         store_of: &SortedMap<PeerId, StoreId>,
     ) {
+        if let FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } = body {
+            self.region = Some((**region).clone());
+        }
         let frame = &mut self.frame;
         match body {
             FactBody::Started {
+                incarnation,
                 peer,
                 hard_state,
                 truncated,
@@ -605,6 +631,7 @@ impl PeerProjection {
                 *frame = empty_store_frame(frame.id);
                 self.members = None;
                 frame.peer = Some(*peer);
+                frame.incarnation = *incarnation;
                 frame.term = hard_state.term;
                 frame.vote = hard_state
                     .vote
@@ -625,6 +652,7 @@ impl PeerProjection {
             | FactBody::PeerRemoved { .. }
             | FactBody::RulesChanged { .. }
             | FactBody::Merged { .. }
+            | FactBody::Recovering(_)
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
                 frame.timer = Some((

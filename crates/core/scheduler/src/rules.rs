@@ -68,6 +68,7 @@ pub enum HeartbeatVerdict {
 /// - A known region that now overlaps others must have at least their `version`, which increases
 ///   with each split.
 /// - The term must not decrease. PD has checked terms since TiKV 3.0; TinyKV does not.
+///   An unsafe recovery is exempt, because the survivor may have missed the latest terms.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
     let is_older = |other: RegionEpoch| {
@@ -88,7 +89,11 @@ pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
                 .find(|it| order(check.epoch) < order(*it))
         }
     };
-    let successor = check.known_term.filter(|known| check.term < *known);
+    let is_recovered = |known: RegionEpoch| known.generation() < check.epoch.generation();
+    let known_term = check
+        .known_term
+        .filter(|_| !check.known.is_some_and(is_recovered));
+    let successor = known_term.filter(|known| check.term < *known);
     match (newer, successor) {
         (Some(newer), _) => HeartbeatVerdict::Stale { newer },
         (None, Some(by)) => HeartbeatVerdict::Deposed { by },
@@ -191,6 +196,18 @@ mod tests {
             known_term: known.map(|_| Term::new(7)),
         };
         check_heartbeat(&check) == HeartbeatVerdict::Fresh
+    }
+
+    #[test]
+    fn recovered_region_is_accepted_in_a_lower_term() {
+        let check = HeartbeatCheck {
+            epoch: RegionEpoch::in_generation(1, 1),
+            known: Some(epoch(9, 9)),
+            overlapped: &[epoch(9, 9)],
+            term: Term::new(7),
+            known_term: Some(Term::new(8)),
+        };
+        assert_eq!(check_heartbeat(&check), HeartbeatVerdict::Fresh);
     }
 
     #[test]

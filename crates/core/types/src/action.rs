@@ -134,6 +134,10 @@ pub enum Action {
     /// Starts a workload of clients that read and write keys, replacing any running workload.
     /// `None` stops the workload. If the disks are persistent, reloading the page also stops it.
     Workload(Option<Workload>),
+    /// Forces a new configuration on a region that has lost its quorum (unsafe recovery).
+    /// Acknowledged writes can be lost. [`Frame::recovery`](crate::frame::Frame::recovery) lists
+    /// them.
+    Recover { region: RegionId },
 }
 
 /// A point in a store's execution at which a crash can be scheduled.
@@ -178,6 +182,7 @@ impl Action {
         match self {
             Self::Admin { request, .. } => Some(request.region),
             Self::Operator { request } => request.region(),
+            Self::Recover { region } => Some(*region),
             _ => None,
         }
     }
@@ -208,6 +213,7 @@ impl Action {
             Self::AddStore | Self::RemoveStore { .. } => Permission::Stores,
             Self::Set { .. } | Self::Drift { .. } => Permission::Settings,
             Self::Rule { .. } => Permission::Bugs,
+            Self::Recover { .. } => Permission::Regions,
         }
     }
 
@@ -361,6 +367,12 @@ pub enum Misuse {
     NamesNewIds,
     #[error("a region needs at least one voter, and each store can be listed only once")]
     BadVoters,
+    #[error("{region} has a quorum of running stores and needs no recovery")]
+    HasQuorum { region: RegionId },
+    #[error("no running store has the data of {region}; restart one that does")]
+    NoSurvivor { region: RegionId },
+    #[error("{region} is already being recovered")]
+    Recovering { region: RegionId },
 }
 
 /// The maximum key size, in bytes.

@@ -118,6 +118,8 @@ pub enum AdminError {
     ReplicaBehind(StoreId),
     #[error("the merge was rolled back because the target region changed; try again")]
     MergeRolledBack,
+    #[error("the replica on {0} is busy or has changed; try again")]
+    SurvivorChanged(StoreId),
 }
 
 impl AdminError {

@@ -16,6 +16,7 @@ use crate::{
     link::LinkOverride,
     raft::{EntryBrief, LogIndex, LogPosition, MessageKind, Role, Term},
     replica_read::RequestCost,
+    recovery::RecoveryFrame,
     settings::Settings,
     store::{Command, CommandResult, Region, ReplyError},
     time::{ClockRate, VirtualTime},
@@ -74,6 +75,7 @@ pub struct Frame {
     /// [`MAX_FRAME_ARRIVALS`]. This includes messages that were sent and delivered between two
     /// frames, and so never appear in `messages`.
     pub arrived: Vec<MessageFrame>,
+    pub recovery: RecoveryFrame,
 }
 
 /// How long a lost message stays in [`Frame::lost`], in microseconds of virtual time.

@@ -9,7 +9,8 @@
 //!
 //! * Protocols: [`raft`], [`store`], [`scheduler`], and the rows of a [`disk`].
 //! * User input: [`action`], [`admin`], [`settings`], [`link`], [`workload`], [`permission`].
-//! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`].
+//! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`],
+//!   [`recovery`].
 //! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
 //! * Collections that keep the WebAssembly programs small: [`sorted`] and [`sort`].
 
@@ -31,6 +32,7 @@ pub mod merge;
 pub mod permission;
 pub mod raft;
 pub mod replica_read;
+pub mod recovery;
 pub mod scheduler;
 pub mod settings;
 pub mod sort;

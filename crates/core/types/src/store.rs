@@ -10,6 +10,7 @@ use crate::{
     merge::{Merge, MergeMessage},
     raft::{ConfChange, LogIndex, LogPosition, Message, MessageKind, Term},
     replica_read::{Consistency, NotReady},
+    recovery::RecoveryPlan,
     scheduler::OperatorStep,
 };
 
@@ -316,6 +317,18 @@ pub enum CommandResult {
     Batch,
 }
 
+impl CommandResult {
+    /// Whether the command has modified data.
+    #[must_use]
+    pub const fn has_written(&self) -> bool {
+        match self {
+            Self::Put | Self::Delete | Self::Append | Self::Batch => true,
+            Self::CompareAndSet { swapped, .. } => *swapped,
+            Self::Get { .. } | Self::Scan { .. } => false,
+        }
+    }
+}
+
 /// Identifies a request. Each retry of a command is a new request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct RequestId {
@@ -436,6 +449,9 @@ pub enum AdminCommand {
     /// Replaces the voters with exactly these stores, using joint consensus. The leader requests
     /// IDs for new peers.
     ChangeVoters { voters: Vec<StoreId> },
+    /// Starts a new generation from this peer's data. Only the conductor sends this command, for
+    /// [`Action::Recover`](crate::action::Action::Recover).
+    Recover(Box<RecoveryPlan>),
 }
 
 impl AdminCommand {
@@ -448,6 +464,7 @@ impl AdminCommand {
             Self::Step(OperatorStep::AddPeer { .. } | OperatorStep::AddLearner { .. })
                 | Self::ChangeJointly(_)
                 | Self::Split { .. }
+                | Self::Recover(_)
         )
     }
 
@@ -458,6 +475,7 @@ impl AdminCommand {
             Self::ChangePeers { .. }
             | Self::ChangeJointly(_)
             | Self::AddVoter { .. }
+            | Self::Recover(_)
             | Self::ChangeVoters { .. } => true,
             Self::Step(step) => step.is_membership_change(),
             Self::TransferLeader { .. }

@@ -44,7 +44,8 @@ pub enum FactBody {
     Started {
         incarnation: Incarnation,
         peer: PeerId,
-        /// The region. Its peer list is empty while `peer` is waiting for its first snapshot.
+        /// The region. Its peer list is empty while `peer` is waiting for its first snapshot, or
+        /// for a recovery to become durable.
         region: Box<Region>,
         hard_state: HardState,
         /// The last entry that was compacted.
@@ -99,6 +100,8 @@ pub enum FactBody {
     Merged {
         target: RegionId,
     },
+    /// The store began an unsafe recovery. [`RegionChange::Recovery`] follows once it is durable.
+    Recovering(Box<crate::recovery::RecoveredState>),
 }
 
 impl FactBody {
@@ -133,6 +136,8 @@ pub enum RegionChange {
     CommitMerge,
     /// The region's merge was rolled back.
     RollbackMerge,
+    /// An unsafe recovery forced the configuration.
+    Recovery,
 }
 
 /// The state of a store, as shown in the UI's inspector panel.

@@ -149,6 +149,7 @@ impl TraceRun {
             facts: Vec::new(),
             facts_skipped: 0,
             checks: Checks::default(),
+            recovery: types::recovery::RecoveryFrame::default(),
             admin: Vec::new(),
             arrived: Vec::new(),
         };

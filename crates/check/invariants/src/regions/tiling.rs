@@ -53,11 +53,16 @@ impl Tiling {
     pub(super) fn record_region(&mut self, output: OutputId, region: &Region) {
         let known = self.newest.get(&region.id);
         let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
-        if self.sees_whole_run
-            && is_newer
-            && !region.peers.is_empty()
-            && !self.merged.contains(&region.id)
-        {
+        // Replicas from before an unsafe recovery can go on splitting keys that they no longer own.
+        let is_superseded = || {
+            self.newest
+                .values()
+                .any(|it| it.supersedes(region.epoch, &region.start))
+        };
+        let exists = !region.peers.is_empty() && !self.merged.contains(&region.id);
+        if self.sees_whole_run && is_newer && exists && !is_superseded() {
+            self.newest
+                .retain(|_, old| !region.supersedes(old.epoch, &old.start));
             self.newest.insert(region.id, region.clone());
             self.open = Some(output);
         }

@@ -107,7 +107,7 @@ impl SoakMetrics {
             FactBody::RegionChanged { region, by, .. } => match by {
                 RegionChange::Split => self.record_split(store, region),
                 RegionChange::Snapshot => self.counts.snapshots += 1,
-                RegionChange::Membership => {}
+                RegionChange::Membership | RegionChange::Recovery => {}
                 RegionChange::PrepareMerge => drop(self.frozen.insert((store, region.id))),
                 RegionChange::CommitMerge => {
                     self.counts.merges_committed += 1;

@@ -17,6 +17,7 @@ mod many_seeds;
 mod merge;
 mod operations;
 mod planned_crashes;
+mod recovery;
 mod replay;
 mod resume;
 mod rules;

@@ -56,7 +56,7 @@ impl Conductor {
         self.require_slot(store).map(drop)
     }
 
-    fn check_membership_change_allowed(&self, is_change: bool) -> Result<(), Misuse> {
+    pub(super) fn check_membership_change_allowed(&self, is_change: bool) -> Result<(), Misuse> {
         if is_change && self.settings.dialect().fixed_membership {
             return Err(Misuse::FixedMembership);
         }

@@ -25,6 +25,7 @@ impl Conductor {
         let (facts, facts_skipped) = self.projection.take_facts();
         let ids = self.slots.keys().copied();
         let ids: Vec<StoreId> = ids.filter(|id| *id != StoreId::SCHEDULER).collect();
+        let regions = self.projection.region_frames();
         Frame {
             event: self.event,
             now: self.now,
@@ -36,7 +37,8 @@ impl Conductor {
                 .shown_region()
                 .unwrap_or(&self.region)
                 .clone(),
-            regions: self.projection.region_frames(),
+            recovery: self.recovery_frame(&regions),
+            regions,
             scheduler: self.scheduler_status(),
             stores: ids.into_iter().map(|id| self.store_frame(id)).collect(),
             messages: self.message_frames(),

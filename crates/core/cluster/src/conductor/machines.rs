@@ -25,6 +25,7 @@ impl Conductor {
             Action::Drift { store, rate } => self.set_clock_rate(store, rate),
             Action::FillDisk { store, full } => self.set_disk_full(store, full),
             Action::CorruptRow { store, nth } => {
+                self.recovery.corrupted.insert(store);
                 self.effects.push(HostEffect::Corrupt { store, nth });
             }
             Action::StallDisk { store } => {
@@ -123,6 +124,7 @@ impl Conductor {
         self.slots.insert(replacement, slot);
         self.network.rename_store(store, replacement);
         self.reschedule_link_messages();
+        self.recovery.corrupted.remove(&store);
         self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.sample_write_completion_time();

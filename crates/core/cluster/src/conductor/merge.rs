@@ -78,6 +78,12 @@ impl Conductor {
             let is_local = |peer| self.projection.store_of(peer) == Some(store);
             let unanswered = &self.clients[&UI_CLIENT].unanswered;
             self.costs.on_fact((store, &fact), unanswered, &is_local);
+            self.recovery.on_fact(
+                (store, &fact),
+                &self.projection,
+                &mut self.history,
+                self.now,
+            );
             if let FactBody::Proposed { request, at } = fact.body
                 && let Some(operation) = self.ui_operation_for_request(request)
             {
@@ -138,6 +144,7 @@ impl Conductor {
     }
 
     fn send_reply(&mut self, from: StoreId, reply: Reply) {
+        self.track_reply(&reply);
         let reply = Box::new(reply);
         self.schedule_with_client_latency(Event::Reply { from, reply });
     }

@@ -162,6 +162,7 @@ impl Conductor {
             Event::Request { store, request } => {
                 if self.is_up(store) {
                     self.counter.on_request(&request);
+                    self.recovery.on_request(&request, &self.projection);
                     self.notify_monitor(|invariant_monitor, moment| {
                         invariant_monitor.on_request(moment, store, &request);
                     });
@@ -364,7 +365,7 @@ impl Conductor {
     }
 
     /// Whether the store exists and is running.
-    fn is_up(&self, store: StoreId) -> bool {
+    pub(super) fn is_up(&self, store: StoreId) -> bool {
         let slot = self.slots.get(&store);
         slot.is_some_and(|slot| slot.state == ProcessState::Up)
     }

@@ -178,6 +178,8 @@ pub(crate) struct Peer {
     /// Whether the peer is waiting for a barrier (a split, membership change or snapshot) to become
     /// durable.
     is_blocked: bool,
+    /// Whether an unsafe recovery has created this peer and is not durable yet.
+    pub(crate) is_recovering: bool,
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
     /// The tick at which the last message from each member was received.
@@ -235,6 +237,7 @@ impl Peer {
             replica_reads: ReplicaReads::default(),
             in_flight: None,
             is_blocked: false,
+            is_recovering: false,
             other_peers: SortedMap::new(),
             last_contact: SortedMap::new(),
             sending: Sending::default(),

@@ -8,7 +8,7 @@ use types::{
     raft::{LogIndex, Message, MessageBody, Role},
     store::{PeerMessage, StoreMessage},
     time::StoreTime,
-    view::FactBody,
+    view::{FactBody, RegionChange},
 };
 
 use super::{Peer, PeerContext};
@@ -218,6 +218,11 @@ impl Peer {
         if in_flight.is_barrier && !self.install_next_batch(ctx) {
             self.is_blocked = false;
             self.finish_install(ctx);
+            if std::mem::take(&mut self.is_recovering) {
+                self.report_applied(ctx);
+                self.report_region_change(RegionChange::Recovery, ctx);
+                self.raft.campaign();
+            }
             self.apply_queued_entries(ctx)?;
         }
         self.process_readys(ctx)

@@ -31,6 +31,8 @@ impl Store {
         } else if let AdminCommand::Step(OperatorStep::Merge { target }) = command {
             let started = self.start_merge((*region, *target), Some(self.last_event), output)?;
             result = started.map(|()| AdminState::Pending);
+        } else if let AdminCommand::Recover(plan) = command {
+            result = Ok(self.recover(plan, output)?);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
                 result = peer.handle_admin_command(command, ctx);
@@ -156,6 +158,14 @@ impl Store {
         peer_id: PeerId,
         output: &mut Output,
     ) -> Result<(), Stop> {
+        // No member of a later generation needs this peer's vote. A probe would also be harmful,
+        // because its peer IDs mean nothing to the replicas of this generation.
+        let is_superseded =
+            |peer: &Peer| peer.region.epoch.generation() < latest.epoch.generation();
+        if self.peers.get(&latest.id).is_some_and(is_superseded) {
+            self.destroy_superseded_peer(latest.id, output);
+            return Ok(());
+        }
         let is_removed = |peer: &&Peer| {
             peer.meta.id == peer_id
                 && peer.may_be_stale()

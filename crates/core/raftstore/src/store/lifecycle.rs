@@ -4,7 +4,7 @@ use types::{
     id::RegionId,
     io::{Output, Stop},
     raft::{HardState, LogPosition},
-    store::{PeerMeta, Region},
+    store::{PeerMeta, Region, RegionEpoch},
     view::{Fact, FactBody, RegionChange},
 };
 
@@ -33,11 +33,12 @@ impl Store {
         &mut self,
         region: RegionId,
         meta: PeerMeta,
+        sender: RegionEpoch,
         output: &mut Output,
     ) {
         let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
         let state = InitialState {
-            region: placeholder_region(region),
+            region: placeholder_region(region, sender.generation()),
             storage,
             data: Data::default(),
             sessions: Sessions::default(),
@@ -242,13 +243,13 @@ impl Store {
     }
 }
 
-/// A placeholder region for an uninitialized peer. Only the ID is known.
-fn placeholder_region(id: RegionId) -> Region {
+/// A placeholder region for an uninitialized peer. Only the ID and the generation are known.
+fn placeholder_region(id: RegionId, generation: u64) -> Region {
     Region {
         id,
         start: bytes::Bytes::new(),
         end: bytes::Bytes::new(),
-        epoch: types::store::RegionEpoch::default(),
+        epoch: RegionEpoch::in_generation(generation, 0),
         peers: Vec::new(),
     }
 }

@@ -6,6 +6,7 @@
 //! * [`merge`]: merges two regions.
 //! * [`transfer`]: receives snapshots.
 //! * [`admin`]: handles admin commands and scheduler messages.
+//! * [`recovery`]: forces a new configuration after a loss of quorum.
 //! * [`mod@write`]: batches disk writes.
 
 mod admin;
@@ -13,6 +14,7 @@ mod hibernate;
 mod lifecycle;
 mod replica_read;
 mod merge;
+mod recovery;
 mod route;
 mod transfer;
 mod write;
@@ -86,6 +88,9 @@ pub struct Store {
     /// The time at which applied data is flushed to disk, unless an earlier write has already
     /// included it.
     flush_at: Option<StoreTime>,
+    /// Whether the next write must wait for another envelope. A crash can discard an output but
+    /// keep its write, and a recovery must not become durable without being reported.
+    defers_write: bool,
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
     heartbeat_at: u64,
@@ -130,6 +135,7 @@ impl Store {
             writing: Vec::new(),
             orphan_ops: Vec::new(),
             flush_at: None,
+            defers_write: false,
             hibernating: HibernatingRegions::default(),
             heartbeat_at: 0,
             written: Cycle::ZERO,
@@ -156,6 +162,7 @@ impl Store {
     /// error.
     pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
         match result {
+            Ok(()) if std::mem::take(&mut self.defers_write) => output.wake_at = Some(self.now),
             Ok(()) => {
                 output.write = self.build_next_write().map(Arc::new);
                 output.wake_at = self.wake_at();

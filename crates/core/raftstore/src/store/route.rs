@@ -65,6 +65,7 @@ impl Store {
             }
             check_entries_decodable(inner)?;
         }
+        self.check_generation(message, output)?;
         if self.peers.contains_key(&message.region) && !self.check_existing_peer(message, output)? {
             return Ok(false);
         }
@@ -146,6 +147,7 @@ impl Store {
         }
         if let Some(tombstone) = self.tombstones.get(&message.region)
             && let PeerState::Tombstone { committed, .. } = tombstone.state
+            && tombstone.region.epoch.generation() >= message.epoch.generation()
         {
             let (tombstone_epoch, members) = (tombstone.region.epoch, &tombstone.region);
             if is_epoch_stale(message.epoch, tombstone_epoch) {
@@ -176,7 +178,7 @@ impl Store {
             self.buffer_vote_request(message, inner);
             return Err(Refused::Overlap);
         }
-        self.create_uninitialized_peer(message.region, message.to, output);
+        self.create_uninitialized_peer(message.region, message.to, message.epoch, output);
         Ok(true)
     }
 
@@ -298,7 +300,7 @@ fn reject_vote_for_removed_peer(
 /// Notifies the sender of `message` that it was removed, if it is requesting a vote or acting as
 /// leader. TinyKV responds only to vote requests, so a leader that was removed while partitioned
 /// keeps accepting commands that can never commit.
-fn send_tombstone(
+pub(super) fn send_tombstone(
     message: &StoreMessage,
     epoch: RegionEpoch,
     committed: LogPosition,

@@ -1,0 +1,189 @@
+//! Unsafe recovery: replaces a surviving peer with the first peer of a new generation, and keeps
+//! the generations of a region from exchanging Raft messages.
+
+use types::{
+    admin::{AdminError, AdminState},
+    id::RegionId,
+    io::{Output, Stop},
+    raft::{EntryKind, HardState, LogPosition},
+    recovery::{RecoveredState, RecoveryPlan},
+    store::{Change, Proposal, Region, RegionEpoch, StoreMessage},
+    view::FactBody,
+};
+
+use super::{Store, route::send_tombstone};
+use crate::{
+    apply, boot,
+    data::Data,
+    peer::{InitialState, Peer, decode_proposal},
+    refused::Refused,
+    rows::PeerState,
+    sessions::{SessionLookup, Sessions},
+    storage::PeerStorage,
+};
+
+impl Store {
+    /// Carries out `plan`. The old peer is deleted and the new ones are created in one transaction,
+    /// so after a crash the store has either the former or the latter.
+    pub(super) fn recover(
+        &mut self,
+        plan: &RecoveryPlan,
+        output: &mut Output,
+    ) -> Result<AdminState, Stop> {
+        let id = plan.source.id;
+        let is_ready = |peer: &&Peer| peer.region == plan.source && !peer.is_blocked();
+        let Some(survivor) = self.peers.get(&id).filter(is_ready) else {
+            return Ok(AdminState::Failed(AdminError::SurvivorChanged(self.id)));
+        };
+        let (state, sessions) = commit_whole_log(survivor, plan);
+        // As in a new region, the log starts out compacted, so other voters need a snapshot.
+        let start = LogPosition {
+            index: survivor.raft.log().last_index().next(),
+            term: survivor.raft.term().next(),
+        };
+        let fact = FactBody::Recovering(Box::new(state.clone()));
+        self.peer_context(output).push_fact(id, fact);
+        self.destroy_superseded_peer(id, output);
+        for region in &plan.regions {
+            self.destroy_superseded_peer(region.id, output);
+            self.create_recovered_peer(region, start, &state.data, sessions.clone(), output)?;
+        }
+        self.defers_write = true;
+        Ok(AdminState::Pending)
+    }
+
+    fn create_recovered_peer(
+        &mut self,
+        region: &Region,
+        start: LogPosition,
+        pairs: &[Change],
+        sessions: Sessions,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
+        let id = region.id;
+        let meta = region.peer_on(self.id);
+        let meta = meta.ok_or_else(|| boot::missing_peer_error(id, self.id))?;
+        let mut storage = PeerStorage::uninitialized(id, HardState::default());
+        storage.reset(start, 0);
+        storage.set_commit(HardState {
+            term: start.term,
+            vote: None,
+            commit: start.index,
+        });
+        let mut data = Data::default();
+        for Change { cf, key, value } in pairs {
+            if let Some(value) = value.clone().filter(|_| region.contains(key)) {
+                data.put(*cf, key, value);
+            }
+        }
+        let region = region.clone();
+        let state = InitialState {
+            region,
+            storage,
+            data,
+            sessions,
+        };
+        let mut peer = boot::make_peer(self, meta, state, Vec::new(), None)?;
+        let mut ops = peer
+            .storage
+            .bootstrap_ops(peer.region_state(PeerState::Normal));
+        ops.extend(peer.data.flush());
+        ops.extend(peer.sessions.flush_all(id));
+        peer.stage_barrier(ops, &self.peer_context(output));
+        peer.is_recovering = true;
+        self.ranges.insert(&peer.region);
+        self.tombstones.remove(&id);
+        self.peers.insert(id, peer);
+        self.report_peer_started(id, output);
+        self.refresh_peer_bookkeeping(id);
+        Ok(())
+    }
+
+    /// Destroys the region's peer, if any. Its tombstone rejects all messages of its generation.
+    pub(super) fn destroy_superseded_peer(&mut self, id: RegionId, output: &mut Output) {
+        if let Some(peer) = self.peers.get(&id) {
+            let mut region = peer.region.clone();
+            region.epoch = region.epoch.end_of_generation();
+            region.peers.clear();
+            self.destroy_peer(id, region, LogPosition::default(), output);
+        }
+    }
+
+    /// Destroys a local peer that is from an older generation than `message`, and rejects a message
+    /// from an older generation than the local peer. Their logs differ in committed entries.
+    pub(super) fn check_generation(
+        &mut self,
+        message: &StoreMessage,
+        output: &mut Output,
+    ) -> Result<(), Refused> {
+        let sender = message.epoch.generation();
+        // Old replicas may have split off a region that the new generation does not know.
+        let owner = || {
+            let (start, _) = message.range.as_ref()?;
+            self.peers.get(&self.ranges.find(start)?)
+        };
+        let Some(peer) = self.peers.get(&message.region).or_else(owner) else {
+            return Ok(());
+        };
+        let epoch = peer.region.epoch;
+        if sender < epoch.generation() {
+            // Until the recovery is durable, a crash can undo it and the sender is needed again.
+            if !peer.is_recovering {
+                // The lowest epoch of the generation cannot destroy the peer that replaces the
+                // sender, which may have the same ID.
+                let epoch = RegionEpoch::in_generation(epoch.generation(), 0);
+                send_tombstone(message, epoch, LogPosition::default(), output);
+            }
+            return Err(Refused::Tombstone);
+        }
+        if sender > epoch.generation() {
+            self.destroy_superseded_peer(message.region, output);
+        }
+        Ok(())
+    }
+}
+
+/// Applies the survivor's remaining entries to a copy of its state, whether or not they are
+/// committed. Membership changes are skipped. An entry that changes the key range ends the log,
+/// because later commands were proposed for other regions.
+fn commit_whole_log(peer: &Peer, plan: &RecoveryPlan) -> (RecoveredState, Sessions) {
+    let (mut data, mut sessions) = (peer.data.clone(), peer.sessions.clone());
+    let (log, mut forced) = (peer.raft.log(), Vec::new());
+    let entries = log.entries(peer.applied.next(), log.last_index());
+    for entry in entries.filter(|entry| entry.kind == EntryKind::Normal) {
+        let request = match decode_proposal(entry) {
+            Some(Proposal::Request(request)) => request,
+            Some(Proposal::CompactLog { .. }) => continue,
+            _ => break,
+        };
+        let is_new =
+            |seq| sessions.lookup(peer.rules, request.id.client, seq) == SessionLookup::New;
+        let is_new = request.session.is_none_or(is_new);
+        let result = apply::execute_request_once(
+            peer.rules,
+            &peer.region,
+            &mut data,
+            &mut sessions,
+            &request,
+        );
+        if is_new && result.is_ok_and(|result| result.has_written()) {
+            forced.push((entry.position(), request));
+        }
+    }
+    let pairs = data.iter().map(|(cf, key, value)| Change {
+        cf,
+        key: key.clone(),
+        value: Some(value.clone()),
+    });
+    let state = RecoveredState {
+        plan: plan.clone(),
+        applied: peer.applied,
+        forced,
+        sessions: sessions
+            .iter()
+            .map(|(client, last)| (client, last.seq))
+            .collect(),
+        data: pairs.collect(),
+    };
+    (state, sessions)
+}

@@ -1,0 +1,127 @@
+//! Unsafe recovery of a region that has lost its quorum.
+//!
+//! A recovery starts a new *generation* of the region: a new Raft group with the data of one
+//! surviving replica. See `docs/internals/recovery.md`.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    id::{ClientId, RegionId, StoreId},
+    raft::{LogIndex, LogPosition},
+    store::{Change, Region, RegionEpoch, Request},
+};
+
+/// The distance between the epochs of two generations. The lost replicas may have advanced the
+/// epoch by an unknown amount, and the forced epoch must be newer than any of theirs.
+const GENERATION_STRIDE: u64 = 1_000_000;
+
+impl RegionEpoch {
+    /// The recovery that the region descends from, or zero if there is none.
+    #[must_use]
+    pub const fn generation(self) -> u64 {
+        self.conf_ver / GENERATION_STRIDE
+    }
+
+    /// The epoch at `offset` within a generation. Uninitialized peers have offset 0.
+    #[must_use]
+    pub const fn in_generation(generation: u64, offset: u64) -> Self {
+        let conf_ver = generation * GENERATION_STRIDE + offset;
+        let version = conf_ver;
+        Self { conf_ver, version }
+    }
+
+    /// The highest epoch of this epoch's generation.
+    #[must_use]
+    pub const fn end_of_generation(self) -> Self {
+        Self::in_generation(self.generation(), GENERATION_STRIDE - 1)
+    }
+}
+
+impl Region {
+    /// Whether a recovery has made this region the owner of `key`, in place of the region that
+    /// contained the key at `epoch`.
+    #[must_use]
+    pub fn supersedes(&self, epoch: RegionEpoch, key: &[u8]) -> bool {
+        self.epoch.generation() > epoch.generation() && !self.peers.is_empty() && self.contains(key)
+    }
+}
+
+/// What a surviving replica must become.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecoveryPlan {
+    /// The survivor's region when the plan was made.
+    pub source: Region,
+    /// The regions to create from its data, with their forced epochs and voters. There are several
+    /// if the survivor has missed a split.
+    pub regions: Vec<Region>,
+}
+
+/// The state from which a survivor starts a new generation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecoveredState {
+    pub plan: RecoveryPlan,
+    /// The survivor's applied index before the recovery.
+    pub applied: LogIndex,
+    /// The writes after `applied` that the recovery executed, in log order.
+    pub forced: Vec<(LogPosition, Request)>,
+    /// The last executed operation of each session.
+    pub sessions: Vec<(ClientId, u64)>,
+    /// The recovered key-value pairs.
+    pub data: Vec<Change>,
+}
+
+/// Lost quorums and past recoveries.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct RecoveryFrame {
+    /// The regions whose running stores cannot form a quorum.
+    pub outages: Vec<Outage>,
+    /// The stores whose disks are corrupt.
+    pub corrupt: Vec<StoreId>,
+    /// Each store that is down, with each region that can never form a quorum without its disk.
+    pub critical: Vec<(StoreId, RegionId)>,
+    /// The most recent recoveries since the cluster was opened, oldest first.
+    pub reports: Vec<RecoveryReport>,
+}
+
+/// A region without a quorum.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Outage {
+    pub region: RegionId,
+    /// Whether restarting stores cannot restore the quorum.
+    pub is_permanent: bool,
+    /// The voters that prevent a quorum: those without a usable disk if the outage is permanent,
+    /// and otherwise those that are not running.
+    pub missing: Vec<StoreId>,
+    /// The running replica with the most up-to-date log, if any.
+    pub survivor: Option<StoreId>,
+}
+
+/// The consequences of one recovery.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct RecoveryReport {
+    /// The recovered regions with their forced epochs and voters.
+    pub regions: Vec<Region>,
+    pub survivor: StoreId,
+    /// Acknowledged writes that the recovered regions lack, including those that old replicas
+    /// acknowledged after the recovery.
+    pub lost: Writes,
+    /// Writes that were never acknowledged, and that the recovery committed.
+    pub committed: Writes,
+    /// Whether the history of the survivor's log is known. If not, `lost` may be incomplete and
+    /// `committed` may include acknowledged writes.
+    pub is_exact: bool,
+    /// The stores that still have a replica from before the recovery.
+    pub stale: Vec<StoreId>,
+    /// The stores that have destroyed such a replica.
+    pub tombstoned: Vec<StoreId>,
+    /// The leader of a second quorum that the old replicas have formed (split brain), if any.
+    pub rival: Option<StoreId>,
+}
+
+/// A number of writes, and the most recent of them.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Writes {
+    pub count: u64,
+    /// Oldest first.
+    pub listed: Vec<Request>,
+}
