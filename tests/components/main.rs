@@ -20,6 +20,7 @@ mod memo;
 mod message_menu;
 mod network;
 mod operations;
+mod recovery;
 mod regions;
 mod report;
 mod stage;

@@ -104,6 +104,10 @@ pub enum DisabledReason {
     Clogged,
     /// The message was already duplicated, and both copies are still in flight.
     AlreadyDuplicated,
+    /// Every region has a quorum of running stores.
+    HasQuorum,
+    /// No running store has the data of a region that lost its quorum.
+    NoSurvivor,
 }
 
 impl DisabledReason {
@@ -136,6 +140,8 @@ impl DisabledReason {
             Self::SchedulerCut => "why-scheduler-cut",
             Self::NoLeader => "why-no-leader",
             Self::NoQuorum => "why-no-quorum",
+            Self::HasQuorum => "why-has-quorum",
+            Self::NoSurvivor => "why-no-survivor",
             Self::EnoughReplicas => "why-enough-replicas",
             Self::NoPeer => "why-no-peer",
             Self::PeerPending => "why-peer-pending",

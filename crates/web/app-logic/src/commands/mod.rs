@@ -12,6 +12,7 @@ mod merge;
 mod message;
 mod network;
 mod page;
+mod recovery;
 mod region;
 #[cfg(test)]
 mod region_tests;
@@ -34,7 +35,7 @@ use types::{
 
 pub use self::{
     cluster::*, disabled_reason::DisabledReason, link::*, merge::*, message::*, network::*,
-    page::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
+    page::*, recovery::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
 };
 use crate::{
     motion::MessageKey,
@@ -373,13 +374,15 @@ impl State {
             None => (definition.id, definition.icon, definition.label),
         };
         let result = self.msg_if_enabled(definition, target);
+        let warning = self.quorum_warning(command).map(|_| QUORUM_WARNING);
+        let question = warning.or(definition.question);
         CommandView {
             id,
             icon,
             label,
             shortcut: definition.shortcut,
-            question: definition.question,
-            availability: match definition.question {
+            question,
+            availability: match question {
                 Some(_) => result.map(|_| Msg::Open(Overlay::Confirm(command))),
                 None => result,
             },

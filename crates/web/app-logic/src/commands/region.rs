@@ -28,6 +28,7 @@ pub static REGION_COMMANDS: &[&Definition] = &[
     &super::MERGE,
     &COMPACT,
     &CANCEL_OPERATOR,
+    &super::RECOVER,
 ];
 /// The commands for a store that has a peer of the region, most common first.
 pub static PEER_COMMANDS: &[&StoreCommand] =

@@ -55,6 +55,11 @@ impl State {
         if !self.has_quorum(&self.stores()) {
             return Err(DisabledReason::NoQuorum);
         }
+        // The region could neither complete nor revert a change to voters that cannot start.
+        let corrupt = self.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
+        if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
+            return Err(DisabledReason::VotersGone);
+        }
         let remaining: Vec<StoreId> = old
             .into_iter()
             .filter(|store| chosen.contains(store))

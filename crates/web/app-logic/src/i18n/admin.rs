@@ -26,6 +26,7 @@ pub(super) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> 
         AdminCommand::CompactLog { keep } => {
             store_message("done-compact", store).with("keep", keep.to_string())
         }
+        AdminCommand::Recover(_) => store_message("done-force-config", store),
         AdminCommand::Campaign => store_message("done-campaign", store),
         AdminCommand::ForgetLeader => store_message("done-forget-leader", store),
         AdminCommand::Step(step) => self::describe_operator_step(step, store),
@@ -129,6 +130,7 @@ fn describe_error(error: AdminError) -> Message {
         AdminError::BadSplitKey => Message::new("admin-bad-split-key"),
         AdminError::TooFewKeys => Message::new("admin-too-few-keys"),
         AdminError::NothingToCompact => Message::new("admin-nothing-to-compact"),
+        AdminError::SurvivorChanged(store) => store_message("admin-survivor-changed", store),
         AdminError::NoOperator => Message::new("admin-no-operator"),
         AdminError::Unsupported => Message::new("admin-unsupported"),
         AdminError::RegionChanged => Message::new("admin-region-changed"),

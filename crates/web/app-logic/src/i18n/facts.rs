@@ -87,6 +87,7 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
+        FactBody::Recovering(_) => Message::new("fact-recovering"),
         FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
         FactBody::Merged { target } => {
             Message::new("fact-merged").with("target", target.to_string())
@@ -111,6 +112,7 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
         RegionChange::PrepareMerge => "fact-region-prepare-merge",
         RegionChange::CommitMerge => "fact-region-commit-merge",
         RegionChange::RollbackMerge => "fact-region-rollback-merge",
+        RegionChange::Recovery => "fact-region-recovery",
     };
     let stores: Vec<String> = region
         .peers

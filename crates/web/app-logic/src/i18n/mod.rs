@@ -5,6 +5,7 @@ pub mod facts;
 pub mod format;
 pub mod injected_bugs;
 pub mod report;
+pub mod recovery;
 mod situations;
 pub mod variants;
 pub mod verdicts;

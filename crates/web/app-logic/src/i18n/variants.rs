@@ -15,6 +15,7 @@ use types::{
     view::SnapshotState,
 };
 
+use super::recovery::region_message;
 use crate::{
     commands,
     i18n::{
@@ -248,6 +249,9 @@ pub fn describe_misuse(misuse: &Misuse) -> Message {
         Misuse::OwnServers => Message::new("misuse-own-servers"),
         Misuse::RunEnded => Message::new("misuse-run-ended"),
         Misuse::FixedMembership => Message::new("misuse-fixed-membership"),
+        Misuse::HasQuorum { region } => region_message("misuse-has-quorum", *region),
+        Misuse::NoSurvivor { region } => region_message("misuse-no-survivor", *region),
+        Misuse::Recovering { region } => region_message("misuse-recovering", *region),
         Misuse::NamesNewIds => Message::new("misuse-names-new-ids"),
         Misuse::BadVoters => Message::new("misuse-bad-voters"),
         Misuse::UnderLease { name } => {
@@ -588,6 +592,7 @@ pub fn describe_action(action: &Action) -> Message {
             Message::new("done-start-workload").with("rate", workload.per_second.to_string())
         }
         Action::AddStore => Message::new("done-add-store"),
+        Action::Recover { region } => region_message("done-recover", *region),
         Action::ForgetRoutes => Message::new("done-forget-routes"),
         Action::Rule { store, name: None } => store_message("done-rule-correct", *store),
         Action::Rule {

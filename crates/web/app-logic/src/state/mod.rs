@@ -600,6 +600,7 @@ pub(crate) mod tests {
             admin: Vec::new(),
             arrived: Vec::new(),
             checks: types::verdict::Checks::default(),
+            recovery: types::recovery::RecoveryFrame::default(),
         }
     }
 }

@@ -22,6 +22,8 @@ pub struct Findings {
     pub why: Option<Why>,
     /// The verdict whose details are open, if any.
     pub verdict: Option<Verdict>,
+    /// The recovery reports that the user has dismissed. They reappear when they change.
+    pub dismissed_reports: Vec<types::recovery::RecoveryReport>,
 }
 
 /// The selection and the arrangement of the stores on the stage.

@@ -31,6 +31,8 @@ pub enum PageMsg {
     Projector(bool),
     /// Dismisses the notice with this number.
     Dismiss(u64),
+    /// Dismisses the reports of past recoveries.
+    DismissRecovery,
 }
 
 impl State {
@@ -63,6 +65,10 @@ impl State {
             PageMsg::Projector(on) => {
                 self.appearance.projector = on;
                 return vec![Effect::Projector(on)];
+            }
+            PageMsg::DismissRecovery => {
+                let reports = self.frame.as_ref().map(|it| it.recovery.reports.clone());
+                self.findings.dismissed_reports = reports.unwrap_or_default();
             }
             PageMsg::Dismiss(number) => self.notices.retain(|notice| notice.number != number),
         }

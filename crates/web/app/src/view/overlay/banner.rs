@@ -10,6 +10,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
+        Message,
         format::{MAX_MESSAGE_CHARS, elide_middle, format_seconds},
         variants, verdicts,
     },
@@ -38,6 +39,10 @@ pub fn render_banner(cx: ViewContext<'_>) -> Html {
     }
     if let Some(warning) = cx.state.election_warning() {
         return render_no_leader_banner(cx, warning);
+    }
+    // A full browser storage is more urgent, because it also blocks a recovery.
+    if let Some(banner) = render_recovery_banner(cx).filter(|_| cx.state.storage.full.is_none()) {
+        return banner;
     }
     let reason = match &cx.state.storage.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
@@ -121,6 +126,37 @@ fn render_violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
             { button(cx, "btn sm", "banner-go-on", "", "verdict-go-on", TimeMsg::PlayOrPause) }
         </div>
     }
+}
+
+/// Renders the region that has lost its quorum, and the consequences of past recoveries.
+fn render_recovery_banner(cx: ViewContext<'_>) -> Option<Html> {
+    let (outage, reports) = (cx.state.outage_text(), cx.state.recovery_texts());
+    let paragraph = |text: &Vec<Message>| {
+        let mut sentences = text.iter().map(|sentence| cx.format(sentence));
+        let heading = sentences.next()?;
+        Some(html! { <p><b>{ heading }</b>{ " " }{ sentences.collect::<Vec<_>>().join(" ") }</p> })
+    };
+    let button = match (outage.is_empty(), reports.is_empty()) {
+        (true, true) => return None,
+        (true, false) => button(
+            cx,
+            "btn sm",
+            "recovery-close",
+            "",
+            "close",
+            PageMsg::DismissRecovery,
+        ),
+        (false, _) => command_buttons::button(cx, commands::RECOVER.command()),
+    };
+    Some(html! {
+        <div class="banner warn" data-testid="banner-recovery" role="status">
+            { icon("warn") }
+            <div class="banner-text" tabindex="0">
+                { for std::iter::once(&outage).chain(&reports).filter_map(paragraph) }
+            </div>
+            { button }
+        </div>
+    })
 }
 
 /// Renders a warning that the cluster settings prevent a leader from being elected.

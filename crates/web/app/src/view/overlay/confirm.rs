@@ -17,7 +17,10 @@ pub fn render_confirmation(cx: ViewContext<'_>, command: Command) -> Html {
         true => cx.state.reset_prompt_key(),
         false => view.question.unwrap_or_default(),
     };
-    let text = cx.tr(question, [("store", store.unwrap_or_default().into())]);
+    let text = match cx.state.quorum_warning(command) {
+        Some(warning) => cx.format(&warning),
+        None => cx.tr(question, [("store", store.unwrap_or_default().into())]),
+    };
     // Strip the trailing ellipsis, which marks a command that opens a dialog.
     let label = cx.t(view.label).trim_end_matches('…').to_owned();
     let class = match command {
