@@ -236,6 +236,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
             name: Some(bug),
         } => format!("inject {bug} into {}", store_name(*store)),
         Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
+        Action::Recover { region } => format!("recover {region}"),
         Action::ForgetRoutes => "forget-routes".to_owned(),
         _ => return None,
     })

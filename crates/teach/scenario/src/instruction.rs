@@ -247,6 +247,7 @@ fn parse_verb(text: &str) -> Option<Result<Verb, String>> {
                 .and_then(|on| parse_store(via).map(|via| Verb::Change(name == "add", on, via))),
             None => Err("expected via, followed by the leader's store".to_owned()),
         },
+        "recover" => parse_region(rest).map(|region| only(Action::Recover { region })),
         "change" => parse_joint_change(rest),
         "merge" => parse_merge(rest).map(only),
         "drop" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),

@@ -6,7 +6,7 @@ use scenario::{Line, Run, Scenario, export_recording, run};
 use types::{action::Action, settings::Settings};
 
 /// Instructions for the property test to choose from.
-const INSTRUCTIONS: [&str; 48] = [
+const INSTRUCTIONS: [&str; 49] = [
     "crash S1",
     "crash S2 S3",
     "restart S1",
@@ -49,6 +49,7 @@ const INSTRUCTIONS: [&str; 48] = [
     "link S1 -> S2",
     "clog S1 -> S4",
     "forget-routes",
+    "recover R1",
     "crash-before-vote S2",
     "crash-after-append S3",
     "crash-in-snapshot S4",
