@@ -62,6 +62,13 @@ impl SoakRun {
         for known in self.scheduler_memberships() {
             all.entry(known.region.id).or_insert(known);
         }
+        self.add_wiped_generations(&mut all);
+        // Replicas from before a recovery may have split off regions that no longer count.
+        let known: Vec<Region> = all.values().map(|it| it.region.clone()).collect();
+        let is_current =
+            |old: &Region| !known.iter().any(|it| it.supersedes(old.epoch, &old.start));
+        all.retain(|_, it| is_current(&it.region));
+        in_core.retain(|_, it| is_current(&it.region));
         let merged = self.merged_regions();
         in_core.retain(|id, _| !merged.contains_key(id));
         all.retain(|id, _| !merged.contains_key(id));
@@ -80,6 +87,28 @@ impl SoakRun {
             (id, latest)
         };
         all.into_iter().map(latest).collect()
+    }
+
+    /// Adds the recovered regions that no remaining disk knows of. Only a lost disk excuses that,
+    /// so only the peers on lost disks are listed as voters.
+    fn add_wiped_generations(&self, all: &mut Memberships) {
+        let scheduled = self.scheduler_memberships();
+        let reports = self.sim.conductor().recovery_reports();
+        let forced = reports.flat_map(|report| &report.regions);
+        for region in scheduled.iter().map(|it| &it.region).chain(forced) {
+            let generation = region.epoch.generation();
+            if all
+                .get(&region.id)
+                .is_none_or(|it| it.region.epoch.generation() < generation)
+            {
+                let lost = region
+                    .peers
+                    .iter()
+                    .filter(|it| self.plan.lost_disks.contains(&it.store));
+                let members = ConfState::from_voters(lost.map(|it| it.id).collect());
+                insert_membership_if_newer(all, region, &members);
+            }
+        }
     }
 
     /// Finds the unavailable regions. To elect a leader, a region needs a quorum in the

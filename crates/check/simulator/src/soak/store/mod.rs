@@ -10,6 +10,7 @@ mod operator;
 mod plan;
 mod progress;
 mod reason;
+mod recovery;
 mod regions;
 mod settle;
 mod shrink;
@@ -100,6 +101,7 @@ struct SoakRun {
     client_history: cluster::History,
     message_faults: MessageFaults,
     operator: Operator,
+    recoveries: recovery::Recoveries,
     /// Number of times each kind of fault took effect during the fault phase, or `None` until that
     /// phase has ended.
     effective_faults: Option<BTreeMap<FaultKind, u64>>,
@@ -131,6 +133,7 @@ impl SoakRun {
         let mut soak_run = Self {
             message_faults,
             operator,
+            recoveries: recovery::Recoveries::new(seed),
             plan,
             sim,
             checker,
@@ -178,7 +181,7 @@ impl SoakRun {
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.count_replaced_stores();
         self.heal();
-        if self.is_multi_region() {
+        if self.is_multi_region() || self.plan.recovers {
             self.wait_for_all_regions()
         } else {
             self.wait_for_convergence()
@@ -236,6 +239,9 @@ impl SoakRun {
     fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         self.metrics.record(&observed);
+        if self.plan.recovers {
+            self.recoveries.record(&observed);
+        }
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut active_stores: Vec<StoreId> =
             observed.iter().map(|observed| observed.store).collect();
@@ -309,6 +315,7 @@ impl SoakRun {
             let is_bare = core == stores / 2 + 1;
             report.add_event_count(RareEvent::BareQuorum, u64::from(is_bare));
         }
+        self.add_recovery_counts(report);
         report.run_hash = self.sim.conductor().run_hash();
     }
 
@@ -366,6 +373,7 @@ impl SoakRun {
 
     /// Checks that the client history is linearizable (R16).
     fn check_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
+        self.check_recovery_reports()?;
         let invalid = |error: String| Reason::History {
             region: None,
             what: format!("invalid history: {error}"),

@@ -60,6 +60,7 @@ impl SoakRun {
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
         for poll in 0.. {
             self.advance_one_poll()?;
+            self.recover_all();
             let latest = self.latest_regions();
             self.attempt_final_writes(&latest, &mut writes, poll);
             match self.check_cluster_converged(&latest, &writes) {
@@ -174,7 +175,10 @@ impl SoakRun {
             result.map_err(Reason::Violation)?;
         }
         self.check_region_layout(latest)?;
-        self.check_scheduler_up_to_date(latest)
+        match self.is_multi_region() {
+            true => self.check_scheduler_up_to_date(latest),
+            false => Ok(()),
+        }
     }
 
     /// Checks that every peer belongs to its region (M12) and that the regions cover all keys

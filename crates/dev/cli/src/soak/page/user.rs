@@ -80,6 +80,7 @@ impl User {
             5..=7 => self.submit_client_command(session),
             8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
+            15 | 16 => self.recover_region(session),
             _ => self.click_random_command(session),
         }
     }
@@ -184,6 +185,16 @@ impl User {
             self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW])
                 .on(store),
         );
+    }
+
+    /// Runs an unsafe recovery if the page offers one. Otherwise crashes some stores, so that a
+    /// later step may find a region without a quorum.
+    fn recover_region(&mut self, session: &mut Session) {
+        if !session.click(commands::RECOVER.command()) {
+            for store in self.random_stores(session) {
+                session.click(commands::CRASH.on(store));
+            }
+        }
     }
 
     fn partition_network(&mut self, session: &mut Session) {
