@@ -229,13 +229,13 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         if let Observation::Request(request) = observation
-            && let Some(group) = self.groups.get(&request.region)
+            && let Some(group) = self.group_on(store, request.region)
         {
-            self.follower_reads
-                .on_request(store, request, group.commit_index());
+            let commit = group.commit_index();
+            self.follower_reads.on_request(store, request, commit);
         } else if let Observation::Reply(reply) = observation
             && let Some(read) = self.follower_reads.take_served(reply)
-            && let Some(group) = self.groups.get(&read.region)
+            && let Some(group) = self.group_on(store, read.region)
             && let Some(Err(failure)) = group.replica(store).map(|it| read.check_applied(it))
         {
             return Err(build_violation(read.region, group, moment, store, failure));

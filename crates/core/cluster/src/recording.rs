@@ -33,7 +33,7 @@ mod link;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 15 + cfg!(feature = "next-engine") as u32;
+pub const ENGINE_VERSION: u32 = 16 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording format.
 pub const RECORDING_VERSION: u16 = 6;
 /// The maximum size of a chunk's payload, in bytes.

@@ -9,8 +9,8 @@ use crate::{
     id::{ClientId, PeerId, RegionId, StoreId},
     merge::{Merge, MergeMessage},
     raft::{ConfChange, LogIndex, LogPosition, Message, MessageKind, Term},
-    replica_read::{Consistency, NotReady},
     recovery::RecoveryPlan,
+    replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
 };
 

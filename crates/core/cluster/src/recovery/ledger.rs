@@ -9,7 +9,8 @@ use types::{
     recovery::{RecoveredState, Writes},
     sorted::SortedMap,
     store::{
-        ColumnFamily, Command, CommandResult, RegionEpoch, Reply, ReplyError, Request, RequestId,
+        Change, ColumnFamily, Command, CommandResult, RegionEpoch, Reply, ReplyError, Request,
+        RequestId,
     },
 };
 
@@ -122,7 +123,7 @@ fn value_bytes(command: &Command) -> usize {
     match command {
         Command::Put { value, .. } | Command::Append { value, .. } => value.len(),
         Command::CompareAndSet { new, .. } => new.len(),
-        Command::Batch { changes } => changes.iter().map(|it| it.size_bytes()).sum(),
+        Command::Batch { changes } => changes.iter().map(Change::size_bytes).sum(),
         _ => 0,
     }
 }
@@ -223,12 +224,14 @@ impl Ledger {
         }
     }
 
-    /// Compares the tracked writes with the recovered state, and removes the lost ones.
-    pub(super) fn assess(&mut self, state: &RecoveredState) -> Damage {
-        let source = &state.plan.source;
-        let is_recovered = |key: &[u8]| state.plan.regions.iter().any(|it| it.contains(key));
-        let mut forced: Vec<_> = state.forced.iter().collect();
-        let mut lost = Writes::default();
+    /// Removes the runs of the recovered regions, and returns how many of their writes are lost.
+    /// Their other writes are removed from `forced`, because they were acknowledged.
+    fn take_lost_runs(
+        &mut self,
+        state: &RecoveredState,
+        forced: &mut Vec<&(LogPosition, Request)>,
+    ) -> u64 {
+        let mut lost = 0;
         let is_replaced = |run: &Run| {
             state
                 .plan
@@ -242,12 +245,24 @@ impl Ledger {
                 .filter(|at| !was_applied(state, run.epoch, Some(*at)))
             {
                 let found = forced.iter().position(|(it, _)| *it == at);
-                match found.filter(|_| run.epoch.version == source.epoch.version) {
+                match found.filter(|_| run.epoch.version == state.plan.source.epoch.version) {
                     Some(found) => drop(forced.remove(found)),
-                    None => lost.count += 1,
+                    None => lost += 1,
                 }
             }
         }
+        lost
+    }
+
+    /// Compares the tracked writes with the recovered state, and removes the lost ones.
+    pub(super) fn assess(&mut self, state: &RecoveredState) -> Damage {
+        let source = &state.plan.source;
+        let is_recovered = |key: &[u8]| state.plan.regions.iter().any(|it| it.contains(key));
+        let mut forced: Vec<_> = state.forced.iter().collect();
+        let mut lost = Writes {
+            count: self.take_lost_runs(state, &mut forced),
+            listed: Vec::new(),
+        };
         // A run has no keys, so it cannot be divided between the halves of a missed split.
         let is_whole = state
             .plan

@@ -12,9 +12,9 @@
 mod admin;
 mod hibernate;
 mod lifecycle;
-mod replica_read;
 mod merge;
 mod recovery;
+mod replica_read;
 mod route;
 mod transfer;
 mod write;

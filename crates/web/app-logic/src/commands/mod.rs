@@ -35,7 +35,8 @@ use types::{
 
 pub use self::{
     cluster::*, disabled_reason::DisabledReason, link::*, merge::*, message::*, network::*,
-    page::*, recovery::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*, workload::*,
+    page::*, recovery::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*,
+    workload::*,
 };
 use crate::{
     motion::MessageKey,

@@ -161,7 +161,7 @@ impl Report {
             let peers = entry.region.peers.iter();
             let peers = peers.filter(|peer| !entry.learners.contains(&peer.id));
             let mut stores: Vec<StoreId> = peers.map(|peer| peer.store).collect();
-            stores.sort_unstable();
+            types::sort::ascending(&mut stores);
             let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
             names.join(" ")
         };

@@ -72,10 +72,9 @@ pub(super) enum LastingFault {
 impl Plan {
     pub(super) fn generate(seed: u64, profile: Profile) -> Self {
         let has_many_regions = profile == Profile::MultiRaft;
-        let purpose = if has_many_regions {
-            "multiraft"
-        } else {
-            "soak"
+        let purpose = match has_many_regions {
+            true => "multiraft",
+            false => "soak",
         };
         let mut rng = Rng::new(&(purpose, seed));
         let mut settings = random_settings(seed, &mut rng);

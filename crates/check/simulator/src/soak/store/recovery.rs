@@ -10,7 +10,7 @@ use types::{
     id::{ClientId, StoreId},
     raft::LogIndex,
     recovery::{RecoveredState, RecoveryReport},
-    store::{AdminCommand, ColumnFamily, Command, Request, RequestId},
+    store::{AdminCommand, ColumnFamily, Command, CommandResult, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
     view::FactBody,
 };
@@ -137,7 +137,7 @@ impl Recoveries {
                     self.attempts.insert(attempt.request.id, attempt);
                 }
                 HostEvent::Reply(reply)
-                    if reply.result.as_ref().is_ok_and(|it| it.has_written()) =>
+                    if reply.result.as_ref().is_ok_and(CommandResult::has_written) =>
                 {
                     self.attempts
                         .entry(reply.id)
