@@ -13,13 +13,21 @@ type holder struct {
 	wasSeen        bool   // it also held the mutex at the previous check
 }
 
+// trace reports that the goroutine holds a mutex of the server, if the call site is known.
+func (h *holder) trace(server int) {
+	if h.line != "" {
+		line := newLine().addInt("holds", server).addInt("goroutine", int(h.goroutine))
+		line.addText("at", h.line).addText("in", h.function).write()
+	}
+}
+
 // lastLockedMutex is the most recently locked mutex. LockedAt clears it after recording the
 // location.
 var lastLockedMutex *MutexHook
 
 // Locked is called after a mutex is locked.
 func (m *MutexHook) Locked() {
-	m.IsHeld = true
+	m.IsHeld, m.stall = true, stall{}
 	if goroutineID != nil {
 		m.holder, lastLockedMutex = holder{goroutine: goroutineID()}, m
 	}
@@ -45,9 +53,8 @@ func watchLockHolders() {
 		defer kitLock.Unlock()
 		for _, s := range running {
 			for _, m := range s.mutexes {
-				if h := &m.holder; m.IsHeld && h.wasSeen && h.line != "" {
-					line := newLine().addInt("holds", s.id).addInt("goroutine", int(h.goroutine))
-					line.addText("at", h.line).addText("in", h.function).write()
+				if m.IsHeld && m.holder.wasSeen {
+					m.holder.trace(s.id)
 				}
 				m.holder.wasSeen = true
 			}

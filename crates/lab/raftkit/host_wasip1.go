@@ -38,7 +38,9 @@ func startTests() { go runTests() }
 //
 //go:wasmexport raftkit_step
 func stepVirtualTime(microseconds int32) {
-	time.Sleep(time.Duration(microseconds) * time.Microsecond)
+	step := time.Duration(microseconds) * time.Microsecond
+	time.Sleep(step)
+	checkDeadlocks(step)
 }
 
 // maxCommandBytes is the maximum number of command bytes read at once.

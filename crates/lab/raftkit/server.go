@@ -30,6 +30,7 @@ type Server struct {
 	links             []*link // one per server
 	snapshot          int     // the index of the service's last snapshot, or 0
 	delivered         int     // the last index that the service received from the apply channel
+	applier           uint64  // the goroutine that last received from the apply channel, or 0
 	isDirty           bool    // an assignment has run since the state was last read
 	tookFirstSnapshot bool    // it took the first snapshot of the run
 
@@ -198,6 +199,7 @@ type MutexHook struct {
 	server      *Server
 	IsHeld      bool
 	holder      holder
+	stall       stall
 	assignments int // the number of the server's assignments made while it was held
 }
 
@@ -348,6 +350,9 @@ func traceApplyMsg(applyCh, message any) bool {
 		return false
 	}
 	s.delivered = max(s.delivered, applyMsgIndex(message))
+	if goroutineID != nil {
+		s.applier = goroutineID()
+	}
 	s.traceStateIfUnlocked()
 	newLine().addInt("apply", s.id).addInt("life", s.incarnation).addValue("is", message).write()
 	return true

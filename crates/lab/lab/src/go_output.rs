@@ -123,6 +123,8 @@ const RESPONSE_READERS: [&str; 2] = ["CF(", "Scan("];
 const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 /// Error from TinyKV's mock scheduler when `ConfVer` increased by one but the peers are unchanged.
 const UNMATCHED_VERSION_ERROR: &str = "unmatched version";
+/// The panic with which raftkit ends a run in which a server can never release its lock.
+const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadlocked";
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED_MARKER: &str = " [recovered";
 
@@ -145,6 +147,8 @@ pub(crate) struct GoOutput {
     function: String,
     /// Whether this goroutine has waited for a minute or more.
     is_long_wait: bool,
+    /// Whether raftkit has ended the run early, so that no goroutine has waited for a minute.
+    is_deadlocked: bool,
     /// ID of the current goroutine.
     id: u64,
     pub(crate) holders: Holders,
@@ -165,6 +169,7 @@ impl GoOutput {
         let message = ["panic: ", "fatal error: "];
         if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
             let message = message.split(RECOVERED_MARKER).next().unwrap_or_default();
+            self.is_deadlocked = message == DEADLOCK_MESSAGE;
             self.crash = Some(match message {
                 _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
                 _ if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) => {
@@ -212,7 +217,8 @@ impl GoOutput {
             let (state, time) = state.map_or(("", ""), |(state, _)| {
                 state.split_once(", ").unwrap_or((state, ""))
             });
-            self.is_long_wait = time.contains("minutes");
+            self.is_long_wait =
+                time.contains("minutes") || self.is_deadlocked && is_lock_state(state);
             let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
             self.state = (!is_short_lock_wait).then(|| state.to_owned());
             self.place = None;
@@ -553,6 +559,10 @@ mod tests {
             panic!("expected a timeout")
         };
         assert_eq!(waiting.len(), 1, "short lock waits should be ignored");
+        let early = short_wait.replace("test timed out after 5m0s", DEADLOCK_MESSAGE);
+        let crash = parse_output(&early).into_crash(0);
+        assert!(matches!(crash, Some(Crash::Timeout(all)) if all.len() == 3));
+        assert!(include_str!("../../raftkit/deadlock.go").contains(DEADLOCK_MESSAGE));
     }
 
     #[test]

@@ -65,6 +65,7 @@ func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 func lock(hook *raftkit.MutexHook, mutex Locker) {
 	if !hook.ShouldSkip() {
 		raftkit.MaybeYield()
+		hook.BeforeLock()
 		mutex.Lock()
 		hook.Locked()
 	}

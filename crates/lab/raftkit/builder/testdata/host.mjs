@@ -168,7 +168,9 @@ try {
   }
   for (;;) exports.raftkit_step(100_000);
 } catch (error) {
-  if (!(error instanceof Exit)) throw error;
-  process.exitCode = error.code;
+  // After printing a panic, Go exits with a trap.
+  const hasPanicked = error instanceof WebAssembly.RuntimeError && output.includes('panic: ');
+  if (!(error instanceof Exit || hasPanicked)) throw error;
+  process.exitCode = hasPanicked ? 2 : error.code;
   process.stdout.write(output + rest);
 }

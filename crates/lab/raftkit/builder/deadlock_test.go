@@ -1,0 +1,50 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// lockMistakes selects a way to block in Start with the environment variable MISTAKE.
+const lockMistakes = `switch os.Getenv("MISTAKE") {
+	case "twice":
+		rf.GetState()
+	case "apply":
+		for i := 1; i <= 2*snapshotInterval; i++ {
+			rf.applyCh <- ApplyMsg{CommandValid: true, Command: i, CommandIndex: i}
+		}
+	case "slow":
+		for end := time.Now().Add(25 * time.Second); len(rf.log) == 1 && time.Now().Before(end); {
+			rf.peers[(rf.me+1)%3].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
+		}
+	}; rf.log = append(rf.log, Entry{rf.currentTerm, command})`
+
+func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
+	root := t.TempDir()
+	copyLab(t, "mutex", root, func(path, text string) string {
+		if filepath.Base(path) != "raft.go" {
+			return text
+		}
+		return strings.NewReplacer(`"sync"`, `"sync"; "os"`,
+			"rf.log = append(rf.log, Entry{rf.currentTerm, command})", lockMistakes).Replace(text)
+	})
+	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
+		returnTextUnchanged)
+	file := buildWasmCached(t, filepath.Join(root, "mutex"))
+	const message = "panic: test timed out early"
+	for _, mistake := range []string{"twice", "apply"} {
+		trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE="+mistake)
+		holders := trace.linesWith("holds")
+		if !strings.Contains(trace.output, message) || len(holders) != 1 ||
+			holders[0]["in"] != "Start" || intField(t, holders[0], "us") > 15e6 {
+			t.Errorf("%s: %v\n%.600s", mistake, holders, trace.output)
+		}
+	}
+	// The lock is held for longer than the timeout, but each reply could have released it.
+	trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE=slow", "RAFTKIT_DELAY=100000")
+	last := trace.lines[len(trace.lines)-1]
+	if strings.Contains(trace.output, message) || intField(t, last, "us") < 25e6 {
+		t.Errorf("slow: ended at %v\n%.600s", last, trace.output)
+	}
+}

@@ -1,0 +1,108 @@
+package raftkit
+
+import (
+	"runtime"
+	"runtime/debug"
+	"strings"
+	"time"
+)
+
+// The other servers keep sending requests to a deadlocked server, so Go's own deadlock detection
+// never triggers, and blocked goroutines pile up until the test times out. The kit therefore ends
+// the run as soon as nothing can release a server's main mutex.
+
+// deadlockTimeout is how long a server must make no progress with its main mutex held.
+const deadlockTimeout = 10 * time.Second
+
+// deadlockMessage is matched by the playground, in lab/src/go_output.rs.
+const deadlockMessage = "test timed out early because a server is deadlocked"
+
+// A stall describes a period in which a mutex is held and its server makes no progress.
+type stall struct {
+	duration    time.Duration
+	delivered   int           // Server.delivered during the period
+	lastAttempt time.Duration // the duration when a goroutine last tried to lock the mutex
+}
+
+// BeforeLock is called before a goroutine tries to lock a mutex.
+func (m *MutexHook) BeforeLock() { m.stall.lastAttempt = m.stall.duration }
+
+// checkDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
+// each step of virtual time, and uses no timer, which would change the schedule of every run.
+func checkDeadlocks(elapsed time.Duration) {
+	if session != nil || goroutineID == nil {
+		return
+	}
+	for _, s := range running {
+		m := s.main
+		if m == nil || !m.IsHeld || !s.isMainKnown {
+			continue
+		}
+		if s.delivered != m.stall.delivered || s.mayReceiveReply() {
+			m.stall = stall{delivered: s.delivered}
+		} else if m.stall.duration += elapsed; m.stall.duration >= deadlockTimeout {
+			if s.isDeadlocked(goroutineStacks()) {
+				kitLock.Lock()
+				m.holder.trace(s.id)
+				debug.SetTraceback("all")
+				panic(deadlockMessage)
+			}
+			m.stall = stall{delivered: s.delivered}
+		}
+	}
+}
+
+// mayReceiveReply reports whether the server has a request in flight. A server without known links
+// uses a network that the kit cannot observe.
+func (s *Server) mayReceiveReply() bool {
+	for _, r := range calls {
+		if r.sender == s {
+			return true
+		}
+	}
+	return s.hasLateRequest || len(s.links) == 0
+}
+
+// isDeadlocked decides whether a server that has stalled for deadlockTimeout can never recover.
+func (s *Server) isDeadlocked(stacks map[uint64]string) bool {
+	// The holder may be sending to a service that is busy with something else.
+	isSending := goroutineState(stacks[s.main.holder.goroutine]) == "chan send"
+	if applier, exists := stacks[s.applier]; isSending && exists {
+		state := goroutineState(applier)
+		isIdle := (state == "chan receive" || state == "select") &&
+			!strings.Contains(applier, ").Call(")
+		if !isIdle && !isLockWait(state) {
+			return false
+		}
+	}
+	// The kit can miss a crash, and a crashed server may keep its mutex. A server is certainly
+	// running if goroutines keep arriving at its mutex, or if the test waits for a mutex.
+	for _, stack := range stacks {
+		if isLockWait(goroutineState(stack)) && strings.Contains(stack, "_test.go:") {
+			return true
+		}
+	}
+	return s.main.stall.lastAttempt > deadlockTimeout/2
+}
+
+func isLockWait(state string) bool { return strings.HasSuffix(state, "Lock") }
+
+func goroutineState(stack string) string {
+	_, state := parseGoroutineHeader([]byte(stack))
+	return state
+}
+
+// goroutineStacks returns the stack of each goroutine by ID.
+func goroutineStacks() map[uint64]string {
+	dump := make([]byte, 1<<20)
+	size := runtime.Stack(dump, true)
+	for ; size == len(dump); size = runtime.Stack(dump, true) {
+		dump = make([]byte, 4*len(dump))
+	}
+	stacks := map[uint64]string{}
+	for _, stack := range strings.Split(string(dump[:size]), "\n\n") {
+		id, _ := parseGoroutineHeader([]byte(stack))
+		stacks[uint64(id)] = stack
+	}
+	return stacks
+}
