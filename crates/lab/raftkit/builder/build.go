@@ -24,45 +24,55 @@ func buildLab(path, output string) error {
 
 // buildTestsInDir builds the tests in one directory.
 func buildTestsInDir(dir, output string) error {
-	tools, err := findToolchain(dir)
-	if err != nil {
-		return err
-	}
-	temp, err := os.MkdirTemp("", "raftkit")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(temp)
 	fmt.Fprintf(os.Stderr, "Building the tests in %s. The first build takes about a minute.\n",
 		displayPath(dir))
-	lab, err := openLab(dir, temp, tools)
+	program, tests, err := buildProgram(dir, output, func(*lab) {})
 	if err != nil {
 		return err
-	}
-	if lab.raft == "" && lab.hasAllPackages() {
-		return fmt.Errorf("the tests in %s do not use Raft: pass the directory that contains "+
-			"your raft.go, or kvraft",
-			displayPath(dir))
-	}
-	module := filepath.Join(temp, "raft.wasm")
-	if err := lab.compileWithHooks(module); err != nil {
-		return err
-	}
-	section, tests, err := lab.buildMetadataSection()
-	if err != nil {
-		return err
-	}
-	program, err := os.ReadFile(module)
-	if err != nil {
-		return err
-	}
-	program = append(program, section...)
-	if err := os.WriteFile(output, program, 0666); err != nil {
-		return fmt.Errorf("cannot write %s: %v", output, err)
 	}
 	fmt.Fprintf(os.Stderr, "%s is ready (%d tests, %.1f MB). Drop it on the page.\n",
 		output, tests, float64(len(program))/1e6)
 	return nil
+}
+
+// buildProgram writes the program with the tests in dir to output, and also returns it. It calls
+// onOpen once the lab's packages are known, before it compiles them.
+func buildProgram(dir, output string, onOpen func(*lab)) (program []byte, tests int, err error) {
+	tools, err := findToolchain(dir)
+	if err != nil {
+		return nil, 0, err
+	}
+	temp, err := os.MkdirTemp("", "raftkit")
+	if err != nil {
+		return nil, 0, err
+	}
+	defer os.RemoveAll(temp)
+	lab, err := openLab(dir, temp, tools)
+	if err != nil {
+		return nil, 0, err
+	}
+	onOpen(lab)
+	if lab.raft == "" && lab.hasAllPackages() {
+		return nil, 0, fmt.Errorf("the tests in %s do not use Raft: pass the directory that "+
+			"contains your raft.go, or kvraft", displayPath(dir))
+	}
+	module := filepath.Join(temp, "raft.wasm")
+	if err := lab.compileWithHooks(module); err != nil {
+		return nil, 0, err
+	}
+	section, tests, err := lab.buildMetadataSection()
+	if err != nil {
+		return nil, 0, err
+	}
+	program, err = os.ReadFile(module)
+	if err != nil {
+		return nil, 0, err
+	}
+	program = append(program, section...)
+	if err := os.WriteFile(output, program, 0666); err != nil {
+		return nil, 0, fmt.Errorf("cannot write %s: %v", output, err)
+	}
+	return program, tests, nil
 }
 
 // compileWithHooks builds the tests with all hooks. If a hook does not compile, the build is

@@ -24,7 +24,8 @@ type metadata struct {
 	Dir         string            `json:"folder"`
 	Course      string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
 	Tests       []string          `json:"tests"`
-	Interactive bool              `json:"hand,omitempty"` // whether interactive mode is available
+	Interactive bool              `json:"hand,omitempty"`     // whether interactive mode is available
+	Skeleton    []string          `json:"skeleton,omitempty"` // see skeletonParts
 	Files       map[string]string `json:"files"`
 }
 
@@ -60,6 +61,7 @@ func (l *lab) buildMetadataSection() (section []byte, tests int, err error) {
 		}
 		d.Files[l.displayName(path)] = normalizeNewlines(string(text))
 	}
+	d.Skeleton = d.skeletonParts(l.isServiceLab())
 	text, err := json.Marshal(d)
 	return encodeCustomSection(sectionName, text), len(d.Tests), err
 }

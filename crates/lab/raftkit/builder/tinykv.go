@@ -45,15 +45,10 @@ func hasSubdir(parent, path string) bool {
 
 // buildTinyKV builds both programs, or only one if path is inside the raft or kv directory.
 func buildTinyKV(module, path, output string) error {
-	below, err := filepath.EvalSymlinks(path)
-	if err == nil {
-		below, err = filepath.Abs(below)
-	}
+	part, err := tinyKVPart(module, path)
 	if err != nil {
 		return err
 	}
-	below = strings.TrimPrefix(filepath.ToSlash(strings.TrimPrefix(below, module)), "/")
-	part := strings.SplitN(below, "/", 2)[0]
 	if part != "kv" {
 		dir := filepath.Join(module, raftTestPackage)
 		if err := buildTestsInDir(dir, output); err != nil || part == raftTestPackage {
@@ -64,6 +59,16 @@ func buildTinyKV(module, path, output string) error {
 		output = filepath.Join(filepath.Dir(output), storeOutputFile)
 	}
 	return buildTestsInDir(filepath.Join(module, filepath.FromSlash(storeTestPackage)), output)
+}
+
+// tinyKVPart returns the top-level directory of the module that contains path, or "" for its root.
+func tinyKVPart(module, path string) (string, error) {
+	below, err := filepath.EvalSymlinks(path)
+	if err == nil {
+		below, err = filepath.Abs(below)
+	}
+	below = strings.TrimPrefix(filepath.ToSlash(strings.TrimPrefix(below, module)), "/")
+	return strings.SplitN(below, "/", 2)[0], err
 }
 
 // isStudentPackage reports whether a TinyKV package is one that the student implements.
