@@ -11,6 +11,9 @@ self.fetchFile = (url) =>
     return (await import("./embed.frame.js")).fetchThroughPage(url, error);
   });
 
+// If the page is already open, pasting the link from `raftkit.go -watch` changes only the fragment.
+addEventListener("hashchange", () => location.hash.startsWith("#kit=") && location.reload());
+
 const root = document.documentElement;
 const loadVersions = () => import("./versions.js").catch(console.warn);
 // Opens a recording in the engine version that recorded it. The Rust code also calls this.

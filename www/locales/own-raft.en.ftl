@@ -11,6 +11,7 @@ start-copy = Copy
 start-copied = Copied
 start-run-more = This writes `raft.wasm` and does not modify your code. For the key/value lab, use `./kvraft` instead.
 start-run-tinykv = TinyKV: `go run raftkit.go .` also writes `store.wasm`, for 2B, 2C and 3B.
+start-run-watch = To rebuild on every save, run `go run raftkit.go -watch ./raft` and open the link that it prints.
 start-bring = Open the file here
 start-choose = Choose the .wasm file
 start-drop = or drop it anywhere on this page
@@ -43,6 +44,25 @@ refused-import = The file imports `{ $name }`. Programs built with the kit may o
 no-worker = Your program cannot run in this browser
 no-worker-more = The browser could not start a worker: { $reason }
 
+# Automatic rebuilds
+
+kit-missing = raftkit.go could not be downloaded
+kit-missing-more = Check your connection and try again.
+kit-connecting = Connecting to the kit
+kit-building = Building your code
+kit-ready = Save a file to rebuild and retest.
+kit-failed = Build failed
+kit-offline = Not connected to the kit
+kit-offline-more = Run the `-watch` command again, and this page reconnects. If it is running, open the link that it printed, and allow this site to access your local network.
+
+# Choosing tests
+
+select-label = Tests to run
+select-started = Parts you have started
+select-all = All tests
+select-part = Part { $part }
+select-skipped = Skipping { $parts }, where the code is still the skeleton.
+
 # All tests
 
 tests-label = Test results
@@ -51,6 +71,7 @@ tests-bugs = { $count ->
     [one] 1 bug found
    *[other] { $count } bugs found
 }
+tests-all-skipped = No part to test yet
 tests-none-yet = No bugs yet
 tests-none = { $count ->
     [one] No bugs in 1 schedule
@@ -121,6 +142,7 @@ part-passes = { $count ->
     [one] passes
    *[other] all { $count } pass
 }
+part-passes-partly = { $count } of { $all } passed
 part-fails = { $count ->
     [one] 1 of { $all } shows a bug
    *[other] { $count } of { $all } show a bug
@@ -138,6 +160,7 @@ test-breaks = { $count ->
     [one] 1 breaks a rule
    *[other] { $count } break a rule
 }
+test-skipped = skipped
 test-waits = not run yet
 load = Load a new build
 file-built = { $file }, built at { $time }. It stays in this browser.
@@ -151,7 +174,11 @@ earlier-gone = { $count ->
 }
 earlier-stays = still fails in { $count } of { $all } schedules
 earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
-earlier-open = waiting to be retested
+earlier-elsewhere = still fails, in other schedules
+earlier-hidden = unconfirmed: { $count } of { $all } schedules now fail with another bug
+earlier-skipped = unconfirmed: { $count } of { $all } schedules belong to skipped tests
+earlier-open = retesting: { $count } of { $all } schedules passed so far
+earlier-new = new: not seen in the previous build
 
 # One run
 

@@ -11,6 +11,7 @@ start-copy = 复制
 start-copied = 已复制
 start-run-more = 它会生成 `raft.wasm`，不改动你的代码。键值服务实验请改用 `./kvraft`。
 start-run-tinykv = TinyKV：`go run raftkit.go .` 还会生成 `store.wasm`，用于 2B、2C 和 3B。
+start-run-watch = 如需在每次保存后自动构建，请运行 `go run raftkit.go -watch ./raft`，再打开它输出的链接。
 start-bring = 在这里打开文件
 start-choose = 选择 .wasm 文件
 start-drop = 或把它拖到页面任意处
@@ -43,11 +44,31 @@ refused-import = 它导入了 `{ $name }`。工具包生成的程序只能使用
 no-worker = 你的程序无法在此浏览器中运行
 no-worker-more = 浏览器没有启动 Worker：{ $reason }
 
+# 自动构建
+
+kit-missing = 无法下载 raftkit.go
+kit-missing-more = 请检查网络连接后重试。
+kit-connecting = 正在连接工具包
+kit-building = 正在构建你的代码
+kit-ready = 保存文件后会自动重新构建并测试。
+kit-failed = 构建失败
+kit-offline = 未连接到工具包
+kit-offline-more = 再次运行 `-watch` 命令后，本页会自动重连。如果它正在运行，请打开它输出的链接，并允许本站访问本地网络。
+
+# 选择测试
+
+select-label = 要运行的测试
+select-started = 已开始实现的部分
+select-all = 全部测试
+select-part = { $part } 部分
+select-skipped = 已跳过 { $parts }：相关代码仍是框架代码。
+
 # 全部测试
 
 tests-label = 你的 Raft 的测试
 tests-first = 正在运行最初的调度
 tests-bugs = 发现 { $count } 个 bug
+tests-all-skipped = 还没有可测试的部分
 tests-none-yet = 目前没有发现 bug
 tests-none = { $count } 种调度中没有 bug
 tests-inconclusive = { $count } 个测试无结论
@@ -91,6 +112,7 @@ project-members = 成员与 Leader 变更
 project-regions = Region 与成员变更
 tinykv-files = 只涉及 Raft 的测试（2A、3A）在 `raft.wasm` 中，store 的测试（2B、2C、3B）在 `store.wasm` 中。断电测试不属于课程，其他测试都通过后才运行。项目 1、3C 和 4 不做搜索：它们的测试每次运行都一样。
 part-passes = { $count } 个全部通过
+part-passes-partly = { $all } 个中 { $count } 个通过
 part-fails = { $all } 个中 { $count } 个有 bug
 part-inconclusive = { $all } 个中 { $count } 个无结论
 part-not-run = { $all } 个中 { $count } 个尚未运行
@@ -99,6 +121,7 @@ test-passes-partly = 通过，{ $count } 次无结论
 test-inconclusive = 无结论
 test-fails = { $count } 次失败
 test-breaks = { $count } 次违反规则
+test-skipped = 已跳过
 test-waits = 尚未运行
 load = 载入新的构建
 file-built = { $file }，构建于 { $time }。它只留在此浏览器中。
@@ -109,7 +132,11 @@ earlier-title = 与上一次构建相比
 earlier-gone = 已修复：曾经出错的 { $count } 种调度全部通过
 earlier-stays = { $all } 种调度中仍有 { $count } 种失败
 earlier-inconclusive = 无结论：{ $all } 种调度中有 { $count } 种既未通过，也未暴露 bug
-earlier-open = 先运行曾经出错的调度
+earlier-elsewhere = 仍然失败，出现在其他调度中
+earlier-hidden = 未确认：{ $all } 种调度中有 { $count } 种现在因其他 bug 失败
+earlier-skipped = 未确认：{ $all } 种调度中有 { $count } 种属于已跳过的测试
+earlier-open = 正在重测：{ $all } 种调度中已通过 { $count } 种
+earlier-new = 新增：上一次构建中未出现
 
 # 一次运行
 

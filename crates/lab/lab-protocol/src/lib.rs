@@ -27,6 +27,13 @@ pub enum ToLab {
     /// A request about the displayed run. The first field is the run's ID ([`Watch::run`]). The
     /// worker ignores the request if that run has been closed.
     Stage(u32, StageRequest),
+    /// The first request to a new worker. Both fields are untrusted, and empty if they are unset.
+    Restore {
+        /// The URL fragment of the link that `raftkit.go -watch` prints.
+        kit_link: String,
+        /// The text of the latest [`FromLab::Remember`].
+        choices: String,
+    },
 }
 
 /// A request about the run that is shown on the stage (the cluster diagram).
@@ -73,6 +80,10 @@ pub enum Command {
     Unfold(Fold),
     /// Scrolls the selected store's database view, so that rendering starts at this row index.
     Scroll(u32),
+    /// Runs the tests that this element of [`view::Selection::options`] stands for.
+    Select(usize),
+    /// Saves `raftkit.go` as a download.
+    DownloadKit,
 }
 
 /// What a *Why?* question is about.
@@ -107,6 +118,8 @@ pub enum FromLab {
     BackToLog,
     /// Saves `bytes` as a browser download with the file name `name`.
     Save { name: String, bytes: Vec<u8> },
+    /// Stores the user's choice of tests for [`ToLab::Restore`].
+    Remember(String),
 }
 
 /// Parameters for showing a run in the cluster diagram.

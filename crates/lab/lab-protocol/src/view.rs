@@ -28,6 +28,8 @@ pub enum FileStatus {
     Opening(String),
     /// The file could not be opened. The fields are the error message and a suggested fix.
     Failed(Text, Text),
+    /// The page is waiting for a build from the kit.
+    Waiting(Text),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -69,7 +71,8 @@ pub struct Tests {
     /// The button that stops, resumes or extends the search.
     pub control: Button,
     pub is_memory_full: bool,
-    /// The bugs of the previous build.
+    pub selection: Selection,
+    /// The bugs of earlier builds, followed by the new bugs.
     pub earlier: Vec<Status>,
     pub bugs: Vec<Bug>,
     /// The heading above the test list, which is grouped by lab part (such as 3A).
@@ -79,6 +82,16 @@ pub struct Tests {
     pub can_start_servers: bool,
     /// The name and modification time of the program file.
     pub file: Text,
+}
+
+/// The control with which the user chooses the tests to run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Selection {
+    pub options: Vec<Text>,
+    /// Index into `options`.
+    pub selected: usize,
+    /// Explains skipped parts and automatic rebuilds.
+    pub notes: Vec<Text>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! Connects the [`State`] with the [`Player`], which owns the trace, and builds the replies.
 
-use std::rc::Rc;
+use std::{collections::BTreeSet, rc::Rc};
 
 use lab_protocol::{Command, FromLab, StageRequest, ToLab, Watch};
 use protocol::{FromConductor, OtherRun, ReplayResult};
@@ -8,11 +8,13 @@ use types::{codec, id::StoreId};
 
 use crate::{
     Player, UserProgram,
-    state::State,
+    state::{Choices, State},
     update::{Effect, Event, Task},
     view::view,
 };
 
+/// The name of the kit on the site and as a download.
+pub(crate) const KIT_FILE: &str = "raftkit.go";
 /// The cluster configuration for an interactive session without a test.
 const INTERACTIVE_CLUSTER: OtherRun = OtherRun::Servers {
     servers: 5,
@@ -50,6 +52,14 @@ impl Controller {
         self.player.set_program(program);
     }
 
+    /// The indexes of the current build's tests that the search must not run.
+    #[must_use]
+    pub fn skipped_tests(&self) -> BTreeSet<u16> {
+        let program = self.state.build.as_ref().map(|build| &build.program);
+        let skipped = program.map(|it| self.state.choices.get(it).skipped_tests(it));
+        skipped.unwrap_or_default()
+    }
+
     /// Handles a request from the page and returns the browser-side task that the caller must
     /// perform, if any.
     pub fn handle_request(&mut self, request: ToLab) -> Option<Task> {
@@ -69,6 +79,7 @@ impl Controller {
             }
             ToLab::Stage(run, request) if run == self.run => self.handle_stage_request(request),
             ToLab::Stage(..) => {}
+            ToLab::Restore { choices, .. } => self.state.choices = Choices(choices),
         }
         self.flush_replies();
         None
@@ -86,6 +97,15 @@ impl Controller {
                 }
                 Effect::BackToLog => self.replies.push(FromLab::BackToLog),
                 Effect::Watch(watch, lines) => self.open_run(watch, lines),
+                Effect::SaveKit(bytes) => {
+                    let name = KIT_FILE.to_owned();
+                    self.replies.push(FromLab::Save { name, bytes });
+                }
+                Effect::Select => {
+                    let choices = self.state.choices.0.clone();
+                    self.replies.push(FromLab::Remember(choices));
+                    task = Some(Task::Select);
+                }
             }
         }
         self.flush_replies();

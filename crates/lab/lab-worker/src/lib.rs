@@ -34,5 +34,5 @@ pub use self::live::UserProgram;
 pub use self::player::Player;
 #[cfg(target_arch = "wasm32")]
 pub use self::roles::start;
-pub use self::state::{File, Search};
+pub use self::state::{File, Kit, Search};
 pub use self::update::{Event, Task};

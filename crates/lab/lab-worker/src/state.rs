@@ -1,6 +1,6 @@
 //! The state of *Run your own Raft*: the build, its search, and the open run.
 
-mod earlier;
+mod choice;
 mod parts;
 
 use std::{collections::BTreeSet, rc::Rc};
@@ -18,7 +18,7 @@ use log_check::{
 use crate::lesson::Lesson;
 
 pub(crate) use self::{
-    earlier::{BugStatus, OldBug, PreviousBuild},
+    choice::{Choice, Choices, skeleton_parts},
     parts::{Part, group_tests_by_part, short_test_name},
 };
 
@@ -40,6 +40,23 @@ pub(crate) enum Failure {
     BadRun(String, ReadRunError),
     /// The browser failed to start a worker, with this error.
     NoWorker(String),
+    /// `raftkit.go` could not be downloaded.
+    NoKit,
+}
+
+/// The state of the connection to `raftkit.go -watch`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Kit {
+    /// The kit has not responded yet.
+    Connecting,
+    /// The latest request failed.
+    Disconnected,
+    /// A build is in progress.
+    Building,
+    /// The latest build failed with this output.
+    Failed(String),
+    /// The latest build succeeded.
+    Ready,
 }
 
 /// The status of the search.
@@ -64,8 +81,6 @@ pub(crate) struct Build {
     pub program: Rc<Program>,
     /// The status of the bug search for this build.
     pub search: Search,
-    /// The results of the previous build, or `None` for the first build.
-    pub earlier: Option<PreviousBuild>,
 }
 
 /// The run that is shown.
@@ -152,8 +167,12 @@ pub(crate) struct State {
     pub servers: Option<ShownRun>,
     /// Whether the user has switched from this page to the simulated cluster.
     pub is_hidden: bool,
-    /// Whether to resume the search when the user returns to this page.
+    /// Whether to resume the search when the user returns to this page, or when a build ends
+    /// without a new program.
     pub(crate) resumes: bool,
+    /// The connection to the kit, or `None` if the page was not opened by the kit's link.
+    pub kit: Option<Kit>,
+    pub choices: Choices,
 }
 
 impl State {
@@ -219,12 +238,12 @@ impl Search {
         (spent_ms * left).checked_div(u64::from(runs) * workers)
     }
 
-    /// Whether each of the lab's own tests has run at least once. The extra test that raftkit adds
-    /// is not counted.
+    /// Whether each selected test of the lab has run at least once. The extra test that raftkit
+    /// adds is not counted.
     pub(crate) fn has_run_all_tests(&self) -> bool {
         let tests = &self.progress.tests;
         let added = self.progress.added.map(usize::from);
-        let mut others = tests.iter().enumerate();
+        let mut others = self.progress.selected_tests();
         !tests.is_empty() && others.all(|(nth, test)| test.runs() > 0 || Some(nth) == added)
     }
 

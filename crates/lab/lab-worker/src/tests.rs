@@ -1,5 +1,7 @@
 //! Tests for loading a build, searching it for bugs and showing runs, and for locale completeness.
 
+mod edit_loop;
+
 use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 
 use i18n::{Lang, Locale};
@@ -17,7 +19,7 @@ use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
     Controller,
-    state::{BugStatus, Failure, File, Search, State, schedule_id},
+    state::{Failure, File, Search, State, schedule_id},
     update::{EXTRA_RUNS, Effect, Event, Task},
     view::search::{format_duration, search_title},
 };
@@ -253,44 +255,6 @@ fn offers_shorter_run_with_same_bug() {
         })));
         assert_eq!(state.shorter_run(), shorter);
     }
-}
-
-#[test]
-fn new_build_reports_status_of_old_bugs() {
-    let mut state = State::default();
-    load_build(
-        &mut state,
-        make_search(
-            90,
-            vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1, 2])],
-        ),
-    );
-    let statuses = |state: &State| -> Vec<BugStatus> {
-        let old = state
-            .build
-            .as_ref()
-            .expect("build should be loaded")
-            .previous_build_bugs();
-        old.iter().map(|old| old.status).collect()
-    };
-    assert_eq!(statuses(&state), []);
-    let mut again = make_search(3, vec![make_panic_bug(12, 1, &[2])]);
-    again.progress.pending_reruns = 1;
-    load_build(&mut state, again);
-    assert_eq!(
-        statuses(&state),
-        [BugStatus::Pending, BugStatus::Failing(1)]
-    );
-    let mut ended = make_search(4, vec![make_panic_bug(12, 1, &[2])]);
-    ended.progress.fixed = vec![make_schedule(0, 3)];
-    state.update(Event::Searched(ended.clone()));
-    assert_eq!(
-        statuses(&state),
-        [BugStatus::Inconclusive(1), BugStatus::Failing(1)]
-    );
-    ended.progress.fixed.push(make_schedule(0, 5));
-    state.update(Event::Searched(ended));
-    assert_eq!(statuses(&state), [BugStatus::Fixed, BugStatus::Failing(1)]);
 }
 
 #[test]
@@ -586,9 +550,12 @@ fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
 fn append_source_files(dir: &Path, text: &mut String) {
     for entry in fs::read_dir(dir).expect("failed to read directory") {
         let path = entry.expect("failed to read directory entry").path();
+        if path.with_extension("") == Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests") {
+            continue;
+        }
         if path.is_dir() {
             append_source_files(&path, text);
-        } else if path != Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests.rs") {
+        } else {
             text.push_str(&fs::read_to_string(&path).expect("failed to read file"));
         }
     }

@@ -20,7 +20,7 @@ use types::{id::StoreId, time::VirtualTime};
 
 use crate::lesson::{self, Lesson};
 use crate::state::{
-    Build, Failure, File, PreviousBuild, SavedProgram, Search, ShownRun, State, schedule_id,
+    Build, Choice, Failure, File, Kit, SavedProgram, Search, ShownRun, State, schedule_id,
 };
 use crate::steps;
 
@@ -56,6 +56,10 @@ pub enum Event {
     Log(Option<Rc<LoggedRun>>),
     /// The user navigated to (`true`) or away from (`false`) the lab page.
     Visible(bool),
+    /// The kit's state has changed. If it has a new program, [`Event::Chosen`] comes first.
+    Kit(Kit),
+    /// `raftkit.go` has been fetched. `None` if that failed.
+    KitFetched(Option<Vec<u8>>),
 }
 
 /// A side effect that [`State::update`] asks the controller to perform.
@@ -68,6 +72,10 @@ pub(crate) enum Effect {
     Close,
     /// Return to the dialog with the user's log.
     BackToLog,
+    /// Save `raftkit.go` as a download.
+    SaveKit(Vec<u8>),
+    /// Store the new choice of tests, and apply it to the search.
+    Select,
 }
 
 /// An effect that requires browser APIs, so the controller's caller must perform it.
@@ -81,6 +89,10 @@ pub enum Task {
     Rerun(Schedule),
     /// Fetch the saved run with this name from the site.
     Fetch(&'static str),
+    /// Fetch `raftkit.go` from the site.
+    FetchKit,
+    /// Continue the search without [`Controller::skipped_tests`](crate::Controller::skipped_tests).
+    Select,
 }
 
 impl ShownRun {
@@ -174,8 +186,26 @@ impl State {
                 let resume = resumes.then_some(Effect::Task(Task::Resume(0)));
                 return resume.or_else(|| self.pause_if_hidden());
             }
+            Event::Kit(kit) => return self.on_kit_changed(kit),
+            Event::KitFetched(kit) => {
+                self.failure = kit.is_none().then_some(Failure::NoKit);
+                return kit.map(Effect::SaveKit);
+            }
         }
         None
+    }
+
+    /// Pauses the search during a build, because the compiler needs the CPU and the results are
+    /// about to be replaced.
+    fn on_kit_changed(&mut self, kit: Kit) -> Option<Effect> {
+        let is_building = kit == Kit::Building;
+        let was_building = self.kit.replace(kit) == Some(Kit::Building);
+        if is_building && !was_building && self.build.as_ref()?.search.is_running {
+            self.resumes = true;
+            return Some(Effect::Task(Task::Stop));
+        }
+        let can_resume = !is_building && !self.is_hidden && self.opening.is_none();
+        (can_resume && std::mem::take(&mut self.resumes)).then_some(Effect::Task(Task::Resume(0)))
     }
 
     /// Pauses the search while the lab page is hidden, to leave the CPU to the simulated cluster.
@@ -349,18 +379,15 @@ impl State {
         let Some(file) = self.opening.take() else {
             return;
         };
-        let earlier = self.build.take().map(|build| PreviousBuild {
-            program: build.program,
-            progress: build.search.progress,
-        });
         *self = Self {
             build: Some(Build {
                 file,
                 program,
                 search: Search::default(),
-                earlier,
             }),
             is_hidden: self.is_hidden,
+            kit: self.kit.take(),
+            choices: std::mem::take(&mut self.choices),
             ..Self::default()
         };
     }
@@ -395,6 +422,13 @@ impl State {
                 self.unfolded.insert(fold);
             }
             Command::Scroll(first) => self.playback_run_mut()?.first_row = first,
+            Command::Select(nth) => {
+                let program = &self.build.as_ref()?.program;
+                self.choices
+                    .set(program, Choice::options(program).get(nth)?);
+                return Some(Effect::Select);
+            }
+            Command::DownloadKit => return Some(Effect::Task(Task::FetchKit)),
             // These commands need the trace, so the controller handles them by calling
             // `answer_question` and `export_run`.
             Command::Why(_) | Command::Save { .. } => {}

@@ -30,6 +30,9 @@ pub struct Program {
     /// Whether the program supports interactive control. See [`Live`](crate::Live).
     #[serde(default, rename = "hand")]
     pub is_interactive: bool,
+    /// Suffixes of the names of the lab parts that are still the course's skeleton: `3B` or `C`.
+    #[serde(default)]
+    pub skeleton: Vec<String>,
     /// The source files, used to quote lines.
     pub files: SourceFiles,
 }

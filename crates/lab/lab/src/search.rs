@@ -1,9 +1,12 @@
 //! Chooses the next schedule to run and aggregates the results.
 
+mod earlier;
+
 use std::collections::{BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
 
+pub use self::earlier::{BugStatus, EarlierBug};
 use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 
 /// Number of runs planned initially. They take a few minutes on eight cores.
@@ -12,6 +15,11 @@ const INITIAL_RUNS: u32 = 600;
 const SHORTENING_RUNS_PER_BUG: u32 = 40;
 /// Maximum schedules recorded per bug and test.
 const MAX_SCHEDULES: usize = 100;
+/// Maximum number of workers that are added for slow runs.
+const MAX_EXTRA_WORKERS: usize = 3;
+/// The assumed duration of a test's first run, in milliseconds. It is long, so that idle workers do
+/// not all choose a test that has not finished yet because it is slow.
+const FIRST_RUN_MS: u64 = 60_000;
 
 /// The results of one test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -71,11 +79,12 @@ pub struct Progress {
     pub runs: u32,
     /// Planned runs, including finished ones.
     pub planned: u32,
-    /// Number of runs that failed in an earlier build and have not been rerun yet.
-    #[serde(rename = "again")]
-    pub pending_reruns: u32,
-    /// Runs that failed in an earlier build and pass in this one.
-    pub fixed: Vec<Schedule>,
+    /// The bugs of earlier builds, or `None` for the first build.
+    #[serde(skip)]
+    pub earlier: Option<Vec<EarlierBug>>,
+    /// Indexes into [`Program::tests`] of the tests that do not run.
+    #[serde(skip)]
+    pub skipped: BTreeSet<u16>,
     /// Whether the planned runs are done and the search is looking for shorter schedules.
     pub is_shortening: bool,
     /// How long the tests would take with `go test`, in milliseconds.
@@ -113,8 +122,8 @@ pub struct Search {
     queue: VecDeque<Schedule>,
     /// Runs that failed in an earlier build. `next_schedule` skips them so they do not run twice.
     reruns: BTreeSet<Schedule>,
-    /// The subset of `reruns` that has not finished.
-    unfinished_reruns: BTreeSet<Schedule>,
+    /// The runs in progress that are slow.
+    slow: BTreeSet<Schedule>,
     /// The bugs for which the search has already planned runs to find a shorter reproduction. Each
     /// bug is identified by its first run.
     shortened: BTreeSet<Schedule>,
@@ -150,41 +159,50 @@ impl Search {
                 ..Test::default()
             })
             .collect();
-        let mut queue = VecDeque::new();
-        if let Some((before, search)) = earlier {
-            let index = |test: u16| {
-                let name = before.tests.get(usize::from(test))?;
-                let index = program.tests.iter().position(|other| other == name)?;
-                u16::try_from(index).ok()
-            };
-            // Interleave the reruns: the first schedule of every bug and test, then the second.
-            let bug_tests = search.progress.bugs.iter().flat_map(|bug| &bug.tests);
-            for nth in 0..MAX_SCHEDULES {
-                for bug in bug_tests.clone() {
-                    if let Some(&number) = bug.schedules.get(nth)
-                        && let Some(test) = index(bug.test)
-                        && !queue.contains(&Schedule { test, number })
-                    {
-                        queue.push_back(Schedule { test, number });
-                    }
-                }
-            }
-        }
         let progress = Progress {
             planned: INITIAL_RUNS,
-            pending_reruns: u32::try_from(queue.len()).unwrap_or(u32::MAX),
+            earlier: earlier.and_then(|(before, it)| it.progress.bugs_to_retest(before, program)),
             tests: vec![TestCount::default(); tests.len()],
             added: program.kit_test_index(),
             ..Progress::default()
         };
+        let mut reruns = BTreeSet::new();
+        let order = progress.rerun_order();
+        let queue: VecDeque<Schedule> = order.filter(|run| reruns.insert(*run)).collect();
         Self {
             tests,
-            reruns: queue.iter().copied().collect(),
-            unfinished_reruns: queue.iter().copied().collect(),
+            reruns,
+            slow: BTreeSet::new(),
             shortened: BTreeSet::new(),
             queue,
             progress,
         }
+    }
+
+    /// Runs all tests except `skipped` from now on. A new selection gets a full number of runs.
+    pub fn skip_tests(&mut self, skipped: BTreeSet<u16>) {
+        let progress = &mut self.progress;
+        if progress.skipped != skipped {
+            let planned = progress.runs.saturating_add(INITIAL_RUNS);
+            (progress.planned, progress.is_shortening) = (progress.planned.max(planned), false);
+            progress.skipped = skipped;
+        }
+    }
+
+    /// Marks a run in progress as slow. Until it ends, other tests go first, and
+    /// [`Self::extra_workers`] replaces its worker.
+    pub fn mark_slow(&mut self, schedule: Schedule) {
+        self.slow.insert(schedule);
+    }
+
+    /// Number of workers to add, so that slow runs do not block the others.
+    #[must_use]
+    pub fn extra_workers(&self) -> usize {
+        self.slow.len().min(MAX_EXTRA_WORKERS)
+    }
+
+    fn has_slow_run(&self, test: usize) -> bool {
+        self.slow.iter().any(|run| usize::from(run.test) == test)
     }
 
     /// The results so far.
@@ -235,13 +253,20 @@ impl Search {
     /// The next run, or `None` if all planned runs are finished or in progress.
     pub fn next_run(&mut self) -> Option<Schedule> {
         let running: u32 = self.tests.iter().map(|test| test.running).sum();
-        if self.progress.runs + running >= self.progress.planned {
+        // The plan always covers the queue, because a bug is fixed only after all its reruns.
+        let skipped = &self.progress.skipped;
+        let is_selected = |run: &&Schedule| !skipped.contains(&run.test);
+        let queued = self.queue.iter().filter(is_selected).count();
+        let started = self.progress.runs + running;
+        let needed = started.saturating_add(u32::try_from(queued).unwrap_or(u32::MAX));
+        self.progress.planned = self.progress.planned.max(needed);
+        if started >= self.progress.planned {
             return None;
         }
-        let schedule = self
-            .queue
-            .pop_front()
-            .or_else(|| self.next_run_by_least_time_spent())?;
+        let is_ready = |run: &Schedule| is_selected(&run) && !self.has_slow_run(run.test.into());
+        let queued = self.queue.iter().position(is_ready);
+        let queued = queued.and_then(|nth| self.queue.remove(nth));
+        let schedule = queued.or_else(|| self.next_run_by_least_time_spent())?;
         self.tests[usize::from(schedule.test)].running += 1;
         Some(schedule)
     }
@@ -251,12 +276,13 @@ impl Search {
         let counts = &self.progress.tests;
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
-            let average_ms = test.spent_ms / runs.max(1);
+            let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
             // If the first run was inconclusive, prioritize the second run, because one of the two
             // has no injected delays.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
             let is_later = test.count > 0 && !is_undecided;
             (
+                self.has_slow_run(*nth),
                 is_later,
                 test.spent_ms + u64::from(test.running) * average_ms,
                 test.priority,
@@ -283,6 +309,7 @@ impl Search {
 
     /// Requeues an abandoned run, for example after its worker was terminated.
     pub fn requeue(&mut self, schedule: Schedule) {
+        self.slow.remove(&schedule);
         if let Some(test) = self.tests.get_mut(usize::from(schedule.test)) {
             test.running = test.running.saturating_sub(1);
             self.queue.push_front(schedule);
@@ -299,10 +326,9 @@ impl Search {
         test.spent_ms += real_ms;
         let progress = &mut self.progress;
         progress.runs += 1;
-        if self.unfinished_reruns.remove(&result.schedule) {
-            progress.pending_reruns -= 1;
-            let has_passed = result.verdict() == Verdict::Passed;
-            progress.fixed.extend(has_passed.then_some(result.schedule));
+        self.slow.remove(&result.schedule);
+        for bug in progress.earlier.iter_mut().flatten() {
+            bug.record(&result);
         }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
@@ -329,13 +355,25 @@ const fn schedule_number(test: usize, count: u32) -> u32 {
 }
 
 impl Progress {
-    /// Whether a test may run. The extra test that raftkit adds runs only after all other tests
-    /// have passed.
+    /// Whether a test may run. The extra test that raftkit adds runs only after all other
+    /// selected tests have passed.
     fn can_run_test(&self, test: usize) -> bool {
         let added = self.added.map(usize::from);
-        let others = self.tests.iter().enumerate();
-        let mut others = others.filter(|(nth, _)| Some(*nth) != added);
-        added != Some(test) || others.all(|(_, count)| count.verdict() == Verdict::Passed)
+        let mut others = self.selected_tests().filter(|(nth, _)| Some(*nth) != added);
+        let has_passed = |(_, count): (usize, TestCount)| count.verdict() == Verdict::Passed;
+        !self.is_skipped(test) && (added != Some(test) || others.all(has_passed))
+    }
+
+    /// Whether the test with this index does not run.
+    #[must_use]
+    pub fn is_skipped(&self, test: usize) -> bool {
+        u16::try_from(test).is_ok_and(|test| self.skipped.contains(&test))
+    }
+
+    /// The index and the results of each test that is not skipped.
+    pub fn selected_tests(&self) -> impl Iterator<Item = (usize, TestCount)> {
+        let tests = self.tests.iter().copied().enumerate();
+        tests.filter(|(nth, _)| !self.is_skipped(*nth))
     }
 
     /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
@@ -561,13 +599,45 @@ mod tests {
         }
         let new = program_with_tests(&["B", "C"]);
         let mut next = Search::new(&new, Some((&old, &search)));
-        assert_eq!(next.progress().pending_reruns, 1);
         let runs = execute_runs(&mut next, 6, |_| 10);
-        assert_eq!(next.progress().pending_reruns, 0);
-        assert_eq!(next.progress().fixed, runs[..1]);
         assert_eq!(runs[0], Schedule { test: 0, number: 3 });
         let repeats = runs.iter().filter(|run| **run == runs[0]);
         assert_eq!(repeats.count(), 1);
+    }
+
+    #[test]
+    fn skipped_tests_neither_run_nor_count() {
+        let mut search = Search::new(&program_with_tests(&["A", "B", "TestPowerFails"]), None);
+        search.skip_tests([0].into());
+        let runs = execute_runs(&mut search, INITIAL_RUNS, |_| 1);
+        assert!(runs.iter().all(|run| run.test != 0));
+        assert_eq!(search.progress().verdict(), Verdict::Passed);
+        search.skip_tests([1, 2].into());
+        assert_eq!(search.next_run().map(|run| run.test), Some(0));
+        search.skip_tests([0, 1, 2].into());
+        assert_eq!(search.next_run(), None);
+    }
+
+    #[test]
+    fn unfinished_first_run_does_not_attract_other_workers() {
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
+        let unfinished = search.next_run().expect("a run should be planned");
+        let runs = execute_runs(&mut search, 20, |_| 100);
+        assert!(runs.iter().all(|run| run.test != unfinished.test));
+    }
+
+    #[test]
+    fn slow_run_adds_worker_for_other_tests() {
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
+        let [slow, _, queued] = [(); 3].map(|()| search.next_run().expect("a run is planned"));
+        search.requeue(queued);
+        search.mark_slow(slow);
+        assert_eq!((search.extra_workers(), queued.test), (1, slow.test));
+        let runs = execute_runs(&mut search, 5, |_| FIRST_RUN_MS);
+        assert!(runs.iter().all(|run| run.test != slow.test));
+        search.record(make_result(slow, None), 1);
+        assert_eq!(search.extra_workers(), 0);
+        assert_eq!(search.next_run(), Some(queued));
     }
 
     fn inconclusive_result(schedule: Schedule) -> RunResult {

@@ -54,17 +54,17 @@ impl TestCount {
 }
 
 impl Progress {
-    /// The verdict over all tests.
+    /// The verdict over all selected tests.
     #[must_use]
     pub fn verdict(&self) -> Verdict {
-        Verdict::combine(self.tests.iter().map(|test| test.verdict()))
+        Verdict::combine(self.selected_tests().map(|(_, test)| test.verdict()))
     }
 
-    /// The number of tests with this verdict.
+    /// The number of selected tests with this verdict.
     #[must_use]
     pub fn count(&self, verdict: Verdict) -> usize {
-        let tests = self.tests.iter();
-        tests.filter(|test| test.verdict() == verdict).count()
+        let tests = self.selected_tests();
+        tests.filter(|(_, test)| test.verdict() == verdict).count()
     }
 }
 

@@ -5,6 +5,7 @@
     reason = "browsers report times and file sizes as floats"
 )]
 
+mod kit;
 mod pool;
 mod reader;
 mod runner;

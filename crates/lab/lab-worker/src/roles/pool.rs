@@ -1,6 +1,7 @@
 //! A pool of child workers that run the tests in parallel during a bug search.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
@@ -20,10 +21,13 @@ const WATCHDOG_INTERVAL_MS: u32 = 1_000;
 /// Number of watchdog checks without a message after which a worker is terminated. Counting checks
 /// instead of elapsed time avoids false timeouts after the computer sleeps.
 const MAX_MISSED_CHECKS: u32 = 30;
+/// Wall-clock milliseconds after which a run counts as slow. TinyKV's tests take much longer.
+const SLOW_RUN_MS: f64 = 3_000.0;
+const SLOW_TINYKV_RUN_MS: f64 = 30_000.0;
 
 #[derive(Debug)]
 pub(super) enum Event {
-    /// The file is valid, and the search has started.
+    /// The file is valid. The search starts with [`Pool::select`].
     Opened(Rc<Program>, Module),
     /// The file was rejected.
     Refused(Refusal),
@@ -134,18 +138,24 @@ impl Pool {
     /// Cancels the search's active runs and starts no new ones.
     pub(super) fn stop(&self) {
         {
-            let state = &mut *self.0.state.borrow_mut();
+            let mut state = self.0.state.borrow_mut();
             state.is_stopped = true;
-            // Keep the run that the page requested, because the page is still waiting for it.
-            let is_unwanted =
-                |worker: &mut Worker| worker.run.is_none_or(|run| !run.request.include_lines);
-            for worker in state.workers.extract_if(.., is_unwanted) {
-                if let (Some(run), Some(search)) = (worker.run, &mut state.search) {
-                    search.requeue(run.request.schedule);
-                }
-            }
+            state.workers.retain(|worker| worker.run.is_some());
+            state.cancel_runs(|_| true);
         }
         (self.0.emit)(Event::Progress);
+    }
+
+    /// Starts or resumes the search with all tests except `skipped`.
+    pub(super) fn select(&self, skipped: BTreeSet<u16>) {
+        {
+            let mut state = self.0.state.borrow_mut();
+            state.cancel_runs(|schedule| skipped.contains(&schedule.test));
+            if let Some(search) = &mut state.search {
+                search.skip_tests(skipped);
+            }
+        }
+        self.resume(0);
     }
 
     /// Resumes the search and plans `more` additional runs.
@@ -168,11 +178,51 @@ impl Pool {
     }
 }
 
-impl Inner {
-    /// Starts up to one worker per core, leaving one core free, and assigns work to idle workers.
-    fn dispatch_runs(self: &Rc<Self>) {
+impl State {
+    /// One worker per core, leaving one core free, and replacements for workers with slow runs.
+    fn worker_limit(&self) -> usize {
         let cores = port::global_scope().navigator().hardware_concurrency();
-        let wanted = (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS);
+        let extra = self.search.as_ref().map_or(0, Search::extra_workers);
+        (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS) + extra
+    }
+
+    /// Terminates and requeues the search's matching runs. A run that the page requested continues,
+    /// because the page is still waiting for it.
+    fn cancel_runs(&mut self, matches: impl Fn(Schedule) -> bool) {
+        let is_canceled = |worker: &mut Worker| {
+            let request = worker.run.map(|run| run.request);
+            request.is_some_and(|it| !it.include_lines && matches(it.schedule))
+        };
+        for worker in self.workers.extract_if(.., is_canceled) {
+            if let (Some(run), Some(search)) = (worker.run, &mut self.search) {
+                search.requeue(run.request.schedule);
+            }
+        }
+    }
+
+    /// Reports slow runs to the search, and returns whether to add workers for them.
+    fn mark_slow_runs(&mut self) -> bool {
+        let (Some(search), Some(program)) = (&mut self.search, &self.program) else {
+            return false;
+        };
+        let slow_ms = match program.is_tinykv() {
+            true => SLOW_TINYKV_RUN_MS,
+            false => SLOW_RUN_MS,
+        };
+        let before = search.extra_workers();
+        for run in self.workers.iter().filter_map(|worker| worker.run) {
+            if !run.request.include_lines && Date::now() - run.started_ms > slow_ms {
+                search.mark_slow(run.request.schedule);
+            }
+        }
+        search.extra_workers() > before && !self.is_memory_full
+    }
+}
+
+impl Inner {
+    /// Starts workers up to the limit, and assigns work to idle workers.
+    fn dispatch_runs(self: &Rc<Self>) {
+        let wanted = self.state.borrow().worker_limit();
         while self.state.borrow().workers.len() < wanted && self.add_worker() {}
         let idle: Vec<u32> = {
             let state = self.state.borrow();
@@ -218,6 +268,10 @@ impl Inner {
             state.watchdog = Some(Interval::new(WATCHDOG_INTERVAL_MS, move || {
                 if let Some(inner) = inner.upgrade() {
                     inner.terminate_hung_workers();
+                    let needs_workers = inner.state.borrow_mut().mark_slow_runs();
+                    if needs_workers {
+                        inner.dispatch_runs();
+                    }
                 }
             }));
         }
@@ -257,12 +311,14 @@ impl Inner {
         let program = Rc::clone(state.program.insert(Rc::new(program)));
         drop(state);
         (self.emit)(Event::Opened(program, module));
-        self.dispatch_runs();
     }
 
-    /// Assigns the next run to an idle worker.
+    /// Assigns the next run to an idle worker, or terminates the worker if there are too many.
     fn assign_run(&self, id: u32) {
         let state = &mut *self.state.borrow_mut();
+        if state.wanted.is_none() && state.workers.len() > state.worker_limit() {
+            return state.workers.retain(|it| it.id != id || it.run.is_some());
+        }
         let Some(search) = state.search.as_mut() else {
             return;
         };

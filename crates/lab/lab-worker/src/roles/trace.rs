@@ -5,14 +5,15 @@ use std::cell::RefCell;
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Date, Promise, Reflect, Uint8Array, WebAssembly::Module};
-use lab::{RUN_MAGIC, SavedRun};
+use lab::{KitLink, RUN_MAGIC, SavedRun, kit_for_page};
 use lab_protocol::{FromLab, ToLab};
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, Url};
 
+use super::kit;
 use super::pool::{Event as PoolEvent, Pool};
-use crate::{Controller, Event, File, Task, UserProgram, lesson};
+use crate::{Controller, Event, File, Kit, Task, UserProgram, controller::KIT_FILE, lesson};
 
 const PAGE_PORT: port::Server<ToLab, Vec<FromLab>> = port::Server::NEW;
 /// Minimum time between two progress updates, in wall-clock milliseconds.
@@ -69,10 +70,25 @@ pub(crate) fn run() {
 
 /// Reads a response or a file. Returns no bytes on error, which is later reported as an invalid
 /// file.
-async fn read_body(body: Result<JsValue, JsValue>) -> Vec<u8> {
+pub(super) async fn read_body(body: Result<JsValue, JsValue>) -> Vec<u8> {
     let Ok(body) = body else { return Vec::new() };
     let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
     buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+}
+
+/// The URL of a file of the site.
+fn site_url(name: &str) -> String {
+    let url = Url::new_with_base(name, &port::script_url());
+    url.map(|url| url.href()).unwrap_or_default()
+}
+
+async fn fetch_from_site(name: &str) -> Vec<u8> {
+    read_body(JsFuture::from(fetch(&site_url(name))).await).await
+}
+
+async fn fetch_kit() {
+    let kit = kit_for_page(&fetch_from_site(KIT_FILE).await, &site_url("./"));
+    WORKER.with_borrow_mut(|worker| worker.handle(Event::KitFetched(kit)));
 }
 
 impl Worker {
@@ -80,8 +96,24 @@ impl Worker {
         if matches!(request, ToLab::OpenLog(_)) {
             self.cancel_load();
         }
+        if let ToLab::Restore { kit_link, .. } = &request
+            && let Some(link) = KitLink::parse(kit_link)
+        {
+            spawn_local(kit::follow(link, |kit, program| {
+                WORKER.with_borrow_mut(|worker| worker.on_kit_changed(kit, program));
+            }));
+        }
         let task = self.controller.handle_request(request);
         self.perform_task(task);
+    }
+
+    fn on_kit_changed(&mut self, kit: Kit, program: Option<(File, Vec<u8>)>) {
+        if let Some((file, bytes)) = program {
+            self.cancel_load();
+            self.handle(Event::Chosen(file));
+            self.open_program(&bytes);
+        }
+        self.handle(Event::Kit(kit));
     }
 
     fn handle(&mut self, event: Event) {
@@ -92,6 +124,8 @@ impl Worker {
     fn perform_task(&mut self, task: Option<Task>) {
         match (task, &self.pool) {
             (Some(Task::Fetch(name)), _) => self.fetch_saved_run(name),
+            (Some(Task::FetchKit), _) => spawn_local(fetch_kit()),
+            (Some(Task::Select), Some((pool, _))) => pool.select(self.controller.skipped_tests()),
             (Some(Task::Stop), Some((pool, _))) => pool.stop(),
             (Some(Task::Resume(more)), Some((pool, _))) => pool.resume(more),
             (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.rerun_schedule(schedule),
@@ -128,12 +162,7 @@ impl Worker {
     }
 
     fn fetch_saved_run(&mut self, name: &'static str) {
-        let bytes = async move {
-            let url = Url::new_with_base(name, &port::script_url());
-            let url = url.map(|url| url.href()).unwrap_or_default();
-            read_body(JsFuture::from(fetch(&url)).await).await
-        };
-        self.start_load(bytes, move |worker, bytes| {
+        self.start_load(fetch_from_site(name), move |worker, bytes| {
             let run = SavedRun::read(&bytes).map(Box::new);
             worker.handle(match name {
                 lesson::RUN_FILE => Event::Lesson(run),
@@ -182,6 +211,7 @@ impl Worker {
                     self.pool = Some((pool, load));
                     self.set_program(&module);
                     self.handle(Event::Opened(program));
+                    self.perform_task(Some(Task::Select));
                     self.report_progress();
                 }
             }

@@ -7,9 +7,10 @@ mod faults;
 mod lesson;
 mod run;
 pub(crate) mod search;
+mod selection;
 mod server;
 
-use i18n::{Arg, Message};
+use i18n::{Arg, Message, format::truncate};
 use lab::{Program, ReadRunError, Refusal};
 use lab_protocol::{
     Command,
@@ -19,8 +20,10 @@ use trace::Code;
 
 use crate::{
     source,
-    state::{Failure, State},
+    state::{Failure, Kit, State},
 };
+
+const MAX_BUILD_OUTPUT_CHARS: usize = 4_000;
 
 pub(crate) fn view(state: &State) -> View {
     let page = match (&state.build, state.shown.as_ref(), &state.servers) {
@@ -35,7 +38,22 @@ pub(crate) fn view(state: &State) -> View {
         Some(file) => Some(FileStatus::Opening(file.name.clone())),
         None => state.failure.as_ref().map(failure_status),
     };
+    let file = file.or_else(|| kit_status(state.kit.as_ref()?));
     View { file, page }
+}
+
+fn kit_status(kit: &Kit) -> Option<FileStatus> {
+    Some(match kit {
+        Kit::Connecting => FileStatus::Waiting(t("kit-connecting")),
+        Kit::Building => FileStatus::Waiting(t("kit-building")),
+        Kit::Disconnected => FileStatus::Failed(t("kit-offline"), t("kit-offline-more")),
+        Kit::Failed(output) => {
+            // The page formats the text between backquotes as code.
+            let output = truncate(output, MAX_BUILD_OUTPUT_CHARS).replace('`', "'");
+            FileStatus::Failed(t("kit-failed"), format!("`{output}`").into())
+        }
+        Kit::Ready => return None,
+    })
 }
 
 fn failure_status(failure: &Failure) -> FileStatus {
@@ -57,6 +75,7 @@ fn failure_status(failure: &Failure) -> FileStatus {
             };
             (with_file("bad-run", file), t(advice))
         }
+        Failure::NoKit => (t("kit-missing"), t("kit-missing-more")),
         Failure::NoWorker(reason) => (
             t("no-worker"),
             tr("no-worker-more", [("reason", reason.as_str().into())]),

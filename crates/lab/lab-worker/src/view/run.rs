@@ -98,7 +98,7 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
         // For a saved run, hide the output panel if it is empty. Also hide the reload panel,
         // because the user cannot rebuild that run's program.
         (is_own || !shown.output.is_empty()).then(|| output_panel(shown, at)),
-        is_own.then_some(Panel::Reload),
+        (is_own && state.kit.is_none()).then_some(Panel::Reload),
         (shown.bytes_read > Some(0)).then_some(Panel::Save),
     ];
     let build = state.build.as_ref().filter(|_| is_own);

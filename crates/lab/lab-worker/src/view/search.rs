@@ -1,18 +1,19 @@
 //! The view of the search: its progress, the bugs found, and the results of all tests.
 
 use i18n::{Arg, Message};
-use lab::{Bug, BugTest, Cause, Crash, TestCount, Verdict, Waiting};
+use lab::{Bug, BugStatus, BugTest, Cause, Crash, Progress, TestCount, Verdict, Waiting};
 use lab_protocol::{
     Command, Fold,
     view::{self, Button, Remark, Status, Tests, Text},
 };
+use trace::Code;
 
-use super::{count_arg, new_button, new_status, quote_source, t, tr};
+use super::{
+    count_arg, format_location, new_button, new_status, quote_source, selection::selection_view, t,
+    tr,
+};
 use crate::{
-    state::{
-        BugStatus, Build, OldBug, Part, Search, State, group_tests_by_part, schedule_id,
-        short_test_name,
-    },
+    state::{Build, Part, Search, State, group_tests_by_part, schedule_id, short_test_name},
     update::EXTRA_RUNS,
 };
 
@@ -21,6 +22,8 @@ const MAX_SCHEDULES_SHOWN: usize = 4;
 const MAX_TESTS_SHOWN: usize = 3;
 /// Number of blocked goroutines shown for a deadlock.
 const MAX_GOROUTINES_SHOWN: usize = 2;
+/// The CSS state class and the icon name for tests that do not run.
+const SKIPPED_STYLE: (&str, &str) = ("skipped", "minus");
 
 pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     let (search, program) = (&build.search, &build.program);
@@ -47,11 +50,8 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         time_left: describe_remaining_time(search),
         control: search_control_button(search),
         is_memory_full: search.is_memory_full,
-        earlier: build
-            .previous_build_bugs()
-            .iter()
-            .map(old_bug_status)
-            .collect(),
+        selection: selection_view(state, program),
+        earlier: changes_since_last_build(progress),
         bugs: bugs.collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
         notes: notes.into_iter().flatten().collect(),
@@ -82,6 +82,9 @@ pub(crate) fn search_title(search: &Search) -> Message {
     let not_run = progress.count(Verdict::NotRun);
     match progress.verdict() {
         _ if !progress.bugs.is_empty() => counted("tests-bugs", progress.bugs.len()),
+        _ if !progress.skipped.is_empty() && progress.selected_tests().next().is_none() => {
+            Message::new("tests-all-skipped")
+        }
         Verdict::Inconclusive => {
             counted("tests-inconclusive", progress.count(Verdict::Inconclusive))
         }
@@ -117,18 +120,38 @@ fn search_control_button(search: &Search) -> Button {
     }
 }
 
-fn old_bug_status(old: &OldBug<'_>) -> Status {
-    let of_all = |key, some: usize| tr(key, [("count", some.into()), ("all", old.runs.into())]);
-    let (style, summary) = match old.status {
-        BugStatus::Pending => (("open", "hourglass"), t("earlier-open")),
-        BugStatus::Fixed => (("gone", "check"), of_all("earlier-gone", old.runs)),
-        BugStatus::Inconclusive(runs) => (
-            ("inconclusive", "help"),
-            of_all("earlier-inconclusive", runs),
-        ),
-        BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
+/// The status of each bug of earlier builds, followed by the new bugs.
+fn changes_since_last_build(progress: &Progress) -> Vec<Status> {
+    let name = |cause: &Cause, code: Option<&Code>| match code {
+        Some(code) => {
+            let place = match code.line {
+                0 => code.function.clone(),
+                _ => format_location(code),
+            };
+            Arg::join("pair-dot", [Text::from(cause.kind()), place.into()])
+        }
+        None => cause.kind().into(),
     };
-    new_status(style, old.bug.cause.kind().into(), summary)
+    let old = progress.earlier.iter().flatten().map(|bug| {
+        let of_all =
+            |key, some: usize| tr(key, [("count", some.into()), ("all", bug.runs().into())]);
+        let (waiting, unclear) = (("open", "hourglass"), ("inconclusive", "help"));
+        let (style, summary) = match progress.status(bug) {
+            BugStatus::Failing(0) => (("stays", "x"), t("earlier-elsewhere")),
+            BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
+            BugStatus::Pending(runs) => (waiting, of_all("earlier-open", runs)),
+            BugStatus::Hidden(runs) => (unclear, of_all("earlier-hidden", runs)),
+            BugStatus::Skipped(runs) => (SKIPPED_STYLE, of_all("earlier-skipped", runs)),
+            BugStatus::Inconclusive(runs) => (unclear, of_all("earlier-inconclusive", runs)),
+            BugStatus::Fixed => (("gone", "check"), of_all("earlier-gone", bug.runs())),
+        };
+        new_status(style, name(&bug.cause, bug.code.as_ref()), summary)
+    });
+    let new = progress.new_bugs().map(|bug| {
+        let name = name(&bug.cause, bug.cause.code());
+        new_status(("new", "plus"), name, t("earlier-new"))
+    });
+    old.chain(new).collect()
 }
 
 /// Returns the visible items of a collapsible list, and a button to expand it if any are hidden.
@@ -220,11 +243,12 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
 }
 
 fn part_view(build: &Build, part: &Part) -> view::Part {
-    let counts = || {
-        part.tests
-            .iter()
-            .map(|test| run_counts_for_test(build, *test))
+    // Results from before the user changed the selection remain visible.
+    let shown_counts = |test: &usize| {
+        let counts = run_counts_for_test(build, *test);
+        (counts.runs() > 0 || !build.search.progress.is_skipped(*test)).then_some(counts)
     };
+    let counts = || part.tests.iter().filter_map(shown_counts);
     let verdict = Verdict::combine(counts().map(TestCount::verdict));
     let key = match verdict {
         Verdict::Passed => "part-passes",
@@ -233,14 +257,19 @@ fn part_view(build: &Build, part: &Part) -> view::Part {
         Verdict::Failed => "part-fails",
     };
     let matching = counts().filter(|one| one.verdict() == verdict).count();
-    let all = part.tests.len();
-    let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
-    let names = part.tests.iter().map(|test| &build.program.tests[*test]);
-    let tests = names
-        .zip(counts())
-        .map(|(name, runs)| test_view(name, runs));
+    let (name, all) = (part.name.as_str().into(), part.tests.len());
+    let of_all = |key| tr(key, [("count", matching.into()), ("all", all.into())]);
+    let status = match verdict {
+        _ if matching == 0 => new_status(SKIPPED_STYLE, name, t("test-skipped")),
+        Verdict::Passed if matching < all => {
+            new_status(verdict_style(verdict), name, of_all("part-passes-partly"))
+        }
+        _ => new_status(verdict_style(verdict), name, of_all(key)),
+    };
+    let test = |test: &usize| test_view(&build.program.tests[*test], shown_counts(test));
+    let tests = part.tests.iter().map(test);
     view::Part {
-        status: new_status(verdict_style(verdict), part.name.as_str().into(), summary),
+        status,
         title: part.title.map(t),
         needs_attention: verdict >= Verdict::Inconclusive,
         tests: tests.collect(),
@@ -257,7 +286,19 @@ const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
     }
 }
 
-fn test_view(name: &str, runs: TestCount) -> view::Test {
+/// The row of a test. `runs` is `None` if the test is skipped.
+fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
+    let Some(runs) = runs else {
+        return view::Test {
+            status: new_status(
+                SKIPPED_STYLE,
+                short_test_name(name).into(),
+                t("test-skipped"),
+            ),
+            icon_suffices: false,
+            passed: 0,
+        };
+    };
     let counted = |key, runs| tr(key, [("count", count_arg(runs))]);
     let verdict = runs.verdict();
     let summary = match verdict {

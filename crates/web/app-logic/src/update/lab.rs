@@ -169,6 +169,7 @@ impl State {
                     self.overlay = Some(Overlay::OwnLog);
                 }
                 FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
+                FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),
             }
         }
         effects
@@ -227,13 +228,16 @@ impl State {
     /// that the user has just chosen, or else the previous program.
     fn reset_lab(&mut self, file: Option<FileStatus>) -> Vec<Effect> {
         let lab = &mut self.lab;
-        let page = Page::Start;
+        let (page, had_run) = (Page::Start, lab.run().is_some());
         (lab.view, lab.is_staged) = (Rc::new(View { file, page }), false);
         lab.has_restarted = lab.chosen_file.is_none();
         lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
         let mut effects = self.close_watched_run();
-        if let Some(files) = self.lab.chosen_file.clone() {
+        // Even without a file, a new worker gets the program from `raftkit.go -watch`.
+        if had_run || self.lab.chosen_file.is_some() {
             effects.push(Effect::Lab(ToLab::Visible(self.setup.own_raft)));
+        }
+        if let Some(files) = self.lab.chosen_file.clone() {
             effects.push(Effect::LabFile(files));
         }
         effects

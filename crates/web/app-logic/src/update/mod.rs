@@ -250,6 +250,8 @@ pub enum Effect {
     /// Save the text of a file in local storage, to be loaded as
     /// [`LOCAL_FILE_URL`](crate::state::files::LOCAL_FILE_URL).
     StoreFile(String),
+    /// Store the choice of tests in *Run your own Raft*.
+    StoreLabChoices(String),
     /// Copy this text to the clipboard.
     Copy(String),
     /// Replace the page's URL without reloading.

@@ -23,6 +23,7 @@ const LETTER_SHORTCUTS_KEY: &str = "raft-playground-letters";
 const PROJECTOR_KEY: &str = "raft-playground-projector";
 const WELCOME_KEY: &str = "raft-playground-welcome";
 const OWN_FILE_KEY: &str = "raft-playground-lesson";
+pub(super) const LAB_CHOICES_KEY: &str = "raft-playground-tests";
 /// Maximum size of a recording, in bytes.
 const MAX_RECORDING_BYTES: f64 = 64e6;
 /// The magic bytes at the start of a recording file.
@@ -182,7 +183,7 @@ fn local_storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
-fn load_preference(key: &str) -> Option<String> {
+pub(super) fn load_preference(key: &str) -> Option<String> {
     local_storage()?.get_item(key).ok().flatten()
 }
 
@@ -288,6 +289,7 @@ pub fn run_effect(effect: &Effect) {
         }
         Effect::DismissWelcome => save_preference(WELCOME_KEY, "seen"),
         Effect::StoreFile(text) => save_preference(OWN_FILE_KEY, text),
+        Effect::StoreLabChoices(text) => save_preference(LAB_CHOICES_KEY, text),
         Effect::Reload => {
             let _ = window().location().reload();
         }

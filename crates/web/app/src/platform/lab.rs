@@ -16,6 +16,7 @@ use crate::{
 
 /// The Fluent files of the lab page, without their language tag and extension.
 const LOCALE_FILES: [&str; 2] = ["own-raft", "checker"];
+const KIT_LINK_KEY: &str = "raft-playground-kit";
 /// How long the worker may take to reply before it is considered hung, in real milliseconds.
 const HANG_TIMEOUT_MS: f64 = 10_000.0;
 
@@ -25,6 +26,9 @@ pub struct Worker {
     events: Callback<Event>,
     /// When the oldest unanswered request was sent.
     waiting_since_ms: Option<f64>,
+    is_started: bool,
+    /// The result of [`kit_link`] when the page loaded.
+    kit_link: String,
 }
 
 impl Worker {
@@ -35,17 +39,29 @@ impl Worker {
             helper: Helper::new("trace", events.reform(Event::Lab)),
             events,
             waiting_since_ms: None,
+            is_started: false,
+            kit_link: kit_link().unwrap_or_default(),
+        }
+    }
+
+    fn prepare_request(&mut self) {
+        self.waiting_since_ms.get_or_insert_with(browser::now_ms);
+        if !std::mem::replace(&mut self.is_started, true) {
+            self.helper.send(&ToLab::Restore {
+                kit_link: self.kit_link.clone(),
+                choices: browser::load_preference(browser::LAB_CHOICES_KEY).unwrap_or_default(),
+            });
         }
     }
 
     pub fn send(&mut self, request: &ToLab) {
-        self.waiting_since_ms.get_or_insert_with(browser::now_ms);
+        self.prepare_request();
         self.helper.send(request);
     }
 
     /// Sends the user's compiled program or a saved run to the worker, which opens it.
     pub fn open(&mut self, file: &JsValue) {
-        self.waiting_since_ms.get_or_insert_with(browser::now_ms);
+        self.prepare_request();
         self.helper.send_value(file);
     }
 
@@ -59,7 +75,7 @@ impl Worker {
 
     /// Terminates the worker. The next request starts a new one.
     pub fn terminate(&mut self) {
-        self.waiting_since_ms = None;
+        (self.waiting_since_ms, self.is_started) = (None, false);
         self.helper.terminate();
     }
 
@@ -72,6 +88,21 @@ impl Worker {
             events.emit(Event::LabTimeout(reply_count));
         });
     }
+}
+
+/// The fragment of the link that `raftkit.go -watch` prints, if that link opened this tab. It is
+/// also kept in `sessionStorage`, because the page drops the fragment when it updates its URL.
+fn kit_link() -> Option<String> {
+    let storage = browser::window().session_storage().ok().flatten();
+    let fragment = browser::window().location().hash().ok()?;
+    if !fragment.starts_with("#kit=") {
+        return storage?.get_item(KIT_LINK_KEY).ok()?;
+    }
+    if let Some(storage) = storage {
+        // If the storage is full, only the fragment survives a reload.
+        let _ = storage.set_item(KIT_LINK_KEY, &fragment);
+    }
+    Some(fragment)
 }
 
 /// Whether a batch of replies can contain a new frame.

@@ -114,6 +114,9 @@ fn render_file_status(cx: ViewContext<'_>) -> Html {
             let text = cx.tr("start-opening", [("file", name.clone().into())]);
             render_busy_indicator(Some("own-opening"), text)
         }
+        Some(FileStatus::Waiting(text)) => {
+            render_busy_indicator(Some("own-opening"), translate(cx, text))
+        }
         Some(FileStatus::Failed(title, advice)) => html! {
             <p class="own-refused" role="alert" data-testid="own-refused">
                 { icon("warn") }

@@ -63,19 +63,22 @@ fn render_setup_steps(cx: ViewContext<'_>) -> Html {
             </li>
         }
     };
-    let save = html! {
-        <a class="btn primary" href="./raftkit.go" download="raftkit.go" data-testid="own-kit">
-            { icon("download") }{ cx.t("start-download") }
-        </a>
-    };
+    let save = button(
+        cx,
+        "btn primary",
+        "own-kit",
+        "download",
+        "start-download",
+        Command::DownloadKit,
+    );
+    let hint = |key: &&str| html! { <p>{ render_code_spans(&cx.t(key)) }</p> };
     let run = html! {
         <>
             <div class="own-command">
                 { text_element("code", BUILD_COMMAND.to_owned()) }
                 { button(cx, "btn sm", "own-copy", "double", copy, LabMsg::CopyCommand) }
             </div>
-            <p>{ render_code_spans(&cx.t("start-run-more")) }</p>
-            <p>{ render_code_spans(&cx.t("start-run-tinykv")) }</p>
+            { render_each(&["start-run-more", "start-run-tinykv", "start-run-watch"], &hint) }
         </>
     };
     let bring = html! {

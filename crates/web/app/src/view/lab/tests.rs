@@ -2,7 +2,7 @@
 
 use lab_protocol::{
     Command,
-    view::{Bug, BugTest, Button, Part, Status, Test, Tests},
+    view::{Bug, BugTest, Button, Part, Selection, Status, Test, Tests},
 };
 use yew::prelude::*;
 
@@ -13,7 +13,7 @@ use super::{
 use crate::{
     i18n::{Arg, format::group_digits},
     platform::browser,
-    view::{button::button, context::ViewContext, icons::icon},
+    view::{button::button, context::ViewContext, icons::icon, select::Select},
 };
 
 /// In windows narrower than this many pixels, test groups without failures start collapsed.
@@ -25,6 +25,7 @@ pub(super) fn render_tests_page(cx: ViewContext<'_>, tests: &Tests) -> Html {
     html! {
         <>
             { render_header(cx, tests) }
+            { render_selection(cx, &tests.selection) }
             { render_file_status(cx) }
             if cx.state.lab.has_restarted {
                 <p class="own-note" role="status">{ icon("warn") }{ cx.t("worker-restarted") }</p>
@@ -88,6 +89,22 @@ fn render_header(cx: ViewContext<'_>, tests: &Tests) -> Html {
             </div>
             { command_button(cx, "btn", &tests.control) }
         </header>
+    }
+}
+
+fn render_selection(cx: ViewContext<'_>, selection: &Selection) -> Html {
+    let option = |(nth, label): (usize, _)| {
+        html! { <option value={nth.to_string()}>{ translate(cx, label) }</option> }
+    };
+    let select = |nth: String| Command::Select(nth.parse().unwrap_or(0));
+    html! {
+        <div class="own-selection">
+            <Select id="own-select" label={cx.t("select-label")}
+                value={selection.selected.to_string()} onchange={cx.on_change(select)}>
+                { for selection.options.iter().enumerate().map(option) }
+            </Select>
+            { render_each(&selection.notes, &|note| render_paragraph(cx, "", Some(note))) }
+        </div>
     }
 }
 

@@ -1,0 +1,70 @@
+//! Receives builds from `raftkit.go -watch` by long polling.
+
+use gloo_timers::future::TimeoutFuture;
+use js_sys::{JSON, Promise, Reflect};
+use lab::{KitLink, KitStatus};
+use wasm_bindgen::{JsValue, prelude::wasm_bindgen};
+use wasm_bindgen_futures::JsFuture;
+
+use super::trace::read_body;
+use crate::{File, Kit};
+
+/// Delay after a failed request, in milliseconds.
+const RETRY_DELAY_MS: u32 = 1_000;
+/// Delay between requests, in milliseconds. It limits the load if the server never waits.
+const POLL_DELAY_MS: u32 = 50;
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_name = fetch)]
+    fn fetch_with_options(url: &str, options: &JsValue) -> Promise;
+}
+
+/// Calls `report` with each state of the kit, and with each program that differs from the last one.
+/// Never returns.
+pub(super) async fn follow(link: KitLink, report: impl Fn(Kit, Option<(File, Vec<u8>)>)) {
+    report(Kit::Connecting, None);
+    let (mut version, mut program_id) = (0, None);
+    loop {
+        let Some((status, bytes)) = poll(&link, version, program_id.as_deref()).await else {
+            version = 0;
+            report(Kit::Disconnected, None);
+            TimeoutFuture::new(RETRY_DELAY_MS).await;
+            continue;
+        };
+        version = status.version;
+        let program = status.program.zip(bytes).map(|(program, bytes)| {
+            program_id = Some(program.id);
+            let (name, time) = (program.name, program.time);
+            (File { name, time }, bytes)
+        });
+        let kit = match status.error {
+            _ if status.is_building => Kit::Building,
+            Some(output) => Kit::Failed(output),
+            None => Kit::Ready,
+        };
+        report(kit, program);
+        TimeoutFuture::new(POLL_DELAY_MS).await;
+    }
+}
+
+/// Waits for the status after `version`, and also downloads its program unless that has `known_id`.
+async fn poll(
+    link: &KitLink,
+    version: u64,
+    known_id: Option<&str>,
+) -> Option<(KitStatus, Option<Vec<u8>>)> {
+    let status = KitStatus::read(&get(link, &link.status_url(version)).await?)?;
+    let bytes = match &status.program {
+        Some(new) if Some(&*new.id) != known_id => Some(get(link, &link.program_url()).await?),
+        _ => None,
+    };
+    Some((status, bytes))
+}
+
+async fn get(link: &KitLink, url: &str) -> Option<Vec<u8>> {
+    let request = fetch_with_options(url, &JSON::parse(&link.fetch_options()).ok()?);
+    let response = JsFuture::from(request).await.ok()?;
+    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
+    Some(read_body(Ok(response)).await).filter(|bytes| is_ok && !bytes.is_empty())
+}

@@ -1,0 +1,133 @@
+//! The user's choice of the tests to run.
+
+use std::collections::BTreeSet;
+
+use lab::Program;
+
+use super::{Part, group_tests_by_part};
+
+/// Maximum number of labs whose choice is remembered.
+const MAX_LABS: usize = 16;
+
+/// A set of tests that the user can choose.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Choice {
+    /// All tests except those of the parts that are still the skeleton's.
+    Started,
+    All,
+    Part(String),
+    Test(String),
+}
+
+impl Choice {
+    /// The choices for `program`: the default first, and each part before its tests.
+    pub(crate) fn options(program: &Program) -> Vec<Self> {
+        let mut options = vec![Self::Started, Self::All];
+        for Part { name, tests, .. } in group_tests_by_part(program) {
+            options.extend((!name.is_empty() && tests.len() > 1).then_some(Self::Part(name)));
+            let names = tests.iter().map(|test| program.tests[*test].clone());
+            options.extend(names.map(Self::Test));
+        }
+        options
+    }
+
+    /// The indexes of the tests that do not run.
+    pub(crate) fn skipped_tests(&self, program: &Program) -> BTreeSet<u16> {
+        let has_skeleton = !skeleton_parts(program).is_empty();
+        let mut skipped = BTreeSet::new();
+        for part in group_tests_by_part(program) {
+            let is_skipped = |test: &u16| match self {
+                // The kit's own test needs all parts.
+                Self::Started if program.kit_test_index() == Some(*test) => has_skeleton,
+                Self::Started => is_skeleton(program, &part),
+                Self::All => false,
+                Self::Part(name) => part.name != *name,
+                Self::Test(name) => program.tests[usize::from(*test)] != *name,
+            };
+            let tests = part.tests.iter().flat_map(|test| u16::try_from(*test));
+            skipped.extend(tests.filter(is_skipped));
+        }
+        skipped
+    }
+
+    /// The stored form. Test names start with `Test`, and part names do not.
+    fn key(&self) -> &str {
+        match self {
+            Self::Started => "",
+            Self::All => "all",
+            Self::Part(name) | Self::Test(name) => name,
+        }
+    }
+}
+
+fn is_skeleton(program: &Program, part: &Part) -> bool {
+    program.skeleton.iter().any(|it| part.name.ends_with(it))
+}
+
+/// The names of the parts that the student has not started.
+pub(crate) fn skeleton_parts(program: &Program) -> Vec<String> {
+    let parts = group_tests_by_part(program).into_iter();
+    let parts = parts.filter(|part| is_skeleton(program, part));
+    parts.map(|part| part.name).collect()
+}
+
+/// The choice for each lab as the page stores it: lines of `directory/choice`, latest first.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct Choices(pub String);
+
+impl Choices {
+    /// The choice for `program`, or the default if the program does not have the chosen tests.
+    pub(crate) fn get(&self, program: &Program) -> Choice {
+        let prefix = format!("{}/", program.dir);
+        let key = self.0.lines().find_map(|line| line.strip_prefix(&prefix));
+        let mut options = Choice::options(program).into_iter();
+        let choice = options.find(|choice| Some(choice.key()) == key);
+        choice.unwrap_or(Choice::Started)
+    }
+
+    pub(crate) fn set(&mut self, program: &Program, choice: &Choice) {
+        let prefix = format!("{}/", program.dir);
+        let others = self.0.lines().filter(|line| !line.starts_with(&prefix));
+        let others: Vec<&str> = others.take(MAX_LABS - 1).collect();
+        self.0 = format!("{prefix}{}\n{}", choice.key(), others.join("\n"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn program(dir: &str, skeleton: &[&str]) -> Program {
+        let tests = ["TestA3A", "TestB3A", "TestC3C", "TestOwn", "TestPowerFails"];
+        Program {
+            dir: dir.to_owned(),
+            tests: tests.map(str::to_owned).into(),
+            skeleton: skeleton.iter().map(|part| (*part).to_owned()).collect(),
+            ..Program::default()
+        }
+    }
+
+    #[test]
+    fn only_default_skips_skeleton_parts() {
+        let skipped = |choice: Choice| Vec::from_iter(choice.skipped_tests(&program("", &["C"])));
+        assert_eq!(skipped(Choice::Started), [2, 4]);
+        assert!(skipped(Choice::All).is_empty());
+        assert_eq!(skipped(Choice::Part("3A".to_owned())), [2, 3, 4]);
+        assert_eq!(skipped(Choice::Test("TestC3C".to_owned())), [0, 1, 3, 4]);
+        assert!(Choice::Started.skipped_tests(&program("", &[])).is_empty());
+    }
+
+    #[test]
+    fn choice_is_kept_per_lab_while_its_tests_exist() {
+        let (mut raft, service) = (program("raft", &[]), program("kvraft", &[]));
+        let mut choices = Choices("garbage".to_owned());
+        choices.set(&service, &Choice::All);
+        for choice in Choice::options(&raft) {
+            choices.set(&raft, &choice);
+            assert_eq!(choices.get(&raft), choice);
+        }
+        assert_eq!(choices.get(&service), Choice::All);
+        raft.tests.pop();
+        assert_eq!(choices.get(&raft), Choice::Started);
+    }
+}
