@@ -32,6 +32,7 @@ mod own_raft_bugs;
 mod own_raft_hashes;
 mod own_raft_interactive;
 mod own_raft_stage;
+mod own_raft_watch;
 mod own_tinykv;
 mod past;
 mod place;

@@ -31,6 +31,7 @@ const JOURNEYS: &[&str] = &[
     "offline::page_opens_offline_after_one_visit",
     "operations::toolbar_performs_six_operations_on_fresh_cluster",
     "own_raft::bug_is_located_and_reported_fixed_after_rebuild",
+    "own_raft_watch::saving_a_file_retests_its_bugs",
     "past::share_link_opens_at_same_event",
     "screens::axe_finds_no_issues_in_replays_and_embeds",
     "submissions::exercise_is_solved_submitted_and_checked",
