@@ -95,7 +95,7 @@ impl Source {
     /// Saves the solution with `header` before it, and `append` in place of [`APPEND`].
     fn save(&self, header: &str, append: &str) -> Result<()> {
         ensure!(self.correct.contains(APPEND));
-        let text = header.to_owned() + &self.correct.replace(APPEND, append);
+        let text = format!("{header}{}", self.correct.replace(APPEND, append));
         Ok(std::fs::write(&self.path, text)?)
     }
 }
