@@ -28,7 +28,7 @@ type stall struct {
 func (m *MutexHook) BeforeLock() { m.stall.lastAttempt = m.stall.duration }
 
 // checkDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
-// each step of virtual time, and uses no timer, which would change the schedule of every run.
+// each step of virtual time, so it needs neither a timer nor the clock.
 func checkDeadlocks(elapsed time.Duration) {
 	if session != nil || goroutineID == nil {
 		return
