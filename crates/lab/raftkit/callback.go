@@ -20,6 +20,9 @@ type Response struct {
 	Command                      int // command type of the last result
 }
 
+// maxStoreCallers is the maximum number of callers traced for a response.
+const maxStoreCallers = 2
+
 // cmdTypeSnap is the value of CmdType_Snap in TinyKV's protocol.
 const cmdTypeSnap = 5
 
@@ -46,8 +49,21 @@ func (c *Callback) Done(response Response) {
 		c.replica.newTraceLine("responds").addInt("ago", ago).appendStoreFrame(c.stack).write()
 	}
 	if flaw != "" {
-		c.replica.newTraceLine("responds").addText("flaw", flaw).appendStoreFrame(stack).write()
+		l := c.replica.newTraceLine("responds").addText("flaw", flaw).appendStoreFrame(stack)
+		l.addCallers(storeCallers(stack)).write()
 	}
+}
+
+// storeCallers returns the call sites that led to the innermost function of the student's
+// raftstore, nearest first.
+func storeCallers(stack *callStack) []string {
+	var lines []string
+	for _, pc := range stack.pcs {
+		if code := resolveStorePC(pc); code.line != "" && len(lines) <= maxStoreCallers {
+			lines = append(lines, code.line)
+		}
+	}
+	return lines[min(1, len(lines)):]
 }
 
 // invalidReason returns the reason why the TinyKV tester cannot use a response, or "" if it is

@@ -113,6 +113,16 @@ func (s *Server) appendSendLocation(l line) line {
 	return s.appendLocation(l).addObject("via", via)
 }
 
+// addCallers appends the callers of the line's location, nearest first. Unlike addText, it never
+// truncates, which would change a line number.
+func (l line) addCallers(callers []string) line {
+	if len(callers) == 0 {
+		return l
+	}
+	via := strconv.AppendQuote(line{}.addKey("at"), strings.Join(callers, " "))
+	return l.addObject("via", append(via, ','))
+}
+
 // formatCallers returns the call sites that led to the innermost student function, nearest first.
 func formatCallers(pkgPrefix string, stack []uintptr) string {
 	all, isCaller := "", false

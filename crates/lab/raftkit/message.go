@@ -238,7 +238,7 @@ func (m Message) traceRequest(sender *replica, termOf func(nth int) uint64) int 
 	case heartbeatKind:
 		fields = fields.addInt("LeaderCommit", int(m.Commit))
 	}
-	l.addObject("args", fields).write()
+	sender.peer.appendSender(l.addObject("args", fields), m).write()
 	return lastCall
 }
 

@@ -30,6 +30,8 @@ type Peer struct {
 	awaitsSnapshot bool
 	changes        int // the number of membership changes
 	changed        peerChanges
+	// senders holds the stack that queued the latest message of each kind to each peer.
+	senders map[[2]uint64]*callStack
 }
 
 // PeerState holds the parts of a peer's state that the course's tests read, and that every solution
@@ -80,6 +82,31 @@ func (p *Peer) Leave() {
 
 // OnConfChange is called when a membership change is applied.
 func (p *Peer) OnConfChange() { p.changes++ }
+
+// OnQueued is called after a peer queues a message. count is the number of queued messages.
+func (p *Peer) OnQueued(count int) {
+	if count == 0 || p.QueuedMessage == nil {
+		return
+	}
+	m := p.QueuedMessage(count - 1)
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	if p.senders == nil {
+		p.senders = map[[2]uint64]*callStack{}
+	}
+	p.senders[[2]uint64{uint64(m.Kind), m.To}] = captureStack(1)
+}
+
+// appendSender appends to l the source location that queued m, and its callers.
+func (p *Peer) appendSender(l line, m Message) line {
+	if p == nil || p.senders[[2]uint64{uint64(m.Kind), m.To}] == nil {
+		return l
+	}
+	stack := p.senders[[2]uint64{uint64(m.Kind), m.To}]
+	code := resolveCaller(stack.pcs[0])
+	via := line{}.addText("at", stack.callSites(code.pkgPrefix))
+	return l.addText("at", code.line).addText("in", code.function).addObject("via", via)
+}
 
 // OnTick is called on each tick of a peer.
 func (p *Peer) OnTick() {

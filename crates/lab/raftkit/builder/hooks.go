@@ -175,6 +175,7 @@ func (h *hooks) parsePackage(pkg goPackage, withTests bool) ([]*sourceFile, erro
 
 func (h *hooks) writeEditedFiles(files []*sourceFile) error {
 	for _, file := range files {
+		hookFatalCalls(file)
 		if name := h.displayName(file.path); name != file.name() {
 			file.edits = append(file.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
 		}

@@ -134,6 +134,9 @@ func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 		name := receiverType(function) + "." + function.Name.Name
 		selector, ok := mutatingMethods[name]
 		names := receiverNames(function)
+		if receiverType(function) == "Raft" && len(names) > 0 {
+			f.hookQueuedMessages(function, names[0].Name)
+		}
 		if !ok || len(names) == 0 {
 			continue
 		}
@@ -160,6 +163,22 @@ func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 		parts := strings.NewReplacer("MESSAGE", messageLiteral("r.msgs[nth]"), "TERMS", terms)
 		f.footer += parts.Replace(enterRaftSource)
 	}
+}
+
+// hookQueuedMessages records the call stack of each statement that queues a message. The store
+// sends the message later, when the code that decided to send it is no longer on the stack.
+func (f *sourceFile) hookQueuedMessages(function *ast.FuncDecl, raft string) {
+	queue := raft + ".msgs"
+	ast.Inspect(function.Body, func(node ast.Node) bool {
+		for _, statement := range statementsOf(node) {
+			text := f.source(statement)
+			if strings.HasPrefix(text, queue+" = append("+queue+",") {
+				f.insert(statement.End(), fmt.Sprintf("; %s.raftkitPeer.OnQueued(len(%s))",
+					raft, queue))
+			}
+		}
+		return true
+	})
 }
 
 // messageLiteral returns an expression that converts the named message to a raftkit.Message.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -176,6 +177,11 @@ func checkPeerMessages(t *testing.T, tr trace) {
 		rpc := intField(t, line, "rpc")
 		if call, ok := line["call"].(string); ok {
 			calls[rpc] = call
+			// The fixture queues all messages in one helper, so the trace must name its caller.
+			if via, _ := line["via"].(map[string]interface{}); line["in"] != "send" ||
+				!strings.HasPrefix(fmt.Sprint(via["at"]), "raft.go:") {
+				t.Fatalf("no sender in %v", line)
+			}
 		} else if reply, ok := line["reply"].(map[string]interface{}); ok {
 			ends[calls[rpc]]++
 			if reply["VoteGranted"] == true || reply["Success"] == true {

@@ -186,6 +186,8 @@ pub enum Line<'a> {
         number: usize,
         step: OperationStep<'a>,
     },
+    /// The program is about to call `log.Fatal`, `t.Fatal` or `os.Exit` at this location.
+    Fatal(Causes<'a>),
     /// An event of an unknown kind, or one that lacks a required field.
     Unknown,
 }
@@ -199,6 +201,7 @@ impl Line<'_> {
             self,
             Self::Undeliverable { .. }
                 | Self::LockHeld { .. }
+                | Self::Fatal(_)
                 | Self::StoreStatus { .. }
                 | Self::DiskWrite { .. }
                 | Self::Operation { .. }

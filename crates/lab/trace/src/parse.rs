@@ -79,6 +79,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
             goroutine: fields.get("goroutine")?,
             causes: parse_causes(fields),
         },
+        "fatal" => Line::Fatal(parse_causes(fields)),
         "shift" => Line::Shift {
             by: tag.scalar()?,
             has_snapshot: fields.get::<u64>("snapshots")? > 0,
