@@ -22,7 +22,7 @@ const DOUBLE_VOTE_BUG: (&str, &str) = (
 /// The source line that must be reported for `DOUBLE_VOTE_BUG`.
 const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
-const EXPECTED_FAILURE_CARDS: [(&str, &str); 8] = [
+const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
     ("Deadlock", "rf.mu.Lock() // never unlocked"),
@@ -37,6 +37,10 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 8] = [
         "TestStandstill3B",
     ),
     ("The test times out", "spin never returns"),
+    (
+        "A server exits with a fatal error",
+        "log.Fatalf(\"server %d has no entries",
+    ),
 ];
 /// Timeout for compiling the lab and running its tests until one exposes the bug.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);

@@ -1,5 +1,5 @@
 //! Injects common student mistakes into the lab's reference solution, and checks that each one is
-//! reported with its source line. Incorrect responses to clients are reported without a line.
+//! reported with its source line. Incorrect responses to clients point to the apply loop.
 
 use std::path::Path;
 
@@ -21,7 +21,7 @@ struct Mistake {
     changes: &'static [(&'static str, &'static str)],
     /// The expected kind of the bug.
     kind: &'static str,
-    /// A substring of the reported line, or empty if no line is reported.
+    /// A substring of the reported line.
     line: &'static str,
 }
 
@@ -169,6 +169,41 @@ const STALE_REPLY_COUNTED: Mistake = Mistake {
     line: "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
 };
 
+const LOG_NOT_ENCODED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestPersist3C",
+    runs: 2,
+    changes: &[
+        ("rf.lastIncludedIndex, rf.log} {", "rf.lastIncludedIndex} {"),
+        ("&rf.lastIncludedIndex, &rf.log}", "&rf.lastIncludedIndex}"),
+    ],
+    kind: "A server does not restore its persisted log",
+    line: "func (rf *Raft) persist(",
+};
+
+const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestSnapshotInstallCrash3D",
+    runs: 2,
+    changes: &[
+        (
+            "rf.commitIndex, rf.lastApplied = rf.lastIncludedIndex, rf.lastIncludedIndex",
+            "rf.commitIndex = rf.lastIncludedIndex",
+        ),
+        (
+            "case rf.lastApplied < rf.lastIncludedIndex:",
+            "case rf.hasReceived && rf.lastApplied < rf.lastIncludedIndex:",
+        ),
+        ("\tdead ", "\thasReceived bool\n\tdead "),
+        (
+            "rf.persist(args.Data)",
+            "rf.persist(args.Data); rf.hasReceived = true",
+        ),
+    ],
+    kind: "A server does not restore its applied index",
+    line: "func (rf *Raft) readPersist(",
+};
+
 const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
     file: SERVICE_FILE,
     test: "TestUnreliable3A",
@@ -178,7 +213,7 @@ const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
         "args.Request > 0",
     )],
     kind: "A client request is executed twice",
-    line: "",
+    line: "range kv.applyCh",
 };
 
 const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
@@ -190,7 +225,7 @@ const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n\tkv.state.Done = map[int64]int{}\n",
     )],
     kind: "A client request is executed twice",
-    line: "",
+    line: "range kv.applyCh",
 };
 
 /// Builds the lab with `mistake`, runs `check-raft` on it, and checks that the expected bug and
@@ -215,10 +250,14 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let report = report.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
     let is_expected = |bug: &ReportedBug| {
         let line = bug.line.as_ref().and_then(|line| {
-            let number: usize = line.strip_prefix("raft.go:")?.parse().ok()?;
+            let (file, number) = line.split_once(':')?;
+            let number: usize = number
+                .parse()
+                .ok()
+                .filter(|_| mistake.file.ends_with(file))?;
             source.lines().nth(number.checked_sub(1)?)
         });
-        let line_matches = line.map_or(mistake.line.is_empty(), |line| line.contains(mistake.line));
+        let line_matches = line.is_some_and(|line| line.contains(mistake.line));
         bug.kind == mistake.kind && line_matches
     };
     let Mistake { kind, line, .. } = mistake;
@@ -265,6 +304,8 @@ async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
             REJECTED_VOTE_RESETS_TIMER,
             SNAPSHOT_DROPS_SESSIONS,
             STALE_REPLY_COUNTED,
+            LOG_NOT_ENCODED,
+            APPLIED_INDEX_NOT_RESTORED,
         ])
         .await
     })

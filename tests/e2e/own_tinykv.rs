@@ -1,9 +1,9 @@
 //! Tests running a student's TinyKV with complete stores.
 
-use std::path::Path;
+use std::{path::Path, process::Output};
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Fixture, Page, by, choose_file, repo_root, run_parallel};
+use tests::harness::{Fixture, Page, by, choose_file, copy_dir, repo_root, run_parallel};
 use tokio::process::Command;
 
 use crate::{
@@ -29,15 +29,46 @@ async fn tinykv_passes_check_raft_and_accepts_commands() -> Result<()> {
     .await
 }
 
+#[tokio::test]
+#[ignore = "slow: builds a second TinyKV"]
+async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
+        let file = dir.path().join("raft/rawnode.go");
+        let source = std::fs::read_to_string(&file)?;
+        std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
+        let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        for expected in [
+            "newRaft: func newRaft(",
+            "`Config.Applied`",
+            ", 1 bugs found",
+        ] {
+            ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
+        }
+        Ok(())
+    })
+    .await
+}
+
 /// Builds the TinyKV fixture and checks that `check-raft` finds no failure. Unlike the 6.824 labs,
 /// a TinyKV store reads and writes files.
 async fn build_and_check_tinykv(program: &Path) -> Result<()> {
+    let output = build_and_run(&repo_root().join("tests/tinykv"), program).await?;
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    ensure!(output.status.code() == Some(0), "{stdout}");
+    Ok(())
+}
+
+/// Builds the stores of the TinyKV in `module` into `program`, and runs `check-raft` on them.
+async fn build_and_run(module: &Path, program: &Path) -> Result<Output> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let mut build = Command::new("go");
     build.arg("run").arg(Path::new(&page).join("raftkit.go"));
     build.arg("-o").arg(program).arg("kv");
-    build.current_dir(repo_root().join("tests/tinykv"));
+    build.current_dir(module);
     let output = build.output().await.context("failed to run go")?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{stderr}");
@@ -51,10 +82,7 @@ async fn build_and_check_tinykv(program: &Path) -> Result<()> {
         "--jobs",
         "1",
     ]);
-    let output = check.output().await.context("failed to run check-raft")?;
-    let stdout = String::from_utf8_lossy(&output.stdout);
-    ensure!(output.status.code() == Some(0), "{stdout}");
-    Ok(())
+    check.output().await.context("failed to run check-raft")
 }
 
 /// Checks that a put reaches a store's disk, and that a get returns the value after that store has

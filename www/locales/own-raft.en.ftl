@@ -198,6 +198,7 @@ run-passed = The test passed
 run-plain = Inconclusive run
 run-again = Replaying this schedule to show what happened.
 run-called = called from { $lines }
+run-related-code = Related code
 run-no-time = The lab's network delivers messages instantly. At low speeds, the clock pauses to show them one at a time.
 moment-label = Go to { $time } s
 facts-label = Trace details for the numbered events

@@ -152,6 +152,7 @@ run-passed = 测试通过
 run-plain = 一次没有结论的运行
 run-again = 正在重新运行这种调度，以显示经过。
 run-called = 调用处：{ $lines }
+run-related-code = 相关代码
 run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐条显示，期间时钟暂停。
 moment-label = 跳到第 { $time } 秒
 facts-label = 带编号的时刻：跟踪记录中的事实

@@ -1,6 +1,9 @@
 package raft
 
-import "time"
+import (
+	"log"
+	"time"
+)
 
 // Bugs that make a run fail in different ways. Each test triggers one of them.
 
@@ -31,6 +34,13 @@ func (rf *Raft) readBeyondLog() int {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	return rf.log[len(rf.log)+3].Term
+}
+
+// requireEntries exits the program if the log is empty, which is a valid state.
+func (rf *Raft) requireEntries() {
+	if rf.lastIndex() == 0 {
+		log.Fatalf("server %d has no entries", rf.me)
+	}
 }
 
 // waitForCommit waits for an index that is never committed.

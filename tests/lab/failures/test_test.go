@@ -48,3 +48,5 @@ func TestStandstill3B(t *testing.T) {
 func TestSpin3C(t *testing.T) { withLeader(t, (*Raft).spin) }
 
 func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.recurseForever(0) }) }
+
+func TestFatal3B(t *testing.T) { withLeader(t, (*Raft).requireEntries) }

@@ -20,6 +20,7 @@ use lab::{
     Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
     Verdict,
 };
+use log_check::trace::Code;
 use serde::Serialize;
 
 use self::runner::Runner;
@@ -117,6 +118,8 @@ struct BugSummary {
     title: String,
     detail: String,
     line: Option<String>,
+    /// The other failures that precede or follow this one in the same run.
+    related: Vec<String>,
 }
 
 /// Runs the tests and prints the verdict.
@@ -206,8 +209,9 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         first: schedule,
         shortest: (result.length, schedule),
         tests: Vec::new(),
+        context: result.context.clone(),
     };
-    println!("{}", format_bug(&bug, &program, &options.locale()));
+    println!("{}", format_bug(&bug, &[], &program, &options.locale()));
     Ok(verdict)
 }
 
@@ -289,7 +293,8 @@ fn print_results(
             kind: locale.translate(&bug.cause.kind()),
             title: locale.translate(&bug.cause.title()),
             detail: locale.translate(&bug.cause.detail()),
-            line: source_location(&bug.cause),
+            line: locate_bug(bug, program, locale).map(|(code, _)| format_location(&code)),
+            related: related_failures(bug, &progress.bugs, locale),
         };
         let report = JsonReport {
             verdict: progress.verdict(),
@@ -304,7 +309,7 @@ fn print_results(
         let bugs = progress
             .bugs
             .iter()
-            .map(|bug| format_bug(bug, program, locale));
+            .map(|bug| format_bug(bug, &progress.bugs, program, locale));
         println!("{}", bugs.collect::<Vec<_>>().join("\n"));
         println!("{}", format_table(program, progress, locale));
         let runs = progress.runs;
@@ -388,7 +393,7 @@ fn run_worker(
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
         if let Some(cause) = result.cause.as_ref().filter(is_new) {
             let (number, title) = (schedule.number, options.locale().translate(&cause.title()));
-            let line = source_location(cause).unwrap_or_default();
+            let line = cause.code().map(format_location).unwrap_or_default();
             // A search takes minutes, so report new bugs immediately.
             eprintln!("{name} #{number}: {title}  {line}");
         }
@@ -407,26 +412,43 @@ impl CheckRaft {
     }
 }
 
-fn source_location(cause: &Cause) -> Option<String> {
-    let code = cause.code()?;
-    Some(format!("{}:{}", code.file, code.line))
+fn format_location(code: &Code) -> String {
+    format!("{}:{}", code.file, code.line)
+}
+
+/// Returns the source line to show for a bug, and its label.
+fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, String)> {
+    let fallback = bug
+        .context
+        .fallback_location(&bug.cause, program, bug.first);
+    let fallback = fallback.map(|(code, label)| (code, locale.translate(&label)));
+    fallback.or_else(|| {
+        bug.cause
+            .code()
+            .map(|code| (code.clone(), code.function.clone()))
+    })
+}
+
+fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
+    let related = bug.related_failures(all);
+    related.iter().map(|it| locale.translate(it)).collect()
 }
 
 fn format_seconds(us: u64) -> String {
     format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }
 
-/// Formats a bug for the terminal.
-fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
+/// Formats one of `all` bugs for the terminal.
+fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> String {
     let mut text = format!("{}\n", locale.translate(&bug.cause.title()));
     // Writing to a `String` cannot fail.
-    if let Some(code) = bug.cause.code() {
+    if let Some((code, label)) = locate_bug(bug, program, locale) {
         let line = program.line(&code.file, code.line).unwrap_or_default();
-        let _ = writeln!(
-            text,
-            "  {}:{} {}: {line}",
-            code.file, code.line, code.function
-        );
+        let _ = writeln!(text, "  {} {label}: {line}", format_location(&code));
+        if !code.callers.is_empty() {
+            let lines = [("lines", code.callers.join(", ").into())];
+            let _ = writeln!(text, "  {}", locale.tr("cli-called-from", lines));
+        }
     }
     let detail = locale.translate(&bug.cause.detail());
     if !detail.is_empty() {
@@ -444,6 +466,9 @@ fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
             let _ = write!(text, "  ({}:{} {})", code.file, code.line, code.function);
         }
         text.push('\n');
+    }
+    for related in related_failures(bug, all, locale) {
+        let _ = writeln!(text, "  {related}");
     }
     if let Some(reason) = &bug.reason {
         let _ = writeln!(text, "  {reason}");

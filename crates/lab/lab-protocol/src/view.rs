@@ -102,6 +102,8 @@ pub struct Bug {
     pub watch: Command,
     pub quotes: Vec<Quote>,
     pub detail: Option<Text>,
+    /// The other failures that precede or follow this one in the same run.
+    pub related: Vec<Text>,
     /// The failure message that the test printed.
     pub reason: Option<Remark>,
     pub tests: Vec<BugTest>,

@@ -58,6 +58,7 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
         Cause::Crash(Crash::Panic { message, code }) => {
             steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
         }
+        Cause::Crash(Crash::Fatal(code)) => steps.push(at(cause.kind().into(), code)),
         Cause::Crash(Crash::OutOfMemory(code)) | Cause::StackOverflow(code) => {
             steps.extend(code.iter().map(|code| at(cause.kind().into(), code)));
         }

@@ -6,7 +6,8 @@ use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 
 use i18n::{Lang, Locale};
 use lab::{
-    Bug, BugTest, Cause, Crash, Length, Program, Refusal, RunResult, SavedRun, Schedule, TestCount,
+    Bug, BugTest, Cause, Crash, FailureContext, Length, Program, Refusal, RunResult, SavedRun,
+    Schedule, TestCount,
 };
 use lab_protocol::{
     Command, Fold, FromLab, StageRequest, ToLab, Topic,
@@ -70,6 +71,7 @@ fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
             passed: 0,
             schedules: schedules.to_vec(),
         }],
+        context: FailureContext::EMPTY,
     }
 }
 
@@ -197,6 +199,30 @@ fn search_title_reports_inconclusive_and_pending_tests() {
     assert_eq!(title_for(0, 300), "1 test is inconclusive");
     assert_eq!(title_for(0, 0), "1 test has not run yet");
     assert_eq!(title_for(100, 200), "No bugs in 400 schedules");
+}
+
+#[test]
+fn bug_cards_link_causes_and_consequences() {
+    let (mut cause, effect) = (make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1]));
+    cause.context.consequences.push(effect.cause.clone());
+    let hang = Bug {
+        cause: Cause::Hang,
+        ..make_panic_bug(0, 1, &[2])
+    };
+    let mut state = State::default();
+    load_build(&mut state, make_search(9, vec![cause, effect, hang]));
+    let Page::Tests(tests) = crate::view::view(&state).page else {
+        panic!("expected the test results")
+    };
+    let text = |text: &view::Text| {
+        let message = i18n::Message::new("text-verbatim").with("text", text.clone());
+        english_locale().translate(&message)
+    };
+    let related = |nth: usize| text(&tests.bugs[nth].related[0]);
+    assert_eq!(related(0), "Followed by: A server panics (raft.go:9)");
+    assert!(related(1).ends_with("Fix that one first: A server panics (raft.go:4)"));
+    let label = text(&tests.bugs[2].quotes[0].label);
+    assert_eq!(label, "TestBackup3B (the test that was running)");
 }
 
 #[test]

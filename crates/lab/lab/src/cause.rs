@@ -49,6 +49,7 @@ impl Cause {
             }
             Self::Crash(Crash::Timeout(_)) => "failure-timeout",
             Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
+            Self::Crash(Crash::Fatal(_)) => "failure-fatal",
             Self::Flood(_) => "failure-flood",
             Self::StackOverflow(_) => "failure-recursion",
             Self::Hang => "failure-infinite-loop",
@@ -56,6 +57,21 @@ impl Cause {
             Self::OutputLimit => "failure-output",
         };
         Message::new(key)
+    }
+
+    /// [`Self::kind`] followed by the source line, if it is known.
+    pub(crate) fn summary_with_line(&self) -> Message {
+        let Some(code) = self.code().filter(|code| code.line > 0) else {
+            return self.kind();
+        };
+        Message::new("failure-at")
+            .with("failure", self.kind())
+            .with("place", format!("{}:{}", code.file, code.line))
+    }
+
+    /// A note for another bug, which follows this one in some runs.
+    pub(crate) fn follows_note(&self) -> Message {
+        Message::new("failure-follows").with("failure", self.summary_with_line())
     }
 
     /// What happened in this run: `S3 votes twice in term 1`.
@@ -98,6 +114,7 @@ impl Cause {
             Self::StackOverflow(_) => Message::new("failure-recursion-detail"),
             Self::Hang => Message::new("failure-infinite-loop-detail"),
             Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
+            Self::Crash(Crash::Fatal(_)) => Message::new("failure-fatal-detail"),
             // Message types that start with `Msg` come from TinyKV. Its stores do not call
             // `time.Sleep`, so they need different advice.
             Self::Flood(call) if call.starts_with("Msg") => {
@@ -117,6 +134,7 @@ impl Cause {
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
+            Self::Crash(Crash::Fatal(code)) => Some(code),
             Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
             _ => None,
         }
@@ -220,6 +238,7 @@ mod tests {
             Cause::Flood("Raft.AppendEntries".to_owned()),
             Cause::StackOverflow(Some(code.clone())),
             Cause::Crash(Crash::EpochRejected),
+            Cause::Crash(Crash::Fatal(code.clone())),
             Cause::Hang,
             Cause::OutputLimit,
             Cause::Failed,

@@ -2,7 +2,8 @@
 //! 150 nanoseconds, and a run with that heartbeat interval would practically never finish. A TinyKV
 //! implementation that sends several new appends for each response has the same problem.
 
-use trace::{Line, Request, Timed};
+use log_check::trace::{SourceFiles, locate_sender};
+use trace::{Code, Line, Request, Timed};
 
 /// Request rate, per virtual second, above which a run counts as flooded. For comparison, servers
 /// that replicate each command immediately stay below 5,000, and five servers with a 10 ms
@@ -15,6 +16,8 @@ pub(crate) struct FloodDetector {
     second: u64,
     requests: u32,
     call: Option<String>,
+    /// The line that sent the request that exceeded the threshold.
+    sender: Option<Code>,
 }
 
 impl FloodDetector {
@@ -28,9 +31,17 @@ impl FloodDetector {
             (self.second, self.requests) = (timed.us / 1_000_000, 0);
         }
         self.requests += 1;
-        if self.requests > MAX_REQUESTS_PER_SECOND {
-            self.call.get_or_insert_with(|| call.to_owned());
+        if self.requests > MAX_REQUESTS_PER_SECOND && self.call.is_none() {
+            self.call = Some(call.to_owned());
+            if let Line::Request(request) = &timed.line {
+                self.sender = request.causes.location();
+            }
         }
+    }
+
+    /// The line that decides to send the requests of the flood, if there is one.
+    pub(crate) fn locate(&self, files: &SourceFiles) -> Option<Code> {
+        locate_sender(self.sender.clone(), self.call.as_deref()?, files)
     }
 
     /// The RPC that exceeded the threshold, if any.

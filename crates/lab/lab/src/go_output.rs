@@ -4,12 +4,15 @@ use log_check::trace::Code;
 use serde::{Deserialize, Serialize};
 
 use crate::Program;
+use crate::ending::{Ending, is_assertion};
 use crate::holders::Holders;
 
 /// Maximum message length, in characters.
 const MAX_MESSAGE_CHARS: usize = 300;
 /// Maximum number of blocked goroutine locations to keep.
 const MAX_BLOCKED_LOCATIONS: usize = 8;
+/// Maximum number of callers kept for the line that panicked.
+const MAX_CALLERS: usize = 6;
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
 pub(crate) const HOLDS_LOCK_STATE: &str = "keeps a lock";
 
@@ -32,6 +35,8 @@ pub enum Crash {
     /// The TinyKV scheduler received a new epoch with the old peers before any store persisted it.
     #[serde(rename = "EpochRefused")]
     EpochRejected,
+    /// The student's code called `log.Fatal` or `os.Exit` at this line.
+    Fatal(Code),
 }
 
 impl Crash {
@@ -125,6 +130,9 @@ const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 const UNMATCHED_VERSION_ERROR: &str = "unmatched version";
 /// The panic with which raftkit ends a run in which a server can never release its lock.
 const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadlocked";
+/// Part of the message with which the tester's service exits after a wrong apply. Since 2025, that
+/// service is in a file that looks like the student's.
+const APPLY_ERROR_MARKER: &str = "apply error";
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED_MARKER: &str = " [recovered";
 
@@ -145,6 +153,8 @@ pub(crate) struct GoOutput {
     place: Option<usize>,
     /// The function named on the previous line.
     function: String,
+    /// The package of `function`, or `None` if that function only started the goroutine.
+    package: Option<String>,
     /// Whether this goroutine has waited for a minute or more.
     is_long_wait: bool,
     /// Whether raftkit has ended the run early, so that no goroutine has waited for a minute.
@@ -152,6 +162,7 @@ pub(crate) struct GoOutput {
     /// ID of the current goroutine.
     id: u64,
     pub(crate) holders: Holders,
+    pub(crate) ending: Ending,
     /// Number of goroutines seen in the dump so far. The first one is the one that panicked.
     goroutines: u32,
     /// Whether the panic came from the test harness rather than the student's code. `None` until a
@@ -234,6 +245,7 @@ impl GoOutput {
         if !line.starts_with('\t') {
             self.detect_harness_abort(line);
             self.function = parse_function_name(line).to_owned();
+            self.package = parse_package_name(line).map(str::to_owned);
             if !line.starts_with(CREATED_BY_PREFIX) {
                 let holders = self.holders.for_goroutine(self.id);
                 holders.for_each(|holder| holder.record_stack_frame(&self.function));
@@ -244,13 +256,14 @@ impl GoOutput {
             }
             return;
         }
+        self.record_panic_frame(program, line);
         let Some(state) = self.state.clone() else {
             return;
         };
         let Some(code) = self.parse_frame(program, line) else {
             return;
         };
-        if is_lock_helper(&self.function) {
+        if is_lock_helper(&self.function) || is_assertion(&self.function) {
             return;
         }
         // The first frame in the student's code is the goroutine's location.
@@ -283,6 +296,24 @@ impl GoOutput {
         }
     }
 
+    /// Records the frame `line` if it belongs to the goroutine that crashed the program.
+    fn record_panic_frame(&mut self, program: &Program, line: &str) {
+        if self.goroutines != 1 || matches!(self.crash, Some(Crash::Timeout(_))) {
+            return;
+        }
+        let (Some(package), Some((_, frame))) = (&self.package, self.parse_any_frame(line)) else {
+            return;
+        };
+        let is_own = self.parse_frame(program, line).is_some();
+        if let Some(Crash::Panic { code: Some(code), .. }) = &mut self.crash
+            // raftkit's wrapper has the same name as the function that it wraps.
+            && is_own && frame.function != code.function && code.callers.len() < MAX_CALLERS
+        {
+            code.callers.push(format!("{}:{}", frame.file, frame.line));
+        }
+        self.ending.record_panic_frame(package, frame);
+    }
+
     /// Detects whether the panic came from TinyKV's test harness, which panics to abort a test.
     fn detect_harness_abort(&mut self, line: &str) {
         let Some(Crash::Panic { message, code }) = &self.crash else {
@@ -303,19 +334,34 @@ impl GoOutput {
 
     /// Parses a frame such as `/home/a/raft/raft.go:271 +0x1f`, if it is in the student's code.
     fn parse_frame(&self, program: &Program, line: &str) -> Option<Code> {
-        let place = line.trim().split(' ').next()?;
-        let (path, number) = place.rsplit_once(':')?;
-        let file = path.rsplit(['/', '\\']).next()?;
-        let line = number.parse().ok()?;
+        let (path, code) = self.parse_any_frame(line)?;
         // Exclude raftkit's stack frames, because a student's file may have the same name as one of
         // raftkit's, such as `client.go`.
         let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
-        (program.may_define_function(file, &self.function) && !is_kit_frame).then(|| Code {
-            file: file.to_owned(),
-            line,
+        (program.may_define_function(&code.file, &self.function) && !is_kit_frame).then_some(code)
+    }
+
+    /// Parses a frame into its path and its location.
+    fn parse_any_frame<'a>(&self, line: &'a str) -> Option<(&'a str, Code)> {
+        let (path, number) = line.trim().split(' ').next()?.rsplit_once(':')?;
+        let code = Code {
+            file: path.rsplit(['/', '\\']).next()?.to_owned(),
+            line: number.parse().ok()?,
             function: self.function.clone(),
             callers: Vec::new(),
-        })
+        };
+        Some((path, code))
+    }
+
+    /// Handles the program's exit. It is a crash if the student's code caused it.
+    pub(crate) fn on_exit(&mut self, program: &Program) {
+        let is_apply_error = self
+            .last
+            .as_ref()
+            .is_some_and(|it| it.contains(APPLY_ERROR_MARKER));
+        if self.crash.is_none() && !self.has_failed && !is_apply_error {
+            self.crash = self.ending.student_fatal_call(program).map(Crash::Fatal);
+        }
     }
 
     /// Whether the test passed.
@@ -332,6 +378,7 @@ impl GoOutput {
     /// program exited on its own, for example after `log.Fatalf`.
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
         let crash_reason = match &self.crash {
+            Some(Crash::Fatal(_)) => self.last.clone(),
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
             Some(Crash::EpochRejected) => Some(format!("panic: {UNMATCHED_VERSION_ERROR}")),
             _ => None,
@@ -420,6 +467,15 @@ fn parse_function_name(line: &str) -> &str {
     let name = name.rsplit('.').next().unwrap_or(name);
     // Strip the prefix that raftkit adds to the student's functions when it instruments them.
     name.strip_prefix("raftkit").unwrap_or(name)
+}
+
+/// Extracts the package's name from a stack frame such as `6.5840/raft1.(*Raft).Snapshot(0xc0)`.
+/// Returns `None` for the `created by` line.
+fn parse_package_name(line: &str) -> Option<&str> {
+    let name = line.split('(').next()?.rsplit('/').next()?;
+    name.split('.')
+        .next()
+        .filter(|_| !line.starts_with(CREATED_BY_PREFIX))
 }
 
 fn truncate_message(text: &str) -> String {

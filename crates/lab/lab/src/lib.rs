@@ -8,6 +8,8 @@
 #![deny(clippy::float_arithmetic)]
 
 mod cause;
+mod context;
+mod ending;
 mod flood;
 mod go_output;
 mod holders;
@@ -19,6 +21,7 @@ mod module;
 #[cfg(target_arch = "wasm32")]
 mod open;
 mod program;
+mod ranking;
 mod run;
 mod saved;
 mod schedule;
@@ -27,6 +30,7 @@ mod stores;
 mod verdict;
 
 pub use self::cause::Cause;
+pub use self::context::FailureContext;
 pub use self::go_output::{Crash, Waiting};
 pub use self::kit::{KitLink, KitProgram, KitStatus, kit_for_page};
 pub use self::length::Length;

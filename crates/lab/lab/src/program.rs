@@ -1,6 +1,6 @@
 //! Metadata that raftkit embeds in a compiled program.
 
-use log_check::trace::{Code, SourceFiles};
+use log_check::trace::{Code, SourceFiles, complete_location};
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
@@ -108,6 +108,24 @@ impl Program {
                 callers: Vec::new(),
             })
         })
+    }
+
+    /// Returns the location of a line (1-based), with its function if the file is known.
+    pub(crate) fn locate_line(&self, file: &str, line: u32) -> Code {
+        let mut code = Code {
+            file: file.to_owned(),
+            line,
+            ..Code::default()
+        };
+        complete_location(Some(&mut code), &self.files);
+        code
+    }
+
+    /// Returns the declaration of a test, or only its name if raftkit added the test.
+    pub(crate) fn locate_test(&self, test: u16) -> Option<Code> {
+        let mut code = Code::from_function(self.tests.get(usize::from(test))?);
+        complete_location(code.as_mut(), &self.files);
+        code
     }
 
     /// Returns a source line (1-based) with surrounding whitespace trimmed.

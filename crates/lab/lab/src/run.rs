@@ -7,6 +7,7 @@ use types::codec;
 use wasi_host::End;
 
 use crate::cause::Cause;
+use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
@@ -39,6 +40,8 @@ pub struct RunResult {
     /// The trace interleaved with the program's output. Empty unless requested.
     #[serde(with = "serde_bytes")]
     pub lines: Vec<u8>,
+    /// The details of the failure besides its cause.
+    pub context: FailureContext,
 }
 
 /// Consumes the output of a run and computes its result.
@@ -80,6 +83,7 @@ impl<'a> Observer<'a> {
             if let Some(timed) = self.checker.check_line(line) {
                 self.flood.apply(&timed);
                 self.go.holders.apply(&timed);
+                self.go.ending.apply(&timed);
                 self.actions.record(&timed);
                 if matches!(timed.line, Line::Completion(_)) {
                     self.last_response_ms = Some(timed.us / 1_000);
@@ -105,32 +109,18 @@ impl<'a> Observer<'a> {
 
     /// Computes the result after the run has ended.
     #[must_use]
-    pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
+    pub fn finish(mut self, end: &End, virtual_ms: u64) -> RunResult {
+        if matches!(end, End::Exit(1..)) {
+            self.go.on_exit(self.program);
+        }
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
         let has_failed = !(has_passed || *end == End::Exit(0) && self.go.is_skipped());
         let has_exited = matches!(end, End::Exit(_)) && !self.should_abort();
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
+        let tester_line = self.go.ending.tester_line(self.program, reason.as_deref());
         let mut verdict = self.checker.finish();
         verdict.standstill = verdict.standstill.filter(|_| has_failed);
-        if let Some(rule) = &mut verdict.broken {
-            rule.resolve_locations(&self.program.files);
-        }
-        if let Some(stall) = &mut verdict.standstill {
-            stall.resolve_locations(&self.program.files);
-        }
-        let by_end = match end {
-            End::MemoryLimit => Some(Cause::MemoryLimit),
-            End::OutputLimit => Some(Cause::OutputLimit),
-            End::Trap(text) if is_stack_overflow(text) => {
-                Some(Cause::StackOverflow(self.program.innermost_function(text)))
-            }
-            End::Trap(text) => Some(Cause::Crash(Crash::Panic {
-                message: text.lines().next().unwrap_or_default().to_owned(),
-                code: None,
-            })),
-            End::TimeLimit => Some(Cause::Crash(Crash::Timeout(Vec::new()))),
-            End::Exit(_) => None,
-        };
+        let by_end = cause_of_end(end, self.program);
         // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
         // printed, which is more informative than the trap.
         let is_aborted = self.go.is_aborted();
@@ -139,6 +129,14 @@ impl<'a> Observer<'a> {
         let is_only_slow = self.schedule.has_delays()
             && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout_without_deadlock(cause)));
+        let crash = match &fatal {
+            Some(Cause::Crash(Crash::Panic { message, code })) => {
+                code.as_ref().zip(Some(&**message))
+            }
+            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
+            _ => None,
+        };
+        verdict.diagnose(&self.program.files, crash);
         let flood = self
             .flood
             .flooding_rpc()
@@ -162,9 +160,19 @@ impl<'a> Observer<'a> {
         let fatal = fatal.filter(|crash| !is_known || !is_harness_failure(crash));
         let mild = mild.filter(|_| !is_known);
         let failed = has_failed.then_some(Cause::Failed);
-        let cause = rule.or(flood).or(fatal).or(mild).or(stuck).or(failed);
+        // A flood aborts the run, which looks like a timeout.
+        let all = [rule, flood.or(fatal), mild, stuck, failed]
+            .into_iter()
+            .flatten();
         // Injected delays can exceed the lab's time limits, which is not a bug.
-        let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
+        let mut all = all.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
+        let cause = all.next();
+        let context = cause.as_ref().map_or(FailureContext::EMPTY, |cause| {
+            let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
+            let fallback = Fallback::hint(cause, self.program).or(sender);
+            let fallback = fallback.or(tester_line.map(Fallback::Tester));
+            FailureContext::new(cause, fallback, verdict.consequences, all)
+        });
         RunResult {
             schedule: self.schedule,
             has_passed,
@@ -174,7 +182,25 @@ impl<'a> Observer<'a> {
             virtual_ms,
             hash: self.hash,
             lines: self.lines.unwrap_or_default(),
+            context,
         }
+    }
+}
+
+/// Returns the cause for a run that the host ended, or `None` if the program exited.
+fn cause_of_end(end: &End, program: &Program) -> Option<Cause> {
+    match end {
+        End::MemoryLimit => Some(Cause::MemoryLimit),
+        End::OutputLimit => Some(Cause::OutputLimit),
+        End::Trap(text) if is_stack_overflow(text) => {
+            Some(Cause::StackOverflow(program.innermost_function(text)))
+        }
+        End::Trap(text) => Some(Cause::Crash(Crash::Panic {
+            message: text.lines().next().unwrap_or_default().to_owned(),
+            code: None,
+        })),
+        End::TimeLimit => Some(Cause::Crash(Crash::Timeout(Vec::new()))),
+        End::Exit(_) => None,
     }
 }
 
@@ -204,6 +230,7 @@ impl RunResult {
             virtual_ms,
             hash: 0,
             lines: Vec::new(),
+            context: FailureContext::EMPTY,
         }
     }
 

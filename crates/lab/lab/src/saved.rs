@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 use trace::Timed;
 use types::codec;
 
-use crate::RunResult;
+use crate::{FailureContext, RunResult};
 
 /// The magic number at the start of the file.
 pub const RUN_MAGIC: &[u8] = b"RPrn";
 /// The version of the format.
-const VERSION: u8 = 1;
+const VERSION: u8 = 2;
 
 /// A test run in the form in which it is saved to a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,9 +61,32 @@ impl SavedRun {
         let rest = bytes.strip_prefix(RUN_MAGIC).ok_or(ReadRunError::Corrupt)?;
         match rest.split_first() {
             Some((&VERSION, run)) => codec::decode(run).map_err(|_| ReadRunError::Corrupt),
+            Some((1, run)) => Self::read_version_1(run).ok_or(ReadRunError::Corrupt),
             Some(_) => Err(ReadRunError::OtherVersion),
             None => Err(ReadRunError::Corrupt),
         }
+    }
+
+    /// Parses version 1 of the format, which lacks [`RunResult::context`].
+    fn read_version_1(bytes: &[u8]) -> Option<Self> {
+        let (test, result, files) = codec::decode(bytes).ok()?;
+        let (schedule, has_passed, cause, reason, virtual_ms, length, hash, lines) = result;
+        let result = RunResult {
+            schedule,
+            has_passed,
+            cause,
+            reason,
+            virtual_ms,
+            length,
+            hash,
+            lines,
+            context: FailureContext::EMPTY,
+        };
+        Some(Self {
+            test,
+            result,
+            files,
+        })
     }
 }
 

@@ -7,7 +7,8 @@ use std::collections::{BTreeSet, VecDeque};
 use serde::{Deserialize, Serialize};
 
 pub use self::earlier::{BugStatus, EarlierBug};
-use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
+use crate::ranking::rank_bugs;
+use crate::{Cause, FailureContext, Length, Program, RunResult, Schedule, Verdict};
 
 /// Number of runs planned initially. They take a few minutes on eight cores.
 const INITIAL_RUNS: u32 = 600;
@@ -57,6 +58,8 @@ pub struct Bug {
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
+    /// The fallback location from the first run, and the consequences from all runs.
+    pub context: FailureContext,
 }
 
 /// How often a test exposes a bug.
@@ -93,7 +96,7 @@ pub struct Progress {
     pub spent_ms: u64,
     /// The results of each test, parallel to [`Program::tests`].
     pub tests: Vec<TestCount>,
-    /// The bugs found, most informative first.
+    /// The bugs found, causes before their consequences.
     pub bugs: Vec<Bug>,
     /// Index into [`Program::tests`] of the extra test that raftkit adds. It runs only once all
     /// other tests pass.
@@ -386,19 +389,21 @@ impl Progress {
             .iter()
             .position(|bug| bug.cause.is_same_bug(&cause));
         let nth = known.unwrap_or_else(|| {
-            let rank = cause.rank();
-            let nth = self.bugs.partition_point(|bug| bug.cause.rank() <= rank);
-            let bug = Bug {
+            self.bugs.push(Bug {
                 cause,
                 reason: None,
                 first: schedule,
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
-            };
-            self.bugs.insert(nth, bug);
-            nth
+                context: FailureContext {
+                    fallback: result.context.fallback,
+                    consequences: Vec::new(),
+                },
+            });
+            self.bugs.len() - 1
         });
         let bug = &mut self.bugs[nth];
+        let has_new_links = bug.context.add_consequences(result.context.consequences);
         bug.reason = bug.reason.take().or(result.reason);
         if result.length < bug.shortest.0 {
             bug.shortest = (result.length, schedule);
@@ -419,6 +424,9 @@ impl Progress {
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {
             test.schedules.push(schedule.number);
+        }
+        if known.is_none() || has_new_links {
+            rank_bugs(&mut self.bugs);
         }
     }
 }

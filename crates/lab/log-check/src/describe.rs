@@ -23,6 +23,27 @@ pub fn locale(lang: Lang) -> Locale {
     Locale::parse(lang, lang.pick(en, zh))
 }
 
+/// Returns the key of the advice that replaces `advice` in TinyKV. Its Raft has no locks,
+/// goroutines or RPC replies, and the store persists its state.
+pub(crate) fn tinykv_advice(advice: &'static str) -> &'static str {
+    match advice {
+        "advice-count-votes" => "advice-tinykv-count-votes",
+        "advice-keep-vote" => "advice-tinykv-keep-vote",
+        "advice-check-vote" => "advice-tinykv-check-vote",
+        "advice-step-down" => "advice-tinykv-step-down",
+        "advice-check-role" => "advice-tinykv-check-role",
+        "advice-copy-entries" => "advice-tinykv-copy-entries",
+        "advice-drop-stale-term" => "advice-tinykv-drop-stale-term",
+        "advice-skip-stale-snapshot" => "advice-tinykv-skip-stale-snapshot",
+        "advice-restore-term" | "advice-restore-vote" => "advice-tinykv-restore-hard-state",
+        "advice-restore-log" => "advice-tinykv-restore-log",
+        "advice-restore-applied" => "advice-store-start-at-applied",
+        "advice-save-first" | "advice-save-and-restore" => "advice-save-ready",
+        "advice-apply-once" | "advice-snapshot-in-order" => "advice-store-apply-once",
+        _ => advice,
+    }
+}
+
 impl Anomaly {
     /// Describes this violation. The caller adds the two servers as `$server` and `$other`.
     #[rustfmt::skip]
@@ -81,6 +102,10 @@ impl Anomaly {
             Self::VoteNotRestored { term, to } =>
                 message!("rule-vote-not-restored", term, candidate = name(to)),
             Self::EntryNotSaved { index, term } => message!("rule-entry-not-saved", index, term),
+            Self::EntryNotRestored { index, term } =>
+                message!("rule-entry-not-restored", index, term),
+            Self::AppliedNotRestored { applied, reached } =>
+                message!("rule-applied-not-restored", applied, reached),
             Self::AppliedAgain { index, last } => message!("rule-applied-again", index, last),
             Self::AppliedGap { index, next } => message!("rule-applied-gap", index, next),
             Self::AppliedAfterSnapshot { index, snapshot } =>
@@ -147,6 +172,8 @@ impl Anomaly {
             Self::VoteNotSaved { .. } => ("summary-vote-not-saved", "advice-save-and-restore"),
             Self::VoteNotRestored { .. } => ("summary-vote-not-restored", "advice-restore-vote"),
             Self::EntryNotSaved { .. } => ("summary-entry-not-saved", "advice-save-and-restore"),
+            Self::EntryNotRestored { .. } => ("summary-entry-not-restored", "advice-restore-log"),
+            Self::AppliedNotRestored { .. } => ("summary-applied-reset", "advice-restore-applied"),
             Self::AppliedAgain { .. } => ("summary-applied-again", "advice-apply-once"),
             Self::AppliedGap { .. } => ("summary-applied-gap", "advice-apply-once"),
             Self::AppliedAfterSnapshot { .. } => {
@@ -180,6 +207,23 @@ impl Anomaly {
             Self::CommitBeyondLog { .. } | Self::AppliedBeyondCommit { .. } => "hint-beyond",
             Self::DataDiffer { .. } => "hint-apply",
             _ => self.summary_keys().1,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tinykv_advice_never_mentions_locks_or_goroutines() {
+        let file = include_str!("../../../../www/locales/checker.en.ftl");
+        let keys = file.lines().filter_map(|line| line.split(" = ").next());
+        let locale = locale(Lang::En);
+        for key in keys.filter(|key| key.starts_with(concat!("advice", "-"))) {
+            let text = locale.t(tinykv_advice(key));
+            let words = [" lock", "critical section", "goroutine"];
+            assert!(!words.iter().any(|word| text.contains(word)), "{text}");
         }
     }
 }

@@ -122,6 +122,10 @@ pub(crate) enum Anomaly {
     TermNotRestored { from: u64, to: u64 },
     /// A new TinyKV peer becomes leader before a snapshot has initialized its region.
     LeadsWithoutRegion { term: u64 },
+    /// A server persisted an entry but restarts without it.
+    EntryNotRestored { index: u64, term: u64 },
+    /// A server restarts with an applied index below the index that its state machine had reached.
+    AppliedNotRestored { applied: u64, reached: u64 },
 }
 
 impl Anomaly {
@@ -148,6 +152,7 @@ impl Anomaly {
             Self::DataDiffer { .. }
             | Self::AppliedAgain { .. }
             | Self::AppliedGap { .. }
+            | Self::AppliedNotRestored { .. }
             | Self::AppliedAfterSnapshot { .. }
             | Self::AppliedBeforeSnapshot { .. }
             | Self::CommandsDiffer { .. } => Invariant::StateMachineSafety,
@@ -165,6 +170,7 @@ impl Anomaly {
             | Self::TermNotRestored { .. }
             | Self::VoteNotRestored { .. }
             | Self::EntryNotSaved { .. }
+            | Self::EntryNotRestored { .. }
             | Self::VoteUnsaved { .. }
             | Self::EntryUnsaved { .. } => Invariant::PersistBeforePromise,
             Self::Store(violation) => violation.invariant(),
@@ -207,6 +213,24 @@ impl Anomaly {
         }
     }
 
+    /// Whether the violation only shows that two servers disagree. It is then the result of an
+    /// earlier mistake by one of them, which the checker has not detected.
+    pub(crate) const fn is_disagreement(self) -> bool {
+        matches!(
+            self,
+            Self::TwoLeaders { .. }
+                | Self::TermBeginsTwice { .. }
+                | Self::LeaderLacksCommitted { .. }
+                | Self::CommittedTwice { .. }
+                | Self::CommandsDiffer { .. }
+                | Self::Store(
+                    StoreViolation::DataDiffer { .. }
+                        | StoreViolation::EpochsDiffer { .. }
+                        | StoreViolation::RegionsDiffer { .. }
+                )
+        )
+    }
+
     /// Whether the violation depends on log indexes, which are unreliable if the implementation
     /// renumbers entries after a snapshot.
     pub(crate) const fn depends_on_indexes(self) -> bool {
@@ -225,6 +249,8 @@ impl Anomaly {
                 | Self::CommittedAfterOldAnswer { .. }
                 | Self::OthersCommittedLost { .. }
                 | Self::EntryNotSaved { .. }
+                | Self::EntryNotRestored { .. }
+                | Self::AppliedNotRestored { .. }
                 | Self::EntryUnsaved { .. }
         )
     }

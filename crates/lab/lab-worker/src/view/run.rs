@@ -1,7 +1,7 @@
 //! The view of one run: the first failure, the responsible source lines, and the program's output.
 
 use i18n::{Arg, Message};
-use lab::{Cause, Crash, Program};
+use lab::{Cause, Crash, FailureContext, Program};
 use lab_protocol::{
     Command,
     view::{Button, Card, Output, Panel, Remark, Run, RunKind, Step, Text},
@@ -121,7 +121,20 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         (None, Some(_)) => (t("run-plain"), Some("is-live")),
         (None, None) => (t("run-again"), None),
     };
-    let steps = explanation_steps(shown, Some(program));
+    let mut steps = explanation_steps(shown, Some(program));
+    let context = shown.result.as_ref().map(|result| &result.context);
+    let fallback = cause.zip(context).and_then(|(cause, context)| {
+        let (code, label) = context.fallback_location(cause, program, shown.schedule)?;
+        let quote = quote_source(program, &code, label, CONTEXT_LINES);
+        Some(Step {
+            quote: Some(quote),
+            ..new_step(t("run-related-code"), None, None)
+        })
+    });
+    steps.extend(fallback);
+    let consequences = context
+        .into_iter()
+        .flat_map(FailureContext::describe_consequences);
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
@@ -136,9 +149,10 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         is_taken_over: shown.is_taken_over,
         advice,
         steps,
-        notes: Vec::from_iter(
-            (is_staged && !shown.schedule.has_delays()).then(|| t("run-no-time")),
-        ),
+        notes: consequences
+            .map(Into::into)
+            .chain((is_staged && !shown.schedule.has_delays()).then(|| t("run-no-time")))
+            .collect(),
         ..new_card(tone, Some(tr("run-of", name)), title)
     }
 }
@@ -174,7 +188,7 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
     steps.into_iter().enumerate().map(step).collect()
 }
 
-fn function_label(code: &Code) -> Text {
+pub(super) fn function_label(code: &Code) -> Text {
     let name = Text::from(code.function.as_str());
     if code.callers.is_empty() {
         return name;

@@ -9,7 +9,7 @@ use lab_protocol::{
 use trace::Code;
 
 use super::{
-    count_arg, format_location, new_button, new_status, quote_source, selection::selection_view, t,
+    count_arg, format_location, new_button, new_status, quote_source, run::function_label, selection::selection_view, t,
     tr,
 };
 use crate::{
@@ -170,8 +170,11 @@ fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], 
 
 fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (cause, program) = (&bug.cause, &build.program);
-    let line = cause.code();
-    let line = line.map(|code| quote_source(program, code, code.function.as_str(), 0));
+    let line = match bug.context.fallback_location(cause, program, bug.first) {
+        Some((code, label)) => Some(quote_source(program, &code, label, 0)),
+        None => (cause.code()).map(|code| quote_source(program, code, function_label(code), 0)),
+    };
+    let related = bug.related_failures(&build.search.progress.bugs);
     let (quotes, detail) = match cause {
         Cause::Crash(Crash::Timeout(waiting)) if !waiting.is_empty() => {
             let waits = |one: &Waiting| quote_source(program, &one.code, one.title(), 0);
@@ -205,6 +208,7 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         watch: Command::Show(schedule_id(bug.shortest.1)),
         quotes,
         detail,
+        related: related.into_iter().map(Into::into).collect(),
         reason,
         tests: tests.collect(),
         more,

@@ -16,6 +16,7 @@ impl Cluster {
             Applied::Command { index, hash } if index > 0 => {
                 self.check_apply_order(id, index, step);
                 self.check_same_command(id, (index, hash), step);
+                self.check_rollback_on_apply(id, index);
                 self.defer_commit_check(id, index, step);
                 self.progress.on_applied(id, index, self.now);
             }
@@ -78,6 +79,13 @@ impl Cluster {
                 true => Anomaly::AppliedAfterSnapshot { index, snapshot },
                 false => self.classify_gap(id, snapshot.saturating_add(1), index),
             };
+            if let Some((stale, steps)) = old.reordered
+                && old.last > Some(snapshot)
+                && index > snapshot.saturating_add(1)
+            {
+                let violation = self.new_violation(stale, steps, (id, id));
+                self.stale_delivery.get_or_insert(violation);
+            }
             let reordered = &mut self.servers[id].service.reordered;
             if index == snapshot.saturating_add(1) {
                 *reordered = None;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Disk, Field, Kind, Line, Saved, StateLine, StoreLine, Timed, VoteEncoding};
+use trace::{Disk, Field, Kind, Line, Saved, StateLine, Timed, VoteEncoding};
 
 use crate::checker::Group;
 use crate::claim::{Claim, Source};
@@ -29,7 +29,7 @@ pub(super) struct Violation {
     /// The two servers that the violation's message refers to.
     pub(super) servers: (usize, usize),
     /// Whether any server had compacted its log when the violation was detected.
-    has_snapshot: bool,
+    pub(super) has_snapshot: bool,
 }
 
 /// The checker state for one Raft group.
@@ -52,7 +52,7 @@ pub(super) struct Cluster {
     unchecked: Vec<usize>,
     /// Whether the traced log indexes match the index that the student's `Start` method returned.
     /// Element 0 is for logs without a snapshot, and element 1 is for logs with one.
-    is_confirmed: [bool; 2],
+    pub(super) is_confirmed: [bool; 2],
     /// Whether the reported commit index is reliable.
     has_commits: bool,
     /// Whether the implementation has a commit index field. If not, raftkit reports the index
@@ -73,6 +73,9 @@ pub(super) struct Cluster {
     pub(super) votes_in_known_terms: bool,
     /// A deferred violation: the term was persisted, but the vote was not persisted or restored.
     pub(super) unsaved_vote: Option<Violation>,
+    /// The first snapshot that a service received after newer entries, which were not sent again.
+    /// This is harmless if the service rejected the snapshot.
+    pub(super) stale_delivery: Option<Violation>,
     /// Whether a leader has been seen to send its current term in a request, which shows that the
     /// term field of requests is parsed correctly.
     pub(super) knows_terms: bool,
@@ -242,14 +245,9 @@ impl Cluster {
                 let id = self.running_server_index(server, incarnation)?;
                 self.on_timer_reset(id, causes.function, text);
             }
-            Line::Store(StoreLine {
-                server,
-                saved: Saved::Region { is_removed, .. },
-                ..
-            }) if is_removed => {
-                let id = self.get_or_insert_server(server)?;
-                self.servers[id].is_removed = true;
-                self.progress.on_stop(id, self.now);
+            Line::Store(ref write) => {
+                let id = self.get_or_insert_server(write.server)?;
+                self.on_store_write(id, &write.saved);
             }
             Line::Kit(ref names) => self.has_commit_field = names.get(Field::Commit).is_some(),
             Line::Shift { .. } => self.discard_index_state(),
@@ -270,6 +268,19 @@ impl Cluster {
             _ => {}
         }
         Some(())
+    }
+
+    fn on_store_write(&mut self, id: usize, saved: &Saved<'_>) {
+        match *saved {
+            Saved::Region { is_removed, .. } if is_removed => {
+                (self.servers[id].is_removed, self.servers[id].saved_applied) = (true, 0);
+                self.progress.on_stop(id, self.now);
+            }
+            Saved::Applied {
+                index: Some(index), ..
+            } => self.on_applied_persisted(id, index),
+            _ => {}
+        }
     }
 
     /// Handles a server start or restart.
@@ -364,6 +375,10 @@ impl Cluster {
             }
             self.on_vote_change(id, voted, old);
         }
+        // The service, not a request, calls `CondInstallSnapshot`.
+        let installs = handled.is_some_and(|by| by.kind == Kind::Snapshot)
+            || state.causes.function.ends_with("InstallSnapshot");
+        self.track_rollback(id, old, installs);
         self.run_deferred_checks(id);
         self.check_uninitialized_leader(id, old);
         self.confirm_sole_leader(id);
@@ -537,6 +552,8 @@ impl Cluster {
         steps: (u32, u32),
         servers: (usize, usize),
     ) {
+        let violation = self.new_violation(anomaly, steps, servers);
+        self.blame_rollback(&violation);
         let kind = std::mem::discriminant(&anomaly);
         let is_known = |violation: &&Violation| {
             std::mem::discriminant(&violation.anomaly) == kind
@@ -545,17 +562,6 @@ impl Cluster {
         if self.violations.iter().filter(is_known).count() >= 4 {
             return;
         }
-        let logs = self
-            .servers
-            .iter()
-            .filter_map(|server| server.state.as_ref());
-        let has_snapshot = logs.into_iter().any(|now| now.log.first() > 0);
-        let violation = Violation {
-            anomaly,
-            steps,
-            servers,
-            has_snapshot,
-        };
         let is_term_saved = |term| {
             let disk = self.servers[servers.0].disk;
             disk.is_some_and(|disk| disk.term >= term)
@@ -572,29 +578,20 @@ impl Cluster {
         }
     }
 
-    /// Returns the most severe violation, or the earliest one if several are equally severe.
-    /// Ignores violations that depend on unconfirmed log indexes.
-    pub(super) fn most_severe_violation(&self) -> Option<&Violation> {
-        let is_certain = |violation: &&Violation| {
-            let uses_indexes = match violation.anomaly {
-                // The up-to-date check only compares indexes if the last terms are equal.
-                Anomaly::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
-                anomaly => anomaly.depends_on_indexes(),
-            };
-            !uses_indexes
-                || self.is_confirmed[0] && (!violation.has_snapshot || self.is_confirmed[1])
-        };
-        let unsaved = self
-            .unsaved_vote
-            .iter()
-            .filter(|_| self.votes_in_known_terms);
-        let certain = self.violations.iter().chain(unsaved).filter(is_certain);
-        certain.min_by_key(|violation| {
-            (
-                violation.anomaly.severity_rank(),
-                violation.steps.0.max(violation.steps.1),
-            )
-        })
+    /// Creates a violation that is detected now.
+    pub(super) fn new_violation(
+        &self,
+        anomaly: Anomaly,
+        steps: (u32, u32),
+        servers: (usize, usize),
+    ) -> Violation {
+        let mut logs = self.servers.iter().filter_map(|it| it.state.as_ref());
+        Violation {
+            anomaly,
+            steps,
+            servers,
+            has_snapshot: logs.any(|now| now.log.first() > 0),
+        }
     }
 
     /// Handles a command proposed to server `id`. Uses the index and term that the student's
@@ -630,7 +627,7 @@ impl Cluster {
         self.violations
             .retain(|violation| !violation.anomaly.depends_on_indexes());
         for server in &mut self.servers {
-            server.log_end = None;
+            (server.log_end, server.rollback) = (None, None);
             server.promises.entry = None;
             server.unverified.entry = None;
             if let Some(now) = &mut server.state {

@@ -49,6 +49,7 @@ impl Event {
             Self::LowersCommit { to: 0 } => message!("event-commit-decreases-to-none"),
             Self::LowersCommit { to } => message!("event-commit-decreases", to),
             Self::LowersApplied { to } => message!("event-applied-decreases", to),
+            Self::ResumesAt { applied } => message!("event-resumes-at", applied),
             Self::TakesSnapshot { index } => message!("event-takes-snapshot", index),
             Self::Commits { index } => message!("event-commits", index),
             Self::Applies { index } => message!("event-applies", index),

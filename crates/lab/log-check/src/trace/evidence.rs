@@ -206,7 +206,7 @@ const fn event_source(event: &Event) -> Source {
         | Event::Loses { .. }
         | Event::TakesSnapshot { .. } => Source::State(Field::Log),
         Event::Commits { .. } | Event::LowersCommit { .. } => Source::State(Field::Commit),
-        Event::LowersApplied { .. } => Source::State(Field::Applied),
+        Event::LowersApplied { .. } | Event::ResumesAt { .. } => Source::State(Field::Applied),
         Event::Sends { .. } => Source::Request,
         Event::Acknowledges { .. } | Event::RefusesVote { .. } | Event::Refuses { .. } => {
             Source::SentResponse

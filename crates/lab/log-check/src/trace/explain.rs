@@ -5,7 +5,7 @@ use trace::{Applied, Code, Field, Kind, Line, Request, Response, StateLine};
 use crate::finding::Anomaly;
 
 use super::cluster::{Cluster, Violation};
-use super::outcome::{Cause, Event, Moment, TraceViolation};
+use super::outcome::{Cause, Event, Moment, TraceViolation, ViolationKind};
 use super::server::Observation;
 use super::steps::Step;
 use super::stores::StoreViolation;
@@ -105,7 +105,13 @@ impl Cluster {
             Some(Line::Request(request)) => request.call.to_owned(),
             _ => String::new(),
         };
-        TraceViolation::new(violation.anomaly, servers, moments, blamed, call)
+        let mut states = self.servers.iter().filter_map(|it| it.state.as_ref());
+        let is_tinykv = states.any(|now| now.members.is_some());
+        let kind = match is_tinykv || matches!(violation.anomaly, Anomaly::Store(_)) {
+            true => ViolationKind::Peers(violation.anomaly, servers),
+            false => ViolationKind::Servers(violation.anomaly, servers),
+        };
+        TraceViolation::new(violation.anomaly.invariant(), kind, moments, blamed, call)
     }
 }
 
@@ -213,7 +219,6 @@ impl ExplanationBuilder<'_> {
     /// Explains violations that involve log entries.
     fn explain_log_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
-        let steps = &self.cluster.steps;
         match violation.anomaly {
             Anomaly::CommittedLost { index }
             | Anomaly::OthersCommittedLost { index, .. }
@@ -261,6 +266,15 @@ impl ExplanationBuilder<'_> {
                 let index = commit;
                 self.add_proof_moment(second, Event::Commits { index }, Field::Commit);
             }
+            _ => self.explain_decrease(violation),
+        }
+    }
+
+    /// Explains violations in which a term or an index decreases.
+    fn explain_decrease(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        let steps = &self.cluster.steps;
+        match violation.anomaly {
             Anomaly::TermDecreased { from, to } => {
                 self.add_proof_moment(first, Event::HasOwnTerm { term: from }, Field::Term);
                 let decreased = self.cluster.first_step_where(second, |it| it.term == to);
@@ -268,7 +282,11 @@ impl ExplanationBuilder<'_> {
                 self.add_proof_moment(decreased, Event::EntersTerm { term: to, by }, Field::Term);
                 self.blamed = decreased;
             }
-            Anomaly::OldSnapshot { index, commit } if steps.state(second).is_none() => {
+            Anomaly::OldSnapshot { index, commit }
+                if steps
+                    .state(second)
+                    .is_none_or(|it| it.commit != Some(index)) =>
+            {
                 self.add_apply_moment(first, Event::Applies { index: commit });
                 self.explain_stale_snapshot((first, second), index);
             }
@@ -316,12 +334,12 @@ impl ExplanationBuilder<'_> {
                 self.add_proof_moment(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
-            _ => self.explain_restart_or_apply_violation(violation),
+            _ => self.explain_restart_violation(violation),
         }
     }
 
-    /// Explains violations that involve persistence, restarts or applied entries.
-    fn explain_restart_or_apply_violation(&mut self, violation: &Violation) {
+    /// Explains violations that involve persistence or restarts.
+    fn explain_restart_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VoteNotSaved { term, to } | Anomaly::VoteNotRestored { term, to } => {
@@ -351,12 +369,26 @@ impl ExplanationBuilder<'_> {
                     self.blamed = first;
                 }
             }
-            Anomaly::EntryNotSaved { index, term } => {
+            Anomaly::EntryNotSaved { index, term } | Anomaly::EntryNotRestored { index, term } => {
                 self.add_proof_moment(first, Event::HasEntry { index, term }, Field::Log);
                 self.add_restart_moment(second);
                 self.add_proof_moment(second, Event::Loses { index, by: None }, Field::Log);
-                self.blamed = first;
+                if matches!(violation.anomaly, Anomaly::EntryNotSaved { .. }) {
+                    self.blamed = first;
+                }
             }
+            Anomaly::AppliedNotRestored { applied, .. } => {
+                self.add_restart_moment(second);
+                self.add_proof_moment(second, Event::ResumesAt { applied }, Field::Applied);
+            }
+            _ => self.explain_apply_violation(violation),
+        }
+    }
+
+    /// Explains violations that involve applied entries.
+    fn explain_apply_violation(&mut self, violation: &Violation) {
+        let (first, second) = violation.steps;
+        match violation.anomaly {
             Anomaly::AppliedBeyondCommit { applied, .. } => {
                 self.add_apply_moment(second, Event::Applies { index: applied });
             }
@@ -405,10 +437,11 @@ impl ExplanationBuilder<'_> {
             self.blamed = self.add_restart_moment(second).unwrap_or(second);
         }
         self.add_proof_moment(second, saves(false), Field::Log);
-        // These violations are caused by an update missing from a function that ran earlier, so
+        // These violations are caused by code missing from a function that ran earlier, so
         // blame that function instead of the line that exposed the problem.
-        if let StoreViolation::MembersDiffer { .. } | StoreViolation::LogBeforeSnapshot { .. } =
-            violation
+        if let StoreViolation::MembersDiffer { .. }
+        | StoreViolation::LogBeforeSnapshot { .. }
+        | StoreViolation::OldSnapshot { .. } = violation
             && let Some((_, moment)) = self.moments.last_mut()
         {
             moment.code = Code::from_function(violation.suspect_function());
@@ -431,13 +464,19 @@ impl ExplanationBuilder<'_> {
         self.blamed = taken;
     }
 
-    /// Explains a stale snapshot that was delivered at step `number`, after a newer entry was
-    /// delivered at step `entry`.
+    /// Explains a stale snapshot that was delivered or installed at step `number`, after a newer
+    /// entry was applied at step `entry`.
     ///
     /// Blames the code that installed the snapshot. Its state line comes after the delivery if the
     /// server held its lock throughout.
     fn explain_stale_snapshot(&mut self, (entry, number): (u32, u32), snapshot: u64) {
         let steps = &self.cluster.steps;
+        if let Some(state) = steps.state(number) {
+            let lowered = state.causes.assignment(Field::Applied);
+            let field = lowered.map_or(Field::Truncate, |_| Field::Applied);
+            self.add_proof_moment(number, Event::TakesSnapshot { index: snapshot }, field);
+            return;
+        }
         let has = |step: &Step| {
             let state = step.state();
             state.is_some_and(|state| Observation::new(&state, 0, 0).snapshot_index() >= snapshot)

@@ -603,7 +603,10 @@ impl Cluster {
         } else if let Some((from, entered)) = unverified.term {
             (Anomaly::TermNotSaved { from, to }, entered)
         } else if let Some((index, term, accepted)) = unverified.entry {
-            (Anomaly::EntryNotSaved { index, term }, accepted)
+            match unverified.is_entry_saved {
+                true => (Anomaly::EntryNotRestored { index, term }, accepted),
+                false => (Anomaly::EntryNotSaved { index, term }, accepted),
+            }
         } else {
             return;
         };

@@ -11,6 +11,7 @@ mod evidence;
 mod explain;
 mod history;
 mod lagging;
+mod landmarks;
 mod members;
 mod messages;
 mod outages;
@@ -18,6 +19,8 @@ mod outcome;
 mod report;
 mod request;
 mod requests;
+mod rollback;
+mod root_cause;
 mod server;
 mod sources;
 mod standstill;
@@ -42,8 +45,9 @@ pub use self::evidence::{
     Change, Effect, Evidence, Subject, TermRuns, TracedMessage, extract_evidence,
 };
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
+pub use self::landmarks::find_line;
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
-pub use self::sources::SourceFiles;
+pub use self::sources::{SourceFiles, call_stack, complete_location, locate_sender};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::build_report;
@@ -193,15 +197,14 @@ impl TraceChecker {
     #[must_use]
     pub fn has_violation(&self) -> bool {
         let mut groups = self.groups.values();
-        self.violation.is_some() || groups.any(|group| group.most_severe_violation().is_some())
+        self.violation.is_some() || groups.any(|group| group.root_violation().is_some())
     }
 
     fn first_violation(&self) -> Option<TraceViolation> {
         self.violation.clone().or_else(|| {
             let groups = self.groups.values();
-            let broken =
-                groups.filter_map(|group| Some(group.explain(group.most_severe_violation()?)));
-            broken.min_by_key(|broken| broken.moments.last().map(|moment| moment.us))
+            let broken = groups.filter_map(|group| Some(group.explain(group.root_violation()?)));
+            broken.min_by_key(|broken| (broken.is_often_harmless(), broken.end_us()))
         })
     }
 
@@ -230,6 +233,7 @@ impl TraceChecker {
         Outcome {
             broken: self.first_violation(),
             standstill: standstill.or_else(|| self.current_stall()),
+            ..Outcome::default()
         }
     }
 
@@ -237,7 +241,9 @@ impl TraceChecker {
     #[must_use]
     pub fn finish(mut self) -> Outcome {
         self.run_final_checks();
-        self.outcome()
+        let mut outcome = self.outcome();
+        self.add_related_violations(&mut outcome);
+        outcome
     }
 
     /// Runs the checks that are due at the end of the input: first on the server states that are

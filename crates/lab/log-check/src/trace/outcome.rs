@@ -5,10 +5,12 @@ use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
+use crate::describe::tinykv_advice;
 use crate::finding::Anomaly;
 
 use super::answers::{Exchange, InvalidResponse};
 use super::lagging::Lagging;
+use super::landmarks;
 use super::outages::Outage;
 use super::sources::{self, SourceFiles};
 use super::stores::StoreViolation;
@@ -20,6 +22,12 @@ pub struct Outcome {
     pub broken: Option<TraceViolation>,
     /// The stall at the end of the run. Only meaningful if the test failed without a violation.
     pub standstill: Option<Stall>,
+    /// The other kinds of violations that followed `broken`, oldest first.
+    pub consequences: Vec<TraceViolation>,
+    /// A lowered applied index, which is the root cause if the program crashed while applying.
+    pub(super) rollback: Option<TraceViolation>,
+    /// A stale snapshot that a service received, which may explain a wrong response to a client.
+    pub(super) stale_delivery: Option<TraceViolation>,
 }
 
 /// The first violation in a run.
@@ -40,11 +48,13 @@ pub struct TraceViolation {
 
 /// The kind of violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-enum ViolationKind {
+pub(super) enum ViolationKind {
     /// A violation by one or two servers.
     Servers(Anomaly, (u32, u32)),
     /// An incorrect response to a client.
     Answer(InvalidResponse),
+    /// A violation by one or two TinyKV peers.
+    Peers(Anomaly, (u32, u32)),
 }
 
 impl TraceViolation {
@@ -60,16 +70,16 @@ impl TraceViolation {
     }
 
     pub(super) fn new(
-        anomaly: Anomaly,
-        servers: (u32, u32),
+        rule: Invariant,
+        kind: ViolationKind,
         moments: Vec<Moment>,
         blamed: Option<usize>,
         call: String,
     ) -> Self {
         Self {
-            rule: anomaly.invariant(),
+            rule,
             moments,
-            kind: ViolationKind::Servers(anomaly, servers),
+            kind,
             blamed: blamed.and_then(|nth| u32::try_from(nth).ok()),
             call,
         }
@@ -79,7 +89,9 @@ impl TraceViolation {
     #[must_use]
     pub fn title(&self) -> Message {
         let (anomaly, servers) = match &self.kind {
-            ViolationKind::Servers(anomaly, servers) => (*anomaly, servers),
+            ViolationKind::Servers(anomaly, servers) | ViolationKind::Peers(anomaly, servers) => {
+                (*anomaly, servers)
+            }
             ViolationKind::Answer(response) => return response.title(),
         };
         let mut title = anomaly.title(|id| server_name(u32::try_from(id).unwrap_or(u32::MAX)));
@@ -111,9 +123,42 @@ impl TraceViolation {
         const DUPLICATE_RESPONSE: Anomaly =
             Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
         matches!(
-            self.kind,
-            ViolationKind::Servers(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE, _)
+            self.anomaly(),
+            Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE)
         )
+    }
+
+    /// Whether many runs with this violation show no further damage.
+    #[must_use]
+    pub fn is_often_harmless(&self) -> bool {
+        self.anomaly().is_some_and(|it| it.severity_rank() > 0)
+    }
+
+    /// How far the violation is from the bug: 0 for a mistake of one server, 1 for a disagreement
+    /// between servers, and 2 for a wrong response to a client.
+    #[must_use]
+    pub fn distance(&self) -> u8 {
+        self.anomaly().map_or(2, |it| it.is_disagreement().into())
+    }
+
+    pub(super) const fn is_client_visible(&self) -> bool {
+        matches!(self.kind, ViolationKind::Answer(_))
+    }
+
+    /// The time of the last event, in virtual microseconds.
+    pub(super) fn end_us(&self) -> u64 {
+        self.moments.iter().map(|it| it.us).max().unwrap_or(0)
+    }
+
+    const fn anomaly(&self) -> Option<Anomaly> {
+        match self.kind {
+            ViolationKind::Servers(anomaly, _) | ViolationKind::Peers(anomaly, _) => Some(anomaly),
+            ViolationKind::Answer(_) => None,
+        }
+    }
+
+    const fn is_tinykv(&self) -> bool {
+        matches!(self.kind, ViolationKind::Peers(..))
     }
 
     /// Returns advice on how to fix the bug.
@@ -124,7 +169,7 @@ impl TraceViolation {
 
     fn summary_and_advice_keys(&self) -> (&'static str, &'static str) {
         let anomaly = match &self.kind {
-            ViolationKind::Servers(anomaly, _) => *anomaly,
+            ViolationKind::Servers(anomaly, _) | ViolationKind::Peers(anomaly, _) => *anomaly,
             ViolationKind::Answer(response) => return response.summary_keys(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
@@ -142,27 +187,12 @@ impl TraceViolation {
             (Anomaly::AppliedAgain { .. }, Some(Event::LowersCommit { .. })) => {
                 "advice-take-larger"
             }
-            _ if self.is_blamed_on_save_ready_state() => "advice-save-ready",
             _ => default_advice,
         };
-        (kind, advice)
-    }
-
-    fn is_unpersisted_ack(&self) -> bool {
-        matches!(
-            self.kind,
-            ViolationKind::Servers(
-                Anomaly::VoteUnsaved { .. } | Anomaly::EntryUnsaved { .. },
-                _
-            )
-        )
-    }
-
-    fn is_blamed_on_save_ready_state(&self) -> bool {
-        self.is_unpersisted_ack()
-            && self
-                .location()
-                .is_some_and(|code| code.function == sources::SAVE_READY_STATE)
+        match self.is_tinykv() {
+            true => (kind, tinykv_advice(advice)),
+            false => (kind, advice),
+        }
     }
 
     /// Returns the source location that most likely contains the bug. Violations of the same kind
@@ -183,34 +213,31 @@ impl TraceViolation {
         for moment in &mut self.moments {
             sources::complete_location(moment.code.as_mut(), files);
         }
-        // In TinyKV, the store is responsible for persisting before it sends the response.
-        if self.is_unpersisted_ack()
-            && let Some(saver) = sources::find_save_ready_state(files)
-            && let Some(response) = self.moments.last_mut()
+        let Some(anomaly) = self.anomaly() else {
+            return;
+        };
+        if let Some(code) = landmarks::locate_lost_state(anomaly, self.is_tinykv(), files)
+            && let Some(last) = self.moments.last_mut()
         {
-            response.code = Some(saver);
+            last.code = Some(code);
             self.blamed = u32::try_from(self.moments.len() - 1).ok();
             return;
         }
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
-        let moment = blamed.and_then(|nth| self.moments.get_mut(nth));
-        let (ViolationKind::Servers(anomaly, _), Some(moment)) = (&self.kind, moment) else {
+        let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
             return;
         };
         if !self.call.is_empty() {
             sources::blame_request_builder(&mut moment.code, &self.call, files);
         }
-        let is_not_restored = matches!(
-            anomaly,
-            Anomaly::TermNotRestored { .. } | Anomaly::VoteNotRestored { .. }
-        );
-        if is_not_restored || moment.event == Event::Restarts {
-            moment.code = sources::find_new_raft_function(files).or(moment.code.take());
+        if moment.event == Event::Restarts {
+            moment.code = landmarks::find_function("newRaft", files);
             return;
         }
         let Some(code) = &mut moment.code else {
             return;
         };
+        sources::blame_deferred_call(code, files);
         match (anomaly, &moment.event) {
             (Anomaly::LeadsWithoutVotes { .. }, _) => {
                 sources::blame_deciding_caller(code, files);
@@ -230,6 +257,12 @@ impl TraceViolation {
                 sources::blame_value_origin(code, files);
             }
             (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
+            (Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)), _) => {
+                sources::blame_value_origin(code, files);
+            }
+            (Anomaly::SendsWithoutLeading { .. }, _) => {
+                sources::blame_unguarded_sender(code, files);
+            }
             (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
             (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
                 sources::blame_apply_sender(code, files);
@@ -370,6 +403,10 @@ pub(super) enum Event {
         is_first: bool,
     },
     Client(Exchange),
+    /// A restarted server reports this applied index.
+    ResumesAt {
+        applied: u64,
+    },
 }
 
 impl Moment {
@@ -516,7 +553,7 @@ impl Stall {
         });
         sources::complete_location(self.code.as_mut(), files);
         if let Some(handler) = refusal {
-            sources::blame_request_builder(&mut self.code, &handler.function, files);
+            self.code = sources::locate_sender(self.code.take(), &handler.function, files);
         }
         for moment in &mut self.moments {
             sources::complete_location(moment.code.as_mut(), files);

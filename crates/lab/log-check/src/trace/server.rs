@@ -7,6 +7,8 @@ use trace::{Disk, ServerState};
 
 use crate::finding::Anomaly;
 
+use super::rollback::Rollback;
+
 /// Maximum number of terms for which voters are kept.
 const MAX_VOTED_TERMS: usize = 8;
 
@@ -98,6 +100,8 @@ pub(super) struct Promises {
     pub(super) is_vote_saved: bool,
     /// The last persisted term, or 0 if unknown.
     pub(super) saved_term: u64,
+    /// Whether the entry in `entry` was persisted.
+    pub(super) is_entry_saved: bool,
 }
 
 impl Promises {
@@ -220,6 +224,9 @@ pub(super) struct Server {
     /// committed.
     pub(super) early: Option<(u64, u32)>,
     pub(super) service: Service,
+    /// The applied index that a TinyKV peer last persisted, or 0 if there is none.
+    pub(super) saved_applied: u64,
+    pub(super) rollback: Option<Rollback>,
 }
 
 impl Server {
@@ -246,11 +253,16 @@ impl Server {
         } else {
             Promises::default()
         };
+        let saved_end = old.disk.and_then(|disk| disk.last).zip(promises.entry);
+        // TinyKV traces report no term for the last persisted entry.
+        let is_entry_saved = saved_end
+            .is_some_and(|((last, of), (index, term, _))| last >= index && (of == 0 || of >= term));
         *self = Self {
             incarnation,
             is_up: true,
             state: old.state,
             disk: old.disk,
+            saved_applied: old.saved_applied,
             is_prompt: old.is_prompt,
             last_led_term: old.last_led_term,
             // Keep the voters, because some implementations persist their role and remain leader
@@ -258,6 +270,7 @@ impl Server {
             voters: old.voters,
             unverified: Promises {
                 is_vote_saved,
+                is_entry_saved,
                 saved_term: saved.map_or(0, |(term, _)| term),
                 ..promises.clone()
             },

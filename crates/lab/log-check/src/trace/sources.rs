@@ -9,7 +9,7 @@ pub type SourceFiles = BTreeMap<String, String>;
 
 /// Completes a source location: looks up the function name if the line number is known, and the
 /// file and line number otherwise.
-pub(super) fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
+pub fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
     let Some(code) = code else {
         return;
     };
@@ -35,29 +35,117 @@ pub(super) fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
 /// Updates the source location `code` to point to the line that builds the request for the RPC
 /// method `call`, rather than the line that sends it.
 ///
-/// If only one function builds such requests, that function is used. If several do, the one on the
-/// call stack is used. If none is on the stack, this falls back to [`blame_caller_of_setter`].
+/// The nearest function on the call stack that builds such requests is used. If there is none but
+/// only one function builds them, that function is used. Otherwise, this falls back to
+/// [`blame_caller_of_setter`].
 pub(super) fn blame_request_builder(code: &mut Option<Code>, call: &str, files: &SourceFiles) {
     let builders = find_request_builders(call, files);
     let is_in =
         |one: &Code, other: &Code| (&one.file, &one.function) == (&other.file, &other.function);
-    if let Some(first) = builders.first()
-        && builders.iter().all(|other| is_in(first, other))
-    {
-        *code = Some(first.clone());
-        return;
-    }
-    let Some(code) = code else {
-        return;
-    };
-    let built = call_stack(code, files).find_map(|location| {
+    let stack: Vec<_> = code.iter().flat_map(|it| call_stack(it, files)).collect();
+    let built = stack.into_iter().find_map(|location| {
         let is_before =
             |builder: &&Code| is_in(builder, &location) && builder.line <= location.line;
-        builders.iter().rfind(is_before)
+        let line = builders.iter().rfind(is_before)?.line;
+        Some(Code { line, ..location })
     });
-    match built {
-        Some(built) => code.clone_from(built),
-        None => blame_caller_of_setter(code, files),
+    let first = builders.first();
+    let only = first.filter(|first| builders.iter().all(|other| is_in(first, other)));
+    match (built.or_else(|| only.cloned()), code) {
+        (None, Some(code)) => blame_caller_of_setter(code, files),
+        (built, code) => *code = built,
+    }
+}
+
+/// Returns the line that decided to send a request for the RPC method `call`. `code` is the line
+/// that sent it, if known.
+#[must_use]
+pub fn locate_sender(mut code: Option<Code>, call: &str, files: &SourceFiles) -> Option<Code> {
+    complete_location(code.as_mut(), files);
+    blame_request_builder(&mut code, call, files);
+    let mut code = code?;
+    walk_callers_while(&mut code, files, |body, line| {
+        is_send_helper(body, line, files)
+    });
+    Some(code)
+}
+
+/// Updates the source location `code`, which builds a leader's request, to the caller that should
+/// have checked the role first.
+pub(super) fn blame_unguarded_sender(code: &mut Code, files: &SourceFiles) {
+    walk_callers_while(code, files, |body, line| is_send_helper(body, line, files));
+    if !is_send_helper(&enclosing_function_lines(code, files), code.line, files) {
+        return;
+    }
+    // A stack ends at a `go` statement. The caller is still known if all others check the role.
+    let is_unguarded = |caller: &Code| {
+        let body = enclosing_function_lines(caller, files);
+        let mut before = body.iter().filter(|(line, _)| *line <= caller.line);
+        !before.any(|(_, text)| text.to_lowercase().contains("leader"))
+    };
+    let callers = find_calls(&code.function, files).into_iter();
+    if let [caller] = &callers.filter(is_unguarded).collect::<Vec<_>>()[..] {
+        code.clone_from(caller);
+    }
+}
+
+/// Whether the function `body` has several callers and leaves the decision to send to them. A
+/// function that checks the role before `statement` decides for itself. So does one that takes a
+/// lock, because the role can change while it waits.
+fn is_send_helper(body: &[(u32, &str)], statement: u32, files: &SourceFiles) -> bool {
+    let decides = |(line, text): &(u32, &str)| {
+        let text = text.to_lowercase();
+        let checks_role = has_condition(&text) && text.contains("leader");
+        *line <= statement && (checks_role || text.contains(".lock("))
+    };
+    let head = body
+        .first()
+        .and_then(|it| function_declarations(it.1).next());
+    !body.iter().any(decides) && head.is_some_and(|(_, name)| find_calls(name, files).len() > 1)
+}
+
+fn find_calls(method: &str, files: &SourceFiles) -> Vec<Code> {
+    let call = format!(".{method}(");
+    find_student_lines(files, |text| text.contains(&call)).collect()
+}
+
+/// Returns the locations of the lines that match `predicate`, ignoring comments and the tester.
+pub(super) fn find_student_lines(
+    files: &SourceFiles,
+    predicate: impl Fn(&str) -> bool + Copy,
+) -> impl Iterator<Item = Code> {
+    // Since 2025, the tester's service, `rfsrv`, is in a file named `server.go`.
+    let is_tester = |name: &str, text: &str| {
+        name.ends_with("test.go") || name.ends_with("config.go") || text.contains("rfsrv")
+    };
+    let own = files
+        .iter()
+        .filter(move |(name, text)| !is_tester(name, text));
+    own.flat_map(move |(file, text)| {
+        let lines = (1_u32..).zip(text.lines().map(strip_comment));
+        let lines = lines.filter(move |(_, text)| predicate(text));
+        lines.map(move |(line, _)| {
+            let mut code = Code {
+                file: file.clone(),
+                line,
+                ..Code::default()
+            };
+            complete_location(Some(&mut code), files);
+            code
+        })
+    })
+}
+
+/// Updates the source location `code` to the `defer` statement if it points to a bare `return` or
+/// to the end of a function, which is the line that Go reports while a deferred call runs.
+pub(super) fn blame_deferred_call(code: &mut Code, files: &SourceFiles) {
+    let body = enclosing_function_lines(code, files);
+    let statement = body.iter().find(|(line, _)| *line == code.line);
+    let is_defer = |text: &str| text.starts_with("defer ") && !text.contains("nlock(");
+    if statement.is_none_or(|(_, text)| *text == "return")
+        && let Some((line, _)) = body.iter().rfind(|it| it.0 < code.line && is_defer(it.1))
+    {
+        code.line = *line;
     }
 }
 
@@ -98,27 +186,13 @@ fn is_tinykv_message_construction(line: &str, kind: &str) -> bool {
 /// Returns all lines that build a request for the method `call`.
 fn find_request_builders(call: &str, files: &SourceFiles) -> Vec<Code> {
     let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
-    let mut lines = sources.clone().flat_map(|(_, text)| text.lines());
+    let mut lines = sources.flat_map(|(_, text)| text.lines());
     let request = lines.find_map(|line| request_type(line, call));
     let builds = |line: &str| match request {
         Some(request) => is_struct_construction(line, request),
         None => is_tinykv_message_construction(line, call),
     };
-    let built = sources.flat_map(|(file, text)| {
-        let lines = (1_u32..).zip(text.lines());
-        let lines = lines.map(|(line, text)| (line, strip_comment(text)));
-        let lines = lines.filter(|(_, line)| builds(line));
-        lines.map(move |(line, _)| {
-            let mut code = Code {
-                file: file.clone(),
-                line,
-                ..Code::default()
-            };
-            complete_location(Some(&mut code), files);
-            code
-        })
-    });
-    built.collect()
+    find_student_lines(files, builds).collect()
 }
 
 /// Updates the source location `code` to point to the line that slices the log for a request
@@ -206,25 +280,6 @@ pub(super) fn blame_value_origin(code: &mut Code, files: &SourceFiles) {
     });
 }
 
-/// Locates `newRaft`, which restores the Raft state in TinyKV long before the first state line.
-/// Returns `None` for the MIT labs.
-pub(super) fn find_new_raft_function(files: &SourceFiles) -> Option<Code> {
-    let is_tinykv = |text: &String| text.contains("func newRaft(c *Config)");
-    let mut code = Code::from_function("newRaft").filter(|_| files.values().any(is_tinykv));
-    complete_location(code.as_mut(), files);
-    code
-}
-
-/// The TinyKV function that persists a `Ready`.
-pub(super) const SAVE_READY_STATE: &str = "SaveReadyState";
-
-/// Locates the declaration of [`SAVE_READY_STATE`]. Returns `None` for the MIT labs.
-pub(super) fn find_save_ready_state(files: &SourceFiles) -> Option<Code> {
-    let mut code = Code::from_function(SAVE_READY_STATE);
-    complete_location(code.as_mut(), files);
-    code.filter(|code| code.line > 0)
-}
-
 /// Updates the source location `code` to point to the send on the apply channel that is nearest on
 /// the call stack. Does nothing unless the sources contain several such sends, because only
 /// concurrent senders can reorder messages.
@@ -265,7 +320,7 @@ fn walk_callers_while(
 }
 
 /// Iterates over `code` and its callers, innermost first.
-fn call_stack(code: &Code, files: &SourceFiles) -> impl Iterator<Item = Code> {
+pub fn call_stack(code: &Code, files: &SourceFiles) -> impl Iterator<Item = Code> {
     std::iter::successors(Some(code.clone()), move |callee| caller_of(callee, files))
 }
 
@@ -283,7 +338,10 @@ fn has_condition(line: &str) -> bool {
 
 /// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
 /// the function is not in `files`.
-fn enclosing_function_lines<'a>(code: &Code, files: &'a SourceFiles) -> Vec<(u32, &'a str)> {
+pub(super) fn enclosing_function_lines<'a>(
+    code: &Code,
+    files: &'a SourceFiles,
+) -> Vec<(u32, &'a str)> {
     let text = files.get(&code.file).map_or("", String::as_str);
     let starts = function_declarations(text).map(|(line, _)| line);
     let Some(start) = starts.take_while(|line| *line <= code.line).last() else {
@@ -438,16 +496,6 @@ mod tests {
             12
         );
         assert_eq!(apply_heuristic(blame_value_origin, text, &[14, 1]), 14);
-    }
-
-    #[test]
-    fn locates_new_raft_function_only_in_tinykv() {
-        let ready = "func ready() {\n\trn.Ready()\n}\n";
-        let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
-        let line = |text: &str| {
-            Some(find_new_raft_function(&[("raft.go".to_owned(), text.to_owned())].into())?.line)
-        };
-        assert_eq!((line(&tinykv), line(ready)), (Some(4), None));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use trace::{Members, Response, ResponseFlaw, Saved, StateLine, StoreLine, store_
 use crate::finding::Anomaly;
 
 use self::violation::MembersSource;
-use super::cluster::Cluster;
+use super::cluster::{Cluster, Violation};
 
 pub(crate) use self::violation::StoreViolation;
 
@@ -59,6 +59,9 @@ struct SavedPeer {
     members_source: MembersSource,
     /// When the Raft membership started to differ, in microseconds.
     differs_since: Option<u64>,
+    /// The rollback that made the peer replay old membership changes when the difference began.
+    /// The difference is reported only later, when the replay is over.
+    replay: Option<Violation>,
 }
 
 /// A summary of a region's data at one applied index, taken from the first store that reached that
@@ -142,6 +145,12 @@ impl Stores {
         let Some(peer) = peer.filter(|peer| peer.server == state.server) else {
             return;
         };
+        if peer.differs_since.is_none() {
+            let had_agreed = peer.members_source == MembersSource::Change;
+            peer.replay = group
+                .replay_in_progress(state.server)
+                .filter(|_| had_agreed);
+        }
         let violation = peer.compare_members(us, state);
         let Some(Region {
             conf, raw: saved, ..
@@ -156,6 +165,7 @@ impl Stores {
             && state.members.is_some_and(|members| members.count > 0);
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
         if let Some(violation) = violation.filter(|_| !self.has_own_members) {
+            group.violations.extend(peer.replay.take());
             let first = (&*saved.text, saved.us, state.server);
             group.report_store_violation(violation, first, (text, us, state.server));
         }
@@ -285,7 +295,14 @@ impl Stores {
         // early apply.
         let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
         let found = peer.check_apply_write(index, commit, rows, raw.clone());
-        let found = found.map(|(violation, first)| (violation, first, line.server));
+        let installs = commit.is_none() && group.has_received_snapshot(line.server);
+        let found = found.map(|(violation, first)| match violation {
+            // An index of 0 means that the store does not take the index from the snapshot at all.
+            StoreViolation::IndexDecreased { from, to } if installs && to > 0 => {
+                (StoreViolation::OldSnapshot { from, to }, first, line.server)
+            }
+            _ => (violation, first, line.server),
+        });
         found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
 
@@ -437,6 +454,11 @@ impl Cluster {
         now.and_then(|now| now.commit).unwrap_or(0)
     }
 
+    fn has_received_snapshot(&self, server: u32) -> bool {
+        let server = self.servers.get(server as usize);
+        server.is_some_and(|server| !server.snapshot_handler.is_empty())
+    }
+
     /// Records a store violation proved by two lines.
     fn report_store_violation(
         &mut self,
@@ -452,6 +474,15 @@ impl Cluster {
             self.violations.retain(|found| match found.anomaly {
                 Anomaly::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
                 _ => true,
+            });
+        }
+        if let StoreViolation::OldSnapshot { .. } = violation {
+            // The same write saves the snapshot's old region, which is traced first.
+            let steps = &self.steps;
+            self.violations.retain(|found| {
+                let step = steps.get(found.steps.1);
+                !matches!(found.anomaly, Anomaly::Store(_))
+                    || step.is_none_or(|step| (step.us, step.server) != (us, other))
             });
         }
         let earlier = self.steps.push((first_us, one), 0, None, first);

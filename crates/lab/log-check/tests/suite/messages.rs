@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 3] = [
+const SOURCE_PATHS: [&str; 4] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
+    "crates/lab/lab/src/context.rs",
     "crates/dev/cli/src/check_raft.rs",
 ];
 

@@ -51,6 +51,8 @@ pub(crate) enum StoreViolation {
     },
     /// After a snapshot, the persisted last index is below the applied index.
     LogBeforeSnapshot { index: u64, last: u64 },
+    /// A snapshot lowers the persisted applied index.
+    OldSnapshot { from: u64, to: u64 },
 }
 
 /// The kind of event that most recently required an update of the Raft membership.
@@ -73,6 +75,7 @@ impl StoreViolation {
                 MembersSource::Change => "",
             },
             Self::LogBeforeSnapshot { .. } => "ApplySnapshot",
+            Self::OldSnapshot { .. } => "handleSnapshot",
             _ => "",
         }
     }
@@ -87,7 +90,9 @@ impl StoreViolation {
             Self::PeersShareStore { .. } | Self::MembersDiffer { .. } => Invariant::Membership,
             Self::EmptyRegion { .. } => Invariant::SplitCoverage,
             Self::LogBeforeSnapshot { .. } => Invariant::AtomicSnapshot,
-            Self::EpochDecreased { .. } | Self::IndexDecreased { .. } => Invariant::Monotonic,
+            Self::EpochDecreased { .. }
+            | Self::IndexDecreased { .. }
+            | Self::OldSnapshot { .. } => Invariant::Monotonic,
             Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
             Self::RemovedApplies => Invariant::RemovalPermanent,
             Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
@@ -115,6 +120,9 @@ impl StoreViolation {
             ),
             Self::AppliedEarly { index, commit } => message!("rule-store-early", index, commit),
             Self::IndexDecreased { from, to } => message!("rule-store-index", index = from, to),
+            Self::OldSnapshot { from, to } => {
+                message!("rule-store-stale-snapshot", index = from, to)
+            }
             Self::DataAfterIndex { index } => message!("rule-store-late-data", index),
             Self::RemovedApplies => message!("rule-store-removed"),
             Self::DataDiffer { index, keys } => message!(
@@ -162,6 +170,7 @@ impl StoreViolation {
             Self::EpochDecreased { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
             Self::AppliedEarly { .. } => ("summary-store-early", "advice-store-apply-committed"),
             Self::IndexDecreased { .. } => ("summary-store-index", "advice-store-apply-once"),
+            Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
             Self::DataAfterIndex { .. } => {
                 ("summary-store-late-data", "advice-store-save-together")
             }
@@ -226,8 +235,12 @@ impl StoreViolation {
             (Self::AppliedEarly { .. } | Self::LogBeforeSnapshot { .. }, _) => {
                 "event-store-saves-index"
             }
-            (Self::IndexDecreased { .. }, true) => "event-store-saves-index",
-            (Self::IndexDecreased { .. }, false) => "event-store-saves-stale-index",
+            (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, true) => {
+                "event-store-saves-index"
+            }
+            (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, false) => {
+                "event-store-saves-stale-index"
+            }
             (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => {
                 "event-store-saves-index"
             }

@@ -3,9 +3,11 @@
 mod clients;
 mod evidence;
 mod false_positives;
+mod locations;
 mod order;
 mod regions;
 mod report;
+mod root_cause;
 mod rules;
 mod standstill;
 mod support;

@@ -1,7 +1,7 @@
 //! A builder for traces of small clusters in raftkit's format.
 
 use crate::support::en;
-use log_check::trace::{Outcome, TraceChecker, TraceViolation};
+use log_check::trace::{Code, Outcome, SourceFiles, TraceChecker, TraceViolation};
 
 /// The state of a server. `log` holds the term of each entry.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -11,6 +11,8 @@ pub(crate) struct Server {
     pub(crate) vote: i64,
     pub(crate) leads: bool,
     pub(crate) commit: usize,
+    /// The applied index, or `None` to omit it from the trace.
+    pub(crate) applied: Option<usize>,
     /// Number of compacted entries.
     pub(crate) snapshot: usize,
     pub(crate) log: Vec<u64>,
@@ -99,6 +101,7 @@ impl Trace {
             ("vote", old.vote != new.vote),
             ("leads", old.leads != new.leads),
             ("commit", old.commit != new.commit),
+            ("applied", old.applied != new.applied),
             ("log", old.log != new.log),
             ("cut", old.log.len() > new.log.len()),
         ];
@@ -129,10 +132,13 @@ impl Trace {
         } = server;
         let members = self.members.as_ref();
         let members = members.map_or(String::new(), |members| format!("\"peers\":{members:?},"));
+        let applied = server
+            .applied
+            .map_or(String::new(), |it| format!("\"applied\":{it},"));
         let (last, log) = (server.log.len(), log.join(","));
         let state = format!(
             "\"id\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
-            \"commit\":{commit},\"last\":{last},\"log\":[{log}],{members}\"at\":\"{at}\",\
+            \"commit\":{commit},{applied}\"last\":{last},\"log\":[{log}],{members}\"at\":\"{at}\",\
             \"in\":\"{function}\",\"by\":{{{by}}}"
         );
         self.emit_event(&state);
@@ -322,6 +328,31 @@ impl Trace {
         self.outcome().broken
     }
 
+    /// Returns the outcome for a solution whose `raft.go` is `source`, and which crashed at the
+    /// line that contains `crash`, if that is given.
+    pub(crate) fn diagnose(&self, source: &str, crash: Option<&str>) -> Outcome {
+        let crash = crash.map(|text| Code {
+            file: "raft.go".to_owned(),
+            line: line_number(source, text),
+            ..Code::default()
+        });
+        let mut outcome = self.outcome();
+        outcome.diagnose(&source_files(source), crash.as_ref().zip(Some("")));
+        outcome
+    }
+
+    /// Returns the source line that is blamed in a solution whose `raft.go` is `source`.
+    pub(crate) fn blamed_line<'a>(&self, source: &'a str) -> &'a str {
+        let violation = self
+            .diagnose(source, None)
+            .broken
+            .expect("expected a violation");
+        let code = violation.location().expect("expected a location");
+        let line = source.lines().nth((code.line as usize).wrapping_sub(1));
+        line.unwrap_or_else(|| panic!("no such line: {code:?}"))
+            .trim()
+    }
+
     /// Asserts that no violation is reported.
     pub(crate) fn assert_no_violation(&self) {
         let violation = self.violation();
@@ -358,6 +389,20 @@ pub(crate) fn assert_explanation(trace: &Trace, title: &str, line: &str, moments
     let actual = trace.explanation();
     let moments = moments.iter().map(ToString::to_string).collect();
     assert_eq!(actual, (title.to_owned(), line.to_owned(), moments));
+}
+
+pub(crate) fn source_files(source: &str) -> SourceFiles {
+    [("raft.go".to_owned(), source.to_owned())].into()
+}
+
+/// Returns the number of the first line of `source` that contains `text`.
+pub(crate) fn line_number(source: &str, text: &str) -> u32 {
+    let found = (1..)
+        .zip(source.lines())
+        .find(|(_, line)| line.contains(text));
+    found
+        .unwrap_or_else(|| panic!("`{text}` is not in the source"))
+        .0
 }
 
 pub(crate) fn check_trace(lines: &[String]) -> Outcome {

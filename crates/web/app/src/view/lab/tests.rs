@@ -132,6 +132,7 @@ fn render_bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
             </header>
             { render_each(&bug.quotes, &|one| render_source_excerpt(cx, one)) }
             { render_paragraph(cx, "own-why", bug.detail.as_ref()) }
+            { render_each(&bug.related, &|text| render_paragraph(cx, "own-said", Some(text))) }
             { render_remark(cx, Some("own-said"), bug.reason.as_ref()) }
             <ul>{ render_each(&bug.tests, &|test| render_failing_test(cx, test)) }</ul>
             { render_show_more_button(cx, bug.more.as_ref()) }

@@ -1,0 +1,115 @@
+//! The details of a failure besides its cause: where to look if the cause has no source line, and
+//! which other failures followed.
+
+use i18n::Message;
+use log_check::trace::{Code, TraceViolation, find_line};
+use serde::{Deserialize, Serialize};
+
+use crate::{Cause, Crash, Program, Schedule};
+
+/// Maximum number of consequences kept for a bug.
+const MAX_CONSEQUENCES: usize = 6;
+
+/// The details of a failed run, or of all runs of a bug, besides the [`Cause`].
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailureContext {
+    /// The location to show if the cause has none.
+    pub(crate) fallback: Option<Fallback>,
+    /// The other failures that followed the cause, oldest first.
+    pub consequences: Vec<Cause>,
+}
+
+/// A location that is related to a failure, but not known to be responsible for it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Fallback {
+    /// The part of the student's code that handles what went wrong.
+    Hint(Code),
+    /// The line at which the tester failed.
+    Tester(Code),
+}
+
+impl Fallback {
+    /// Finds the part of the student's code that is relevant to `cause`.
+    pub(crate) fn hint(cause: &Cause, program: &Program) -> Option<Self> {
+        let files = &program.files;
+        let code = match cause {
+            Cause::Rule(violation) => violation.find_hint(files),
+            Cause::Standstill(stall) => stall.find_hint(files),
+            Cause::Crash(Crash::EpochRejected) => find_line(files, &[".confver +"]),
+            _ => None,
+        };
+        code.map(Self::Hint)
+    }
+}
+
+impl FailureContext {
+    /// The context of a run that did not fail, or about which nothing is known.
+    pub const EMPTY: Self = Self {
+        fallback: None,
+        consequences: Vec::new(),
+    };
+
+    /// Creates the context of a run that failed because of `cause`. `violations` are the later
+    /// violations, and `others` the ways in which the run then failed.
+    pub(crate) fn new(
+        cause: &Cause,
+        fallback: Option<Fallback>,
+        violations: Vec<TraceViolation>,
+        others: impl Iterator<Item = Cause>,
+    ) -> Self {
+        let violations = violations.into_iter().map(|it| Cause::Rule(Box::new(it)));
+        // The test's failure is shown anyway. Only a violation has a known time, so only a
+        // violation is known to come first.
+        let later = violations.chain(others.filter(|it| *it != Cause::Failed));
+        let later = later.filter(|_| matches!(cause, Cause::Rule(_)));
+        Self {
+            fallback,
+            consequences: later.collect(),
+        }
+    }
+
+    /// Returns a labeled location for a `cause` that has no source line of its own. The last resort
+    /// is the test that `schedule` runs.
+    #[must_use]
+    pub fn fallback_location(
+        &self,
+        cause: &Cause,
+        program: &Program,
+        schedule: Schedule,
+    ) -> Option<(Code, Message)> {
+        let (key, code) = match &self.fallback {
+            _ if cause.code().is_some_and(|code| code.line > 0) => return None,
+            Some(Fallback::Hint(code)) => ("location-hint", code.clone()),
+            Some(Fallback::Tester(code)) => ("location-tester", code.clone()),
+            None => ("location-test", program.locate_test(schedule.test)?),
+        };
+        let label = Message::new(key).with("function", code.function.as_str());
+        Some((code, label))
+    }
+
+    /// Describes each consequence in one sentence.
+    pub fn describe_consequences(&self) -> impl Iterator<Item = Message> {
+        self.consequences.iter().map(|cause| {
+            Message::new("failure-followed-by").with("failure", cause.summary_with_line())
+        })
+    }
+
+    /// Whether `cause` is one of the consequences.
+    pub(crate) fn leads_to(&self, cause: &Cause) -> bool {
+        self.consequences.iter().any(|it| it.is_same_bug(cause))
+    }
+
+    /// Adds the consequences from another run of the same bug. Returns whether any was new.
+    pub(crate) fn add_consequences(&mut self, consequences: Vec<Cause>) -> bool {
+        let known = self.consequences.len();
+        for cause in consequences {
+            if self.consequences.len() < MAX_CONSEQUENCES && !self.leads_to(&cause) {
+                self.consequences.push(cause);
+            }
+        }
+        self.consequences.len() > known
+    }
+}
+
+#[cfg(test)]
+mod tests;

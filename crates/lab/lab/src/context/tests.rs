@@ -1,0 +1,244 @@
+//! Tests for the locations and consequences of whole runs, and for the order of their bugs.
+
+use i18n::Lang;
+use log_check::locale;
+use wasi_host::End;
+
+use crate::{Bug, Observer, Program, RunResult, Schedule, Search};
+
+const RAFT: &str = "func (rf *Raft) applier() {
+    assert(rf.commitIndex >= 0)
+    rf.applyCh <- rf.entry(7)
+}
+func assert(ok bool) {
+    log.Fatalf(\"failed\")
+}
+func (rf *Raft) entry(index int) Entry {
+    return rf.log[index]
+}
+func (kv *KVServer) serve() {
+    for message := range kv.applyCh {
+    }
+}
+";
+
+fn program() -> Program {
+    let files = [
+        ("raft.go", RAFT),
+        (
+            "config.go",
+            "func (cfg *config) one() {\n\tcfg.t.Fatalf(\"no\")\n}\n",
+        ),
+        (
+            "test_test.go",
+            "\nfunc TestA(t *testing.T) {\n\tcfg.one()\n}\n",
+        ),
+    ];
+    Program {
+        tests: vec!["TestA".to_owned()],
+        files: files
+            .map(|(name, text)| (name.to_owned(), text.to_owned()))
+            .into(),
+        ..Program::default()
+    }
+}
+
+fn run(number: u32, output: &str) -> RunResult {
+    let program = program();
+    let mut observer = Observer::new(&program, Schedule { test: 0, number }, false);
+    observer.read(output.as_bytes());
+    observer.finish(&End::Exit(1), 10)
+}
+
+fn en(message: &i18n::Message) -> String {
+    locale(Lang::En).translate(message)
+}
+
+/// Describes the failure of a run and its location.
+fn describe(result: &RunResult) -> String {
+    let cause = result.cause.as_ref().expect("run should fail");
+    match result
+        .context
+        .fallback_location(cause, &program(), result.schedule)
+    {
+        Some((code, label)) => format!("{}:{} {}", code.file, code.line, en(&label)),
+        None => en(&cause.summary_with_line()),
+    }
+}
+
+fn fatal(at: &str, function: &str, via: &str) -> String {
+    format!(r#"{{"us":1,"fatal":1,"at":"{at}","in":"{function}","via":{{"at":"{via}"}}}}"#) + "\n"
+}
+
+/// Formats a panic whose stack has these functions and locations.
+fn panic_at(frames: &[(&str, &str)]) -> String {
+    let frame = |(function, at): &(&str, &str)| format!("{function}(0x1)\n\t/lab/{at} +0x1\n");
+    let frames: String = frames.iter().map(frame).collect();
+    format!("panic: oh\n\ngoroutine 7 [running]:\npanic({{0x1}})\n\truntime/panic.go:7\n{frames}")
+}
+
+fn student_panic() -> String {
+    panic_at(&[
+        ("raft.(*Raft).entry", "raft.go:9"),
+        ("raft.(*Raft).applier", "raft.go:3"),
+    ])
+}
+
+#[test]
+fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
+    let output = fatal("raft.go:6", "assert", "raft.go:2 config.go:2") + "2024/01/01 failed\n";
+    for number in [1, 2] {
+        let result = run(number, &output);
+        assert_eq!(
+            describe(&result),
+            "A server exits with a fatal error (raft.go:2)"
+        );
+        assert_eq!(result.reason.as_deref(), Some("2024/01/01 failed"));
+        let code = result.cause.as_ref().and_then(crate::Cause::code);
+        assert!(code.is_some_and(|code| code.callers.is_empty()));
+    }
+}
+
+#[test]
+fn tester_fatal_call_is_not_blamed_on_the_student() {
+    let failed = fatal("config.go:2", "one", "test_test.go:3") + "--- FAIL: TestA\n";
+    assert_eq!(
+        describe(&run(1, &failed)),
+        "test_test.go:3 TestA (the test fails here)"
+    );
+    let exited = fatal("config.go:2", "one", "");
+    assert_eq!(
+        describe(&run(1, &exited)),
+        "config.go:2 one (the test fails here)"
+    );
+    let apply_error = fatal("raft.go:3", "applier", "") + "apply error: out of order\n";
+    for output in [failed, exited, apply_error] {
+        assert_eq!(run(2, &output).cause, None, "delays can cause this failure");
+    }
+}
+
+#[test]
+fn tester_panic_prefers_a_line_that_can_be_quoted() {
+    let scheduler = (
+        "tinykv/kv/test_raftstore.(*Scheduler).check",
+        "scheduler.go:376",
+    );
+    let logger = ("tinykv/log.Panicf", "log_log.go:9");
+    let alone = run(1, &panic_at(&[logger, scheduler]));
+    assert_eq!(
+        describe(&alone),
+        "scheduler.go:376 check (the test fails here)"
+    );
+    let in_test = run(1, &panic_at(&[scheduler, ("raft.TestA", "test_test.go:3")]));
+    assert_eq!(
+        describe(&in_test),
+        "test_test.go:3 TestA (the test fails here)"
+    );
+}
+
+#[test]
+fn failed_assertion_is_located_from_its_message() {
+    let result = run(1, "    test_test.go:3: term = 1, want 2\n--- FAIL: TestA\n");
+    assert_eq!(
+        describe(&result),
+        "test_test.go:3 TestA (the test fails here)"
+    );
+}
+
+#[test]
+fn hang_falls_back_to_the_test() {
+    let result = RunResult::hung(Schedule { test: 0, number: 1 }, 0);
+    assert_eq!(
+        describe(&result),
+        "test_test.go:2 TestA (the test that was running)"
+    );
+}
+
+#[test]
+fn panic_lists_its_callers_but_not_the_parent_goroutine() {
+    let parent = "created by raft.(*KVServer).serve in goroutine 1\n\t/lab/raft.go:12 +0x1\n";
+    let cause = run(1, &(student_panic() + parent))
+        .cause
+        .expect("run should fail");
+    let code = cause.code().expect("panic should have a line");
+    assert_eq!(
+        (code.line, &code.callers[..]),
+        (9, &["raft.go:3".to_owned()][..])
+    );
+}
+
+const STALE_READ: &str = r#"{"us":101,"ask":1,"client":1,"call":"Put","key":"x","value":"a"}
+{"us":102,"answer":1}
+{"us":103,"ask":2,"client":2,"call":"Get","key":"x"}
+{"us":104,"answer":2,"value":""}
+"#;
+const TERM_DECREASES: &str = r#"{"us":1,"start":0,"life":1,"of":3}
+{"us":2,"id":0,"life":1,"term":2}
+{"us":3,"id":0,"life":1,"term":1,"by":{"term":"raft.go:2"}}
+"#;
+const EARLY_APPLY: &str = r#"{"us":9,"wrote":0,"index":9,"commit":8,"rows":0,"at":"raft.go:3"}
+"#;
+const SECOND_RESPONSE: &str = r#"{"us":9,"responds":0,"flaw":"second","at":"raft.go:3"}
+"#;
+
+#[test]
+fn stale_read_points_to_the_apply_loop() {
+    assert_eq!(
+        describe(&run(1, STALE_READ)),
+        "raft.go:12 serve (start looking here)"
+    );
+}
+
+/// Returns the bugs that a search finds in runs with these outputs.
+fn search(outputs: &[&str]) -> Vec<Bug> {
+    let mut search = Search::new(&program(), None);
+    for (number, output) in (1..).zip(outputs) {
+        search.record(run(number, output), 1);
+    }
+    search.progress().bugs.clone()
+}
+
+fn kinds(bugs: &[Bug]) -> Vec<String> {
+    bugs.iter().map(|bug| en(&bug.cause.kind())).collect()
+}
+
+#[test]
+fn cause_is_ranked_above_a_consequence_that_was_found_first() {
+    let early = "A store applies an entry before it is committed";
+    assert_eq!(
+        kinds(&search(&[EARLY_APPLY, TERM_DECREASES])),
+        [early, "A term decreases"]
+    );
+    let both = [TERM_DECREASES, EARLY_APPLY, &student_panic()].concat();
+    let bugs = search(&[EARLY_APPLY, TERM_DECREASES, &both, &both]);
+    assert_eq!(kinds(&bugs), ["A term decreases", early]);
+    let related = |bug: &Bug| {
+        bug.related_failures(&bugs)
+            .iter()
+            .map(en)
+            .collect::<Vec<_>>()
+    };
+    let panic = "Followed by: A server panics (raft.go:9)".to_owned();
+    assert_eq!(
+        related(&bugs[0]),
+        [format!("Followed by: {early} (raft.go:3)"), panic]
+    );
+    assert!(related(&bugs[1])[0].ends_with("first: A term decreases (raft.go:2)"));
+}
+
+#[test]
+fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
+    let bugs = search(&[
+        SECOND_RESPONSE,
+        &student_panic(),
+        STALE_READ,
+        TERM_DECREASES,
+    ]);
+    let expected = [
+        "A term decreases",
+        "A client reads stale data",
+        "A server panics",
+        "A store responds to the same request twice",
+    ];
+    assert_eq!(kinds(&bugs), expected);
+}

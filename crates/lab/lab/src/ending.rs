@@ -1,0 +1,76 @@
+//! Locates the end of a run in the source code, from the stack of a panic or of a fatal call.
+
+use log_check::trace::{Code, call_stack};
+use trace::{Line, Timed};
+
+use crate::Program;
+
+/// Maximum number of stack frames kept for a panic.
+const MAX_FRAMES: usize = 24;
+/// Packages whose frames are on the stack of every panic, or of every panic from a logger.
+const RUNTIME_PACKAGES: [&str; 5] = ["panic", "runtime", "testing", "log", "raftkit"];
+
+/// The stacks that show where a run ended.
+#[derive(Debug, Default)]
+pub(crate) struct Ending {
+    /// The latest call to `log.Fatal`, `t.Fatal` or `os.Exit`, with its callers.
+    fatal: Option<Code>,
+    /// The stack of the goroutine that panicked, innermost first.
+    panic: Vec<Code>,
+}
+
+impl Ending {
+    /// Records the fatal call that a trace event reports, if any.
+    pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
+        if let Line::Fatal(causes) = &timed.line {
+            self.fatal = causes.location();
+        }
+    }
+
+    /// Records a frame of the goroutine that panicked. `package` is the package of its function.
+    pub(crate) fn record_panic_frame(&mut self, package: &str, frame: Code) {
+        if self.panic.len() < MAX_FRAMES && !RUNTIME_PACKAGES.contains(&package) {
+            self.panic.push(frame);
+        }
+    }
+
+    /// The student's line that made the fatal call, or `None` if the tester made it.
+    pub(crate) fn student_fatal_call(&self, program: &Program) -> Option<Code> {
+        let mut stack = call_stack(self.fatal.as_ref()?, &program.files);
+        let mut code =
+            stack.find(|it| program.is_student_file(&it.file) && !is_assertion(&it.function))?;
+        let is_own = |caller: &String| {
+            let place = caller.rsplit_once(':');
+            place.is_some_and(|(file, _)| program.is_student_file(file))
+        };
+        code.callers.retain(is_own);
+        Some(code)
+    }
+
+    /// The line at which the tester panicked or failed the test. Lines that can be quoted are
+    /// preferred. `reason` is the failure message, which starts with a location after `t.Errorf`.
+    pub(crate) fn tester_line(&self, program: &Program, reason: Option<&str>) -> Option<Code> {
+        let mut panic = self.panic.iter();
+        let quotable = panic.find(|it| program.files.contains_key(&it.file));
+        // Many tests fail in the same helper, so the test's own line says more.
+        let fatal = self.fatal.as_ref().map(|fatal| {
+            let mut stack = call_stack(fatal, &program.files);
+            let test = stack.find(|it| it.file.ends_with("_test.go"));
+            test.unwrap_or_else(|| fatal.clone())
+        });
+        let panic = quotable.or(self.panic.first()).cloned();
+        panic.or(fatal).or_else(|| {
+            let (place, _) = reason?.split_once(": ")?;
+            let (path, line) = place.rsplit_once(':')?;
+            Some(program.locate_line(path.rsplit('/').next()?, line.parse().ok()?))
+        })
+    }
+}
+
+/// Whether the name suggests a helper that only checks a condition or aborts. Its caller is more
+/// informative.
+pub(crate) fn is_assertion(function: &str) -> bool {
+    let name = function.to_ascii_lowercase();
+    let mut words = ["assert", "fatal", "panic"].iter();
+    words.any(|word| name.contains(word))
+}

@@ -1,0 +1,106 @@
+//! Chooses the root cause among the violations of a run, and lists the others as its consequences.
+
+use trace::Code;
+
+use crate::finding::Anomaly;
+
+use super::TraceChecker;
+use super::cluster::{Cluster, Violation};
+use super::landmarks;
+use super::outcome::{Outcome, TraceViolation};
+use super::sources::SourceFiles;
+
+/// Maximum number of later violations that are reported with a root cause.
+const MAX_CONSEQUENCES: usize = 4;
+
+impl Cluster {
+    /// Whether a violation is proved. It is not if it depends on unconfirmed log indexes.
+    pub(super) const fn is_certain(&self, violation: &Violation) -> bool {
+        let uses_indexes = match violation.anomaly {
+            // The up-to-date check only compares indexes if the last terms are equal.
+            Anomaly::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
+            anomaly => anomaly.depends_on_indexes(),
+        };
+        !uses_indexes || self.is_confirmed[0] && (!violation.has_snapshot || self.is_confirmed[1])
+    }
+
+    fn certain_violations(&self) -> impl Iterator<Item = &Violation> {
+        let unsaved = self.unsaved_vote.iter();
+        let unsaved = unsaved.filter(|_| self.votes_in_known_terms);
+        let all = self.violations.iter().chain(unsaved);
+        all.filter(|violation| self.is_certain(violation))
+    }
+
+    /// Returns the earliest violation. One that is often harmless is returned only if there is no
+    /// other, so that it cannot hide an unrelated bug.
+    pub(super) fn root_violation(&self) -> Option<&Violation> {
+        self.certain_violations().min_by_key(|violation| {
+            let (first, second) = violation.steps;
+            (violation.anomaly.severity_rank(), first.max(second))
+        })
+    }
+}
+
+impl TraceChecker {
+    /// Adds the violations that follow the root cause to `outcome`, and the possible causes that
+    /// [`Outcome::diagnose`] can confirm.
+    pub(super) fn add_related_violations(&mut self, outcome: &mut Outcome) {
+        let groups = self.groups.values();
+        let explain_first = |find: fn(&Cluster) -> Option<Violation>| {
+            let mut groups = groups.clone();
+            groups.find_map(|group| Some(group.explain(&find(group)?)))
+        };
+        outcome.rollback = explain_first(Cluster::pending_rollback);
+        outcome.stale_delivery = explain_first(|group| group.stale_delivery);
+        // A stored violation is either about the clients, or from servers that no longer exist.
+        let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
+            return;
+        };
+        let all = groups.flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
+        let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
+        later.sort_by_key(TraceViolation::end_us);
+        let client = self.requests.check_linearizability();
+        if root.is_minor() && client.is_some() {
+            outcome.broken = client;
+            return;
+        }
+        for violation in later.into_iter().chain(client) {
+            let is_same = |known: &TraceViolation| known.summary() == violation.summary();
+            let is_new = !is_same(root) && !outcome.consequences.iter().any(is_same);
+            if is_new && outcome.consequences.len() < MAX_CONSEQUENCES {
+                outcome.consequences.push(violation);
+            }
+        }
+    }
+}
+
+impl Outcome {
+    /// Completes the outcome using the student's `files`: confirms a suspected cause, and refines
+    /// the source locations. `crash` is the student's line at which the program crashed, if it did,
+    /// and the message of the panic.
+    pub fn diagnose(&mut self, files: &SourceFiles, crash: Option<(&Code, &str)>) {
+        let (rollback, delivery) = (self.rollback.take(), self.stale_delivery.take());
+        match &self.broken {
+            // A trace does not show whether the service installed the snapshot that it received.
+            Some(client) if client.is_client_visible() => {
+                let is_cause = |it: &TraceViolation| {
+                    it.end_us() <= client.end_us() && !landmarks::checks_snapshot_index(files)
+                };
+                if let Some(cause) = delivery.filter(is_cause) {
+                    self.consequences.extend(self.broken.replace(cause));
+                }
+            }
+            Some(broken) if !broken.is_minor() => {}
+            _ if crash.is_some_and(|crash| landmarks::is_applying_entries(crash, files)) => {
+                self.broken = rollback.or(self.broken.take());
+            }
+            _ => {}
+        }
+        for violation in self.broken.iter_mut().chain(&mut self.consequences) {
+            violation.resolve_locations(files);
+        }
+        if let Some(stall) = &mut self.standstill {
+            stall.resolve_locations(files);
+        }
+    }
+}
