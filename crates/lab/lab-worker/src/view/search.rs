@@ -9,8 +9,8 @@ use lab_protocol::{
 use trace::Code;
 
 use super::{
-    count_arg, format_location, new_button, new_status, quote_source, run::function_label, selection::selection_view, t,
-    tr,
+    count_arg, format_location, new_button, new_status, quote_source, run::function_label,
+    selection::selection_view, t, tr,
 };
 use crate::{
     state::{Build, Part, Search, State, group_tests_by_part, schedule_id, short_test_name},
