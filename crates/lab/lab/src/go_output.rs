@@ -217,25 +217,29 @@ impl GoOutput {
         }
     }
 
+    /// Parses the line that starts a goroutine's stack. `rest` follows the word `goroutine`.
+    fn read_goroutine_header(&mut self, rest: &str) {
+        let state = rest
+            .split_once('[')
+            .and_then(|(_, state)| state.split_once(']'));
+        // The state looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
+        // and lock waits that short are normal.
+        let (state, time) = state.map_or(("", ""), |(state, _)| {
+            state.split_once(", ").unwrap_or((state, ""))
+        });
+        self.is_long_wait = time.contains("minutes") || self.is_deadlocked && is_lock_state(state);
+        let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
+        self.state = (!is_short_lock_wait).then(|| state.to_owned());
+        self.place = None;
+        let id = rest.split(' ').next().and_then(|id| id.parse().ok());
+        self.id = id.unwrap_or(0);
+        self.goroutines += 1;
+    }
+
     /// Parses a line of the goroutine dump that follows a panic.
     fn read_dump_line(&mut self, program: &Program, line: &str) {
         if let Some(rest) = line.strip_prefix("goroutine ") {
-            let state = rest
-                .split_once('[')
-                .and_then(|(_, state)| state.split_once(']'));
-            // The state looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
-            // and lock waits that short are normal.
-            let (state, time) = state.map_or(("", ""), |(state, _)| {
-                state.split_once(", ").unwrap_or((state, ""))
-            });
-            self.is_long_wait =
-                time.contains("minutes") || self.is_deadlocked && is_lock_state(state);
-            let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
-            self.state = (!is_short_lock_wait).then(|| state.to_owned());
-            self.place = None;
-            let id = rest.split(' ').next().and_then(|id| id.parse().ok());
-            self.id = id.unwrap_or(0);
-            self.goroutines += 1;
+            self.read_goroutine_header(rest);
             return;
         }
         let is_pending_request = self.is_long_wait && line.contains(DISPATCH_FRAME);
