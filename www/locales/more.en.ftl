@@ -108,6 +108,7 @@ headline-compacted = { $rows ->
     }
 headline-snapshot = { $store } replaced its log and data of { $region } with a snapshot at index { $index }.
 headline-split = { $region } split into { $region } { $left } and { $new } { $right }.
+headline-merged = { $region } merged into { $target }, which now covers { $range }.
 headline-voters = The voters of { $region } changed from { $old } to { $new }.
 headline-deposed = { $store } stepped down as leader.
 headline-installed = { $store } installed a snapshot at index { $index }.

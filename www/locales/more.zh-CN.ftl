@@ -107,6 +107,7 @@ headline-compacted = { $rows ->
     }
 headline-snapshot = { $store } 用索引 { $index } 处的快照替换了 { $region } 的日志和数据。
 headline-split = { $region } 分裂为 { $region } { $left } 和 { $new } { $right }。
+headline-merged = { $region } 已合并到 { $target }，后者现在覆盖 { $range }。
 headline-voters = { $region } 的投票者从 { $old } 变为 { $new }。
 headline-deposed = { $store } 不再是 Leader。
 headline-installed = { $store } 安装了索引 { $index } 处的快照。

@@ -3,7 +3,7 @@
 use types::{
     action::Action,
     frame::{Frame, RegionFrame},
-    id::StoreId,
+    id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, Region},
 };
@@ -120,11 +120,15 @@ impl Report {
                     store_message("headline-snapshot", store).with("index", index.get())
                 }
                 AdminCommand::Step(OperatorStep::Split { .. }) => self.describe_split(after)?,
+                AdminCommand::Step(OperatorStep::Merge { target }) => {
+                    describe_merge(*target, after)?
+                }
                 command if command.is_membership_change() => self.describe_voters(after)?,
                 _ => return None,
             },
             Action::Operator { request } => match request {
                 OperatorRequest::Split { .. } => self.describe_split(after)?,
+                OperatorRequest::Merge { target, .. } => describe_merge(*target, after)?,
                 request if request.is_membership_change() => self.describe_voters(after)?,
                 _ => return None,
             },
@@ -143,17 +147,12 @@ impl Report {
     }
 
     fn describe_split(&self, after: &Frame) -> Option<Message> {
-        let range = |region: &Region| {
-            let (start, end) = display_bounds(&region.start, &region.end);
-            let [start, end] = [start, end].map(|key| truncate(&key, MAX_KEY_CHARS));
-            format!("[{start}, {end})")
-        };
         let left = &self.region_in(after)?.region;
         let mut regions = after.regions.iter().map(|it| &it.region);
         let right = regions.find(|it| it.start == left.end && !left.end.is_empty())?;
-        let title = Message::new("headline-split").with("left", range(left));
+        let title = Message::new("headline-split").with("left", describe_range(left));
         let title = title.with("new", right.id.to_string());
-        Some(title.with("right", range(right)))
+        Some(title.with("right", describe_range(right)))
     }
 
     fn describe_voters(&self, after: &Frame) -> Option<Message> {
@@ -195,6 +194,18 @@ impl Report {
         }
         sentences
     }
+}
+
+fn describe_range(region: &Region) -> String {
+    let (start, end) = display_bounds(&region.start, &region.end);
+    let [start, end] = [start, end].map(|key| truncate(&key, MAX_KEY_CHARS));
+    format!("[{start}, {end})")
+}
+
+fn describe_merge(target: RegionId, after: &Frame) -> Option<Message> {
+    let merged = after.regions.iter().find(|it| it.region.id == target)?;
+    let title = Message::new("headline-merged").with("target", target.to_string());
+    Some(title.with("range", describe_range(&merged.region)))
 }
 
 /// Describes the numbers of deleted, added and changed rows.
