@@ -132,6 +132,8 @@ impl Report {
                 request if request.is_membership_change() => self.describe_voters(after)?,
                 _ => return None,
             },
+            // The recovery banner names the survivor and lists the lost writes.
+            Action::Recover { .. } => self.describe_voters(after)?,
             _ => return None,
         };
         Some(title.with("region", self.region.to_string()))

@@ -96,7 +96,21 @@ impl Report {
 
     /// Whether the action is a request whose outcome [`Frame::admin`] lists.
     pub(crate) const fn is_admin(&self) -> bool {
-        matches!(self.action, Action::Admin { .. } | Action::Operator { .. })
+        matches!(
+            self.action,
+            Action::Admin { .. } | Action::Operator { .. } | Action::Recover { .. }
+        )
+    }
+
+    /// Whether `listed`, from [`Frame::admin`], is the request that carries out the action.
+    fn is_request(&self, listed: &Action) -> bool {
+        match (&self.action, listed) {
+            // The conductor turns a recovery into a request to the survivor.
+            (Action::Recover { region }, Action::Admin { request, .. }) => {
+                request.region == *region && matches!(request.command, AdminCommand::Recover(_))
+            }
+            (action, _) => action == listed,
+        }
     }
 
     /// Follows a frame of the live run. Returns `true` if the report has just become final.
@@ -122,7 +136,8 @@ impl Report {
             self.end = fact.at;
         }
         // A frame has the Raft state of only one region, and the user may have selected another.
-        if self.progress == Progress::Accepted || frame.region.id == self.region {
+        let is_merged = self.region_in(frame).is_none();
+        if self.progress == Progress::Accepted || frame.region.id == self.region || is_merged {
             self.after = Some(Rc::clone(frame));
         }
         if self.progress == Progress::Accepted {
@@ -141,7 +156,7 @@ impl Report {
             return;
         }
         // The user may have made the same request before, so take the newest one.
-        let Some(request) = frame.admin.iter().rfind(|it| it.action == self.action) else {
+        let Some(request) = frame.admin.iter().rfind(|it| self.is_request(&it.action)) else {
             return;
         };
         self.end = self.end.max(request.updated_at);
@@ -149,7 +164,7 @@ impl Report {
             AdminState::Pending => None,
             // Keep following the request, because it can still complete after a timeout.
             AdminState::Failed(error) => {
-                let action = self.action.clone();
+                let action = request.action.clone();
                 Some(PageNotice::AdminFailed(request.id, action, error))
             }
             AdminState::Done => {
@@ -200,6 +215,10 @@ impl Report {
                     | OperatorRequest::RemovePeer { store, .. }
                     | OperatorRequest::MovePeer { to: store, .. },
             } => Some(*store),
+            Action::Recover { region } => {
+                let mut outages = self.before.recovery.outages.iter();
+                outages.find(|it| it.region == *region)?.survivor
+            }
             action => action.store().or(region?.leader),
         }
     }
@@ -266,10 +285,11 @@ impl State {
     pub fn shown_report(&self) -> Option<&Report> {
         let (report, frame) = (self.report.as_ref()?, self.frame.as_ref()?);
         let is_covered = self.presenter.on || self.setup.own_raft || self.shows_recording();
-        // A small window has no space for both a lesson's instructions and the report.
+        // A small window has no space for the report next to a lesson or the recovery banner.
+        let has_banner = || !(self.outage_text().is_empty() && self.recovery_texts().is_empty());
         let has_space = match self.setup.embed {
             true => self.setup.options.shows(Part::Stage),
-            false => !(self.window.small && self.shows_lesson()),
+            false => !(self.window.small && (self.shows_lesson() || has_banner())),
         };
         let is_earlier = self.past.is_some() && frame.now < report.start();
         (has_space && !is_covered && !is_earlier).then_some(report)

@@ -46,8 +46,10 @@ impl State {
                 let Some((store, tab)) = report.changed_store() else {
                     return Vec::new();
                 };
+                // A merge removes its source region.
+                let exists = self.frame.iter().any(|it| report.region_in(it).is_some());
                 let mut effects = self.update_store(StoreMsg::Inspect(store, tab), real_ms);
-                if !is_shown {
+                if exists && !is_shown {
                     effects.extend(self.update_region(RegionMsg::Show(region)));
                 }
                 effects

@@ -55,7 +55,7 @@ struct Chip {
 
 /// Whether the history check has nothing to report, so that it needs no chip of its own.
 fn is_history_passing(check: &HistoryCheck) -> bool {
-    matches!(check.verdict, HistoryVerdict::Linearizable)
+    matches!(check.verdict, HistoryVerdict::Linearizable) && check.attributed.is_none()
 }
 
 fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {

@@ -8,6 +8,8 @@ use types::{
     frame::{ProcessStatus, RegionFrame},
     id::RegionId,
     raft::{Role, Term},
+    recovery::{Outage, RecoveryPlan},
+    scheduler::OperatorStep,
     store::{AdminCommand, AdminRequest},
     time::VirtualTime,
     view::{RowView, RowsView},
@@ -39,10 +41,14 @@ fn frame_at(ms: u64) -> Frame {
     frame
 }
 
-fn compaction() -> Action {
-    let (region, command) = (R1, AdminCommand::CompactLog { keep: 0 });
+fn request_to(store: StoreId, command: AdminCommand) -> Action {
+    let region = R1;
     let request = AdminRequest { region, command };
-    Action::Admin { store: S1, request }
+    Action::Admin { store, request }
+}
+
+fn compaction() -> Action {
+    request_to(S1, AdminCommand::CompactLog { keep: 0 })
 }
 
 /// A frame in which the compaction has been in `state` since 1.2 s.
@@ -247,6 +253,76 @@ fn show_changes_selects_new_leader() {
         (page.stage.selected, page.inspector.tab),
         (Some(S2), Tab::Raft)
     );
+}
+
+#[test]
+fn merge_reports_range_of_target() {
+    let target = RegionId::new(2);
+    let command = AdminCommand::Step(OperatorStep::Merge { target });
+    let merge = request_to(S1, command);
+    let mut page = page_after(merge.clone());
+    let mut frame = compaction_frame(1_300, AdminState::Done, 3);
+    frame.admin[0].action = merge;
+    (frame.region.id, frame.regions[0].region.id) = (target, target);
+    show(&mut page, frame);
+    assert_eq!(
+        headline(&page)[0],
+        r#"R1 merged into R2, which now covers ["", ∞)."#
+    );
+    let messages = dispatch(&mut page, ReportMsg::ShowChanges);
+    assert!(!messages.contains(&ToConductor::Show(R1)), "R1 is gone");
+}
+
+#[test]
+fn recovery_reports_outcome_of_request_to_survivor() {
+    let mut before = frame_at(1_000);
+    before.recovery.outages.push(Outage {
+        region: R1,
+        survivor: Some(S2),
+        ..Outage::default()
+    });
+    let (source, regions) = (before.region.clone(), Vec::new());
+    let command = AdminCommand::Recover(Box::new(RecoveryPlan { source, regions }));
+    let mut page = open_page(before);
+    act(&mut page, Action::Recover { region: R1 });
+    let frame_with = |ms, state| {
+        let mut frame = compaction_frame(ms, state, 3);
+        frame.admin[0].action = request_to(S2, command.clone());
+        frame
+    };
+    show(&mut page, frame_with(1_100, AdminState::Pending));
+    assert_eq!(headline(&page)[1], "Waiting for the result…");
+
+    let timed_out = AdminState::Failed(AdminError::TimedOut);
+    show(&mut page, frame_with(21_000, timed_out));
+    assert!(headline(&page)[1].contains("timed out"));
+    let failure = page.report.clone().and_then(|report| report.failure);
+    let mut notices = page.notices.iter();
+    assert!(notices.all(|it| Some(&it.what) == failure.as_ref()));
+
+    let mut done = frame_with(22_000, AdminState::Done);
+    done.regions[0].region.peers.retain(|peer| peer.store == S2);
+    show(&mut page, done);
+    assert_eq!(
+        headline(&page)[0],
+        "The voters of R1 changed from S1 S2 S3 S4 S5 to S2."
+    );
+    dispatch(&mut page, ReportMsg::ShowChanges);
+    assert_eq!(page.stage.selected, Some(S2));
+}
+
+#[test]
+fn outage_banner_replaces_report_in_small_window() {
+    let mut page = page_after(Action::Crash { store: S2 });
+    page.window.small = true;
+    show(&mut page, frame_at(1_100));
+    assert!(page.shown_report().is_some());
+    let mut frame = frame_at(1_200);
+    frame.recovery.outages.push(Outage::default());
+    show(&mut page, frame);
+    assert_eq!(page.shown_report(), None);
+    page.window.small = false;
+    assert!(page.shown_report().is_some());
 }
 
 #[test]
