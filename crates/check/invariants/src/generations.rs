@@ -55,7 +55,11 @@ impl Generations {
         self.peers
             .get(&(store, region))
             .is_some_and(|(epoch, start)| {
-                self.recovered.iter().any(|it| it.supersedes(*epoch, start))
+                // After a merge and a split, the region may no longer contain the peer's start key.
+                let replaces = |it: &Region| {
+                    it.supersedes(*epoch, if it.id == region { &it.start } else { start })
+                };
+                self.recovered.iter().any(replaces)
             })
     }
 }

@@ -199,7 +199,11 @@ impl TrackedRequest {
                 FactBody::RegionChanged {
                     region,
                     members,
-                    by: RegionChange::Split | RegionChange::Membership | RegionChange::Snapshot,
+                    by:
+                        RegionChange::Split
+                        | RegionChange::Membership
+                        | RegionChange::Snapshot
+                        | RegionChange::Recovery,
                 },
             ) => is_region_change_applied(action, before.epoch, region, members),
             (
@@ -244,6 +248,7 @@ fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Optio
         {
             match by {
                 RegionChange::RollbackMerge => AdminError::MergeRolledBack,
+                RegionChange::Recovery => AdminError::RegionChanged,
                 // `PrepareMerge` is a no-op at the new epoch. Only the scheduler proposes it again.
                 RegionChange::Split | RegionChange::Membership | RegionChange::CommitMerge
                     if is_direct =>

@@ -3,6 +3,7 @@
 //! The view is excluded from the state hash. It affects the simulation only through the plan of an
 //! unsafe recovery.
 
+mod merge;
 pub(crate) mod quorum;
 
 use std::collections::VecDeque;
@@ -76,9 +77,11 @@ struct RegionView {
     /// A store that has just started and loaded the newest version of the region from disk. `joint`
     /// and `learners` are updated from that store's next `ConfChanged` fact.
     loaded_by: Option<StoreId>,
-    /// Whether a newer region contains this one's start key, which happens only after a merge. The
-    /// view is hidden but kept, because lagging stores may still have peers of the region.
+    /// Whether a newer region contains this one's start key, which happens only after a merge or a
+    /// recovery. The view is hidden but kept, because lagging stores may still have its peers.
     is_replaced: bool,
+    /// The region's last attempt to merge into its right neighbor.
+    merge: Option<merge::Attempt>,
 }
 
 impl RegionView {
@@ -91,6 +94,7 @@ impl RegionView {
             joint: None,
             loaded_by: None,
             is_replaced: false,
+            merge: None,
         }
     }
 }
@@ -185,7 +189,6 @@ impl Projection {
     /// with the lowest start key.
     fn shown_region_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
-        let chosen = chosen.filter(|it| !self.is_superseded(it.region.epoch, &it.region.start));
         let successor = |old: &RegionView| {
             self.current_views()
                 .find(|view| view.region.contains(&old.region.start))
@@ -207,7 +210,8 @@ impl Projection {
     /// Updates [`RegionView::is_replaced`] after `region` was reported with a new `version`.
     fn mark_replaced_views(&mut self, region: &Region) {
         let replaces = |new: &Region, old: &Region| {
-            new.id != old.id && new.epoch.version > old.epoch.version && new.contains(&old.start)
+            let is_newer = new.epoch.version > old.epoch.version && !new.peers.is_empty();
+            new.id != old.id && is_newer && new.contains(&old.start)
         };
         let mut is_replaced = false;
         for view in self.regions.values_mut() {
@@ -241,7 +245,6 @@ impl Projection {
             }
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
-        frames.retain(|it| !self.is_superseded(it.region.epoch, &it.region.start));
         sort::by(&mut frames, |a, b| a.region.start.cmp(&b.region.start));
         frames
     }
@@ -270,7 +273,8 @@ impl Projection {
                 .extend(peers.map(|peer| (peer.id, peer.store)));
             let known = self
                 .newest_region(region.id)
-                .map(|known| known.epoch.version);
+                .filter(|it| !it.peers.is_empty());
+            let known = known.map(|known| known.epoch.version);
             self.record_generation(region);
             let is_newest = self.region_view_mut(region).update_region(region);
             if is_newest && known != Some(region.epoch.version) {

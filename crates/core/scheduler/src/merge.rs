@@ -30,6 +30,9 @@ impl Scheduler {
         if !source.region.is_left_neighbor_of(&right.region) {
             return Err(AdminError::NotAdjacent);
         }
+        if source.epoch().generation() != right.epoch().generation() {
+            return Err(AdminError::NotAligned);
+        }
         source.leader.ok_or(AdminError::NoLeader)?;
         if !source.learners.is_empty() || !right.learners.is_empty() {
             return Err(AdminError::ChangeInProgress);

@@ -15,6 +15,8 @@ pub(super) struct Merges {
     by_source: Vec<Attempt>,
     /// The index of the source in `by_source` that each store has just destroyed for a target.
     destroyed: SortedMap<(StoreId, RegionId), u64>,
+    /// The regions that unsafe recoveries have created.
+    recovered: Vec<Region>,
     /// Whether the run was observed from the beginning. If not, a merge may be prepared already.
     pub(super) sees_whole_run: bool,
 }
@@ -24,7 +26,6 @@ struct Attempt {
     /// The source as frozen by `PrepareMerge`.
     source: Region,
     data_hash: Option<u64>,
-
     outcome: Option<Outcome>,
     /// The stores that have restored a snapshot of the source since. A snapshot from after a
     /// rollback changes the data before the store reports the new epoch.
@@ -51,6 +52,18 @@ impl Merges {
         hashes: &SplitHashes,
     ) -> CheckResult {
         let id = fact.region;
+        if let FactBody::Recovering(state) = &fact.body {
+            self.recovered.extend_from_slice(&state.plan.regions);
+        }
+        // A recovery of the target looks like proof for a rollback to the old replicas of the
+        // source, even if others have merged. All of them are about to be destroyed.
+        let is_superseded = |old: &Region| {
+            let mut recovered = self.recovered.iter();
+            recovered.any(|it| it.id == id && it.supersedes(old.epoch, &it.start))
+        };
+        if held.is_some_and(is_superseded) {
+            return Ok(());
+        }
         let position = self
             .by_source
             .iter()
@@ -135,7 +148,6 @@ impl Merges {
             .find(|known| known.source.id == source.id)
         {
             Some(known) if known.source.epoch.version < source.epoch.version => *known = new,
-
             Some(_) => {}
             None => self.by_source.push(new),
         }

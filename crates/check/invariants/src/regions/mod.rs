@@ -109,7 +109,11 @@ impl Regions {
                     }
                 }
             }
-            FactBody::Merged { .. } => self.tiling.record_merge((store, event), fact.region),
+            FactBody::Merged { .. } => {
+                if let Some(source) = self.history.held(store, fact.region) {
+                    self.tiling.record_merge((store, event), source);
+                }
+            }
             FactBody::Applied { data_hash, .. } => {
                 self.conserved.check_apply(store, fact.region, *data_hash)?;
             }

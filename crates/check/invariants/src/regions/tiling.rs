@@ -16,8 +16,9 @@ type OutputId = (StoreId, EventId);
 #[derive(Debug, Clone, Default)]
 pub(super) struct Tiling {
     newest: SortedMap<RegionId, Region>,
-    /// The regions that no longer exist, although lagging stores may still report them.
-    merged: SortedSet<RegionId>,
+    /// The regions that no longer exist, with their generations. Lagging stores may still report
+    /// them.
+    merged: SortedSet<(RegionId, u64)>,
     /// Whether the run was observed from the beginning. If not, some regions may be unreported.
     sees_whole_run: bool,
     /// The batch of facts that last changed a region and may still be incomplete. `None` if key
@@ -42,9 +43,12 @@ impl Tiling {
     }
 
     /// Records that `source` was merged. The same batch must report the target's larger range.
-    pub(super) fn record_merge(&mut self, output: OutputId, source: RegionId) {
-        self.merged.insert(source);
-        if self.newest.remove(&source).is_some() {
+    pub(super) fn record_merge(&mut self, output: OutputId, source: &Region) {
+        let generation = source.epoch.generation();
+        self.merged.insert((source.id, generation));
+        let known = self.newest.get(&source.id);
+        if known.is_some_and(|known| known.epoch.generation() == generation) {
+            self.newest.remove(&source.id);
             self.open = Some(output);
         }
     }
@@ -59,7 +63,10 @@ impl Tiling {
                 .values()
                 .any(|it| it.supersedes(region.epoch, &region.start))
         };
-        let exists = !region.peers.is_empty() && !self.merged.contains(&region.id);
+        let is_merged = self
+            .merged
+            .contains(&(region.id, region.epoch.generation()));
+        let exists = !region.peers.is_empty() && !is_merged;
         if self.sees_whole_run && is_newer && exists && !is_superseded() {
             self.newest
                 .retain(|_, old| !region.supersedes(old.epoch, &old.start));

@@ -12,12 +12,13 @@ use raftstore::RuleRegistry;
 use types::{
     admin::AdminError,
     id::{RegionId, StoreId},
+    replica_read::Consistency,
     scheduler::OperatorStep,
     store::{AdminCommand, BusyReason, Command, CommandResult, ReplyError},
     view::RegionChange::{CommitMerge, PrepareMerge, RollbackMerge, Snapshot},
 };
 
-use harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, put, to_bytes};
+use harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, get, put, to_bytes};
 use setup::{R3, is_raft, member, two_regions};
 
 type Script = fn(&mut TestEnv);
@@ -100,6 +101,27 @@ fn frozen_region_rejects_requests_and_changes() {
     }
     env.heal();
     env.assert_merged(&["a", "x"]);
+}
+
+#[test]
+fn frozen_source_serves_only_stale_reads() {
+    let mut env = two_regions(|_| {});
+    env.make_leader(R2, 2);
+    env.drop_messages(|message| message.region == R2 && message.to.store.get() == 1);
+    env.start_merge(R1, R2);
+    env.settle();
+    assert_eq!(env.request(2, R2, put("a", "2")), Ok(CommandResult::Put));
+    let stale = env.request(1, R1, get("a").with_consistency(Consistency::Stale));
+    let value = Some(to_bytes("1"));
+    assert_eq!(stale, Ok(CommandResult::Get { value }));
+
+    let mut env = two_regions(|_| {});
+    env.freeze();
+    for n in 1..=2 {
+        let result = env.request(n, R1, get("a").with_consistency(Consistency::Linearizable));
+        let reason = BusyReason::Merging;
+        assert_eq!(result, Err(ReplyError::ServerIsBusy { reason }), "S{n}");
+    }
 }
 
 #[test]

@@ -15,6 +15,7 @@ mod machines;
 mod many_regions;
 mod many_seeds;
 mod merge;
+mod merge_recovery;
 mod operations;
 mod planned_crashes;
 mod recovery;

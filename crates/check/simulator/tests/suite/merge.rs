@@ -5,6 +5,7 @@ use types::{
     action::Action,
     admin::{AdminError, AdminState},
     id::RegionId,
+    raft::LogIndex,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest, Region},
 };
@@ -179,4 +180,16 @@ fn automatic_splits_and_merges_do_not_alternate() {
     assert!(settled.len() > 2);
     sim.run_ms(5_000);
     assert_eq!(regions(&mut sim), settled);
+}
+
+#[test]
+fn repeated_split_step_appends_one_entry() {
+    let mut sim = five_store_cluster(true);
+    let last = |sim: &mut Sim| frame(sim).stores.iter().map(|it| it.last.index).max();
+    let before = last(&mut sim);
+    for _ in 0..2 {
+        send_admin_command(&mut sim, store(1), split_command("m"));
+    }
+    sim.run_ms(1_000);
+    assert_eq!(last(&mut sim), before.map(LogIndex::next));
 }

@@ -5,20 +5,21 @@ use types::{
     action::{Action, Identity, Misuse},
     id::{RegionId, StoreId},
     recovery::{RecoveryReport, Writes},
-    store::{AdminCommand, Command},
+    replica_read::Consistency,
+    store::{AdminCommand, Command, CommandResult},
     verdict::HistoryVerdict,
     workload::Workload,
 };
 
 use crate::support::{
-    Sim, act, check_replay, crash, frame, isolate, put, read, send_admin_command, split_command,
-    start_store, store, submit, wait_for_leader, wait_for_result, write,
+    Sim, act, check_replay, crash, frame, get, isolate, put, read, send_admin_command,
+    split_command, start_store, store, submit, wait_for_leader, wait_for_result, write,
 };
 
 const R1: RegionId = RegionId::new(1);
 
 /// Returns a checked cluster that has written `a = 1`, and its stores with the leader first.
-fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
+pub(crate) fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
     let mut config = SimulationConfig::without_faults(3);
     let settings = &mut config.cluster.settings;
     (settings.stores, settings.scheduler, settings.repair) = (stores, scheduler, scheduler);
@@ -33,7 +34,7 @@ fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
     (sim, stores)
 }
 
-fn crash_all(sim: &mut Sim, stores: &[StoreId]) {
+pub(crate) fn crash_all(sim: &mut Sim, stores: &[StoreId]) {
     for store in stores {
         crash(sim, *store);
     }
@@ -62,7 +63,7 @@ fn commands(writes: &Writes) -> Vec<Command> {
     writes.listed.iter().map(|it| it.command.clone()).collect()
 }
 
-fn assert_checks_pass(sim: &mut Sim) {
+pub(crate) fn assert_checks_pass(sim: &mut Sim) {
     assert_eq!(sim.conductor().violation(), None);
     let mut checker = HistoryChecker::new(true);
     for event in &sim.conductor_mut().take_history().events {
@@ -141,6 +142,19 @@ fn split_brain_is_reported_and_ends_with_tombstones() {
     let rival = report(&mut sim).rival.expect("no split brain");
     let operation = submit(&mut sim, put("b", "old"), Some(rival));
     wait_for_result(&mut sim, operation);
+    // The history would not be linearizable if these results counted.
+    for consistency in [Consistency::Linearizable, Consistency::Stale] {
+        let operation = submit(
+            &mut sim,
+            get("b").with_consistency(consistency),
+            Some(rival),
+        );
+        let value = Some("old".into());
+        assert_eq!(
+            wait_for_result(&mut sim, operation),
+            CommandResult::Get { value }
+        );
+    }
     act(&mut sim, Action::Heal);
     sim.run_ms(10_000);
     let report = report(&mut sim);

@@ -123,6 +123,7 @@ impl Conductor {
     }
 
     fn send_message(&mut self, message: StoreMessage, id: OutputId) {
+        self.projection.record_merge_check(&message);
         self.projection.check_stop_event(Until {
             event: UntilEvent::Sent(message.body.kind()),
             store: Some(message.from.store),

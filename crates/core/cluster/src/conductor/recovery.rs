@@ -88,29 +88,33 @@ impl Conductor {
         let generation = known.fold(self.recovery.generation, u64::max) + 1;
         let mut regions = Vec::new();
         for (nth, newest) in all.iter().map(|it| &it.region).enumerate() {
-            // If the survivor has missed a split, it also has the only copy of the other half.
-            let is_orphan = source.contains(&newest.start)
-                && newest.epoch.generation() == source.epoch.generation()
-                && newest.peer_on(best.id).is_some()
-                && self.find_survivors(newest.id).is_none()
-                && !self.is_recovering(newest.id);
-            if newest.id != region && !is_orphan {
-                continue;
+            let mut forced = newest.clone();
+            if newest.id == region {
+                // A merge that the survivor has missed is undone.
+                forced.start = source.start.clone();
             }
-            let epoch = RegionEpoch::in_generation(generation, 1);
-            let mut forced = Region {
-                epoch,
-                ..newest.clone()
-            };
-            forced
-                .peers
-                .retain(|peer| survivors.iter().any(|(_, it)| it.id == peer.store));
             // After a reload, the newest known version of a region may itself predate a split.
             let next = all[nth + 1..].iter().find(|it| !it.region.peers.is_empty());
             if let Some(next) = next.filter(|next| forced.contains(&next.region.start)) {
                 forced.end = next.region.start.clone();
             }
-            regions.push(forced);
+            // If the survivor has missed a split, it also has the only copy of the other half.
+            let is_orphan = source.contains(&forced.start)
+                && (source.end.is_empty() || !forced.end.is_empty() && forced.end <= source.end)
+                && newest.epoch.generation() == source.epoch.generation()
+                && newest.peer_on(best.id).is_some()
+                && self.find_survivors(newest.id).is_none()
+                && !self.is_recovering(newest.id);
+            if newest.id == region || is_orphan {
+                regions.push(forced);
+            }
+        }
+        regions.extend(self.projection.merge_partners(region, best.id));
+        for forced in &mut regions {
+            forced.epoch = RegionEpoch::in_generation(generation, 1);
+            forced
+                .peers
+                .retain(|peer| survivors.iter().any(|(_, it)| it.id == peer.store));
         }
         let source = source.clone();
         Ok((best.id, RecoveryPlan { source, regions }))

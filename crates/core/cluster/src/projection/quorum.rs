@@ -34,7 +34,7 @@ impl PeerProjection {
 
 impl RegionView {
     /// The initialized peer on `store`, if it belongs to the newest membership and generation.
-    fn member_on(&self, store: StoreId) -> Option<&PeerProjection> {
+    pub(super) fn member_on(&self, store: StoreId) -> Option<&PeerProjection> {
         let peer = self.peers.get(&store)?;
         let (region, frame) = peer.replica()?;
         let is_current = region.epoch.generation() == self.region.epoch.generation();
@@ -83,14 +83,19 @@ impl Projection {
         Some(missing.into_iter().collect())
     }
 
-    /// The region's members on the selected stores.
+    /// The region's members on the selected stores, if their stores have all of its keys.
     pub(crate) fn survivors(&self, region: RegionId, counts: StoreFilter<'_>) -> Vec<Replica<'_>> {
-        let members = self.regions.get(&region).map(|view| view.members(counts));
-        members
-            .into_iter()
-            .flatten()
-            .filter_map(PeerProjection::replica)
-            .collect()
+        let Some(view) = self.regions.get(&region) else {
+            return Vec::new();
+        };
+        let has_keys = |(own, frame): &Replica<'_>| {
+            let is_source = |it: &Region| it.start == view.region.start;
+            own.start == view.region.start
+                || self.merge_partners(region, frame.id).iter().any(is_source)
+        };
+        let members = view.members(counts).into_iter();
+        let replicas = members.filter_map(PeerProjection::replica);
+        replicas.filter(has_keys).collect()
     }
 
     /// The replicas that have not caught up with a split or a recovery.

@@ -150,6 +150,11 @@ impl Peer {
         if !self.can_split(&split) {
             return Err(AdminError::BadSplitKey);
         }
+        // The scheduler repeats a step until it has taken effect, with new IDs each time.
+        let is_same = |pending: Proposal| matches!(pending, Proposal::Split(it) if it.epoch == split.epoch && it.key == split.key);
+        if self.has_pending_proposal(&is_same) {
+            return Ok(());
+        }
         self.propose_internal(&Proposal::Split(split))
     }
 

@@ -85,7 +85,9 @@ impl Peer {
             member.is_some_and(|member| peer.raft.conf_state().is_voter(member.id))
         };
         let mut stores = self.region.peers.iter().map(|peer| peer.store);
-        let is_aligned = self.region.is_aligned_with(&target.region)
+        // In a merged region of a later generation, a lagging source would count as superseded.
+        let is_aligned = self.region.epoch.generation() == target.region.epoch.generation()
+            && self.region.is_aligned_with(&target.region)
             && stores.all(|store| is_voter(self, store) == is_voter(target, store));
         is_aligned
             .then(|| target.region.clone())
@@ -201,17 +203,18 @@ impl Peer {
         self.propose_internal(&Proposal::PrepareMerge(Box::new(merge)))
     }
 
-    /// Proposes `CommitMerge` or `RollbackMerge` on a leader, unless the proposal is pending. Other
-    /// peers do nothing. A pending entry from an earlier term does not count, because it may not
-    /// commit without a new entry.
-    pub(crate) fn propose_once(&mut self, proposal: &Proposal) {
+    /// Whether an unapplied entry of the current term matches. An entry from an earlier term does
+    /// not count, because it may not commit without a new entry.
+    pub(super) fn has_pending_proposal(&self, matches: &dyn Fn(Proposal) -> bool) -> bool {
         let log = self.raft.log();
-        let is_pending = log
-            .entries(self.applied.next(), log.last_index())
-            .any(|entry| {
-                entry.term == self.raft.term() && decode_proposal(entry).as_ref() == Some(proposal)
-            });
-        if !is_pending {
+        log.entries(self.applied.next(), log.last_index())
+            .any(|it| it.term == self.raft.term() && decode_proposal(it).is_some_and(matches))
+    }
+
+    /// Proposes `CommitMerge` or `RollbackMerge` on a leader, unless the proposal is pending. Other
+    /// peers do nothing.
+    pub(crate) fn propose_once(&mut self, proposal: &Proposal) {
+        if !self.has_pending_proposal(&|pending| pending == *proposal) {
             // A failed proposal is retried at `retry_at`.
             self.propose_internal(proposal).ok();
         }

@@ -8,7 +8,7 @@ use serde::Serialize;
 use types::{
     raft::{LogIndex, ReadId},
     replica_read::NotReady,
-    store::{CommandResult, Reply, ReplyError, Request, RequestId},
+    store::{BusyReason, CommandResult, Reply, ReplyError, Request, RequestId},
 };
 
 use super::{Peer, PeerContext};
@@ -60,8 +60,9 @@ impl ReplicaReads {
 impl Peer {
     /// Reads the applied state immediately.
     pub(crate) fn read_stale(&mut self, request: &Request) -> Result<CommandResult, ReplyError> {
-        // A peer that restarts during an installation has its new range but none of its data.
-        if !self.is_initialized() || self.installing.is_some() {
+        // A peer that restarts during an installation has its new range but none of its data. A
+        // crash can still undo the data and epoch of a recovery that is not durable.
+        if !self.is_initialized() || self.installing.is_some() || self.is_recovering {
             return Err(not_ready(NotReady::AwaitingSnapshot));
         }
         apply::execute_request(self.rules, &self.region, &mut self.data, request)
@@ -73,7 +74,7 @@ impl Peer {
         request: &Request,
         ctx: &PeerContext<'_>,
     ) -> Result<(), ReplyError> {
-        if !self.is_initialized() {
+        if !self.is_initialized() || self.is_recovering {
             return Err(not_ready(NotReady::AwaitingSnapshot));
         }
         // A peer with an older version than the request's applies the missing split on its way to
@@ -92,12 +93,17 @@ impl Peer {
     }
 
     /// Serves the follower reads whose index has been applied, and fails those that have expired.
-    /// The epoch and range are checked when the read is served, because a split may have been
-    /// applied in the meantime.
+    /// The epoch and range are checked when the read is served, because a split or
+    /// `PrepareMerge` may have been applied in the meantime.
     pub(super) fn serve_replica_reads(&mut self, ctx: &mut PeerContext<'_>) {
+        let may_serve = (self.rules.should_serve_request)(self.merge.prepared.is_some());
         self.replica_reads.0.retain(|read| {
             let is_applied = |index| (self.rules.is_read_index_applied)(index, self.applied);
             let result = match read.index {
+                Some(index) if is_applied(index) && !may_serve => {
+                    let reason = BusyReason::Merging;
+                    Err(ReplyError::ServerIsBusy { reason })
+                }
                 Some(index) if !self.is_blocked && is_applied(index) => {
                     apply::execute_request(self.rules, &self.region, &mut self.data, &read.request)
                 }

@@ -23,17 +23,50 @@ use crate::{
 };
 
 impl Store {
-    /// Carries out `plan`. The old peer is deleted and the new ones are created in one transaction,
-    /// so after a crash the store has either the former or the latter.
+    /// Carries out `plan`. The old peers are deleted and the new ones are created in one
+    /// transaction, so after a crash the store has either the former or the latter.
     pub(super) fn recover(
         &mut self,
         plan: &RecoveryPlan,
         output: &mut Output,
     ) -> Result<AdminState, Stop> {
-        let id = plan.source.id;
-        let is_ready = |peer: &&Peer| peer.region == plan.source && !peer.is_blocked();
-        let Some(survivor) = self.peers.get(&id).filter(is_ready) else {
+        let Some(parts) = self.divide_plan(plan) else {
             return Ok(AdminState::Failed(AdminError::SurvivorChanged(self.id)));
+        };
+        for part in &parts {
+            self.recover_peer(part, output)?;
+        }
+        self.defers_write = true;
+        Ok(AdminState::Pending)
+    }
+
+    /// Returns one plan for each local peer that `plan` replaces, or `None` if one is not ready. A
+    /// region outside the source's range is the other side of a merge, and has its own peer.
+    fn divide_plan(&self, plan: &RecoveryPlan) -> Option<Vec<RecoveryPlan>> {
+        let ready = |id| {
+            let peer = self.peers.get(&id).filter(|peer| !peer.is_blocked());
+            peer.and_then(Peer::owned_region).cloned()
+        };
+        let source = ready(plan.source.id).filter(|it| *it == plan.source)?;
+        let regions = Vec::new();
+        let mut parts = vec![RecoveryPlan { source, regions }];
+        for region in &plan.regions {
+            if plan.source.contains(&region.start) {
+                parts[0].regions.push(region.clone());
+                continue;
+            }
+            let has_range = |it: &Region| it.start == region.start && it.end == region.end;
+            let source = ready(region.id).filter(has_range)?;
+            let regions = vec![region.clone()];
+            parts.push(RecoveryPlan { source, regions });
+        }
+        Some(parts)
+    }
+
+    fn recover_peer(&mut self, plan: &RecoveryPlan, output: &mut Output) -> Result<(), Stop> {
+        let id = plan.source.id;
+        let Some(survivor) = self.peers.get(&id) else {
+            return Ok(());
         };
         let (state, sessions) = commit_whole_log(survivor, plan);
         // As in a new region, the log starts out compacted, so other voters need a snapshot.
@@ -48,8 +81,7 @@ impl Store {
             self.destroy_superseded_peer(region.id, output);
             self.create_recovered_peer(region, start, &state.data, sessions.clone(), output)?;
         }
-        self.defers_write = true;
-        Ok(AdminState::Pending)
+        Ok(())
     }
 
     fn create_recovered_peer(
@@ -97,6 +129,13 @@ impl Store {
         self.report_peer_started(id, output);
         self.refresh_peer_bookkeeping(id);
         Ok(())
+    }
+
+    /// Whether this store has replaced or destroyed its peer of `region` because of a recovery.
+    pub(super) fn is_superseded(&self, region: &Region) -> bool {
+        let peer = self.peers.get(&region.id).map(|it| &it.region);
+        let local = peer.or_else(|| Some(&self.tombstones.get(&region.id)?.region));
+        local.is_some_and(|it| it.epoch.conf_ver >= region.epoch.end_of_generation().conf_ver)
     }
 
     /// Destroys the region's peer, if any. Its tombstone rejects all messages of its generation.

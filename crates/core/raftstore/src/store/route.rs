@@ -134,6 +134,7 @@ impl Store {
             region,
             ..
         }) = self.tombstones.get(&message.region)
+            && region.epoch.generation() >= message.epoch.generation()
         {
             // A member's store may still need its peer for `CommitMerge`, so it decides by itself.
             let notice = match region.peer(message.from.id) {

@@ -8,7 +8,7 @@ use types::{
     action::Action,
     id::RegionId,
     scheduler::{OperatorReason, OperatorRequest, OperatorStep, OperatorView},
-    store::{AdminCommand, PeerMeta},
+    store::{AdminCommand, PeerMeta, Region},
 };
 
 use super::{SoakRun, operator::RegionLeader};
@@ -53,14 +53,22 @@ impl SoakRun {
         }
     }
 
-    /// Maps each merged region to its target, according to the tombstones on all disks.
+    /// Maps each merged region to its target, according to the tombstones on all disks. A recovery
+    /// can undo a merge.
     pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
         let states = self
             .store_ids()
             .into_iter()
             .flat_map(|store| self.region_states(store));
+        let is_undone = |old: &Region| {
+            let reports = self.sim.conductor().recovery_reports();
+            let mut recovered = reports.flat_map(|report| &report.regions);
+            recovered.any(|it| it.id == old.id && it.epoch.generation() > old.epoch.generation())
+        };
         let merged = states.filter_map(|row| match row.state {
-            PeerState::Merged { target } => Some((row.region.id, target)),
+            PeerState::Merged { target } if !is_undone(&row.region) => {
+                Some((row.region.id, target))
+            }
             _ => None,
         });
         merged.collect()
