@@ -97,10 +97,12 @@ impl SoakRun {
         let forced = reports.flat_map(|report| &report.regions);
         for region in scheduled.iter().map(|it| &it.region).chain(forced) {
             let generation = region.epoch.generation();
-            if all
-                .get(&region.id)
-                .is_none_or(|it| it.region.epoch.generation() < generation)
-            {
+            // The tombstone of a merged region may have been wiped too.
+            let is_merged = all.values().any(|Membership { region: it, .. }| {
+                it.epoch.version > region.epoch.version && it.contains(&region.start)
+            });
+            let known = all.get(&region.id);
+            if !is_merged && known.is_none_or(|it| it.region.epoch.generation() < generation) {
                 let lost = region
                     .peers
                     .iter()
