@@ -277,6 +277,22 @@ impl Scheduler {
         }
     }
 
+    /// Notifies the peers of an unknown region if a recovery has taken over its start key. Old
+    /// replicas can create such a region by a split, on stores that never contact a survivor.
+    fn notify_if_superseded(&self, old: &Region, output: &mut Output) {
+        let map = self.cluster.map();
+        let owner = map.find(&old.start).filter(|_| map.get(old.id).is_none());
+        let Some(owner) = owner.filter(|it| it.region.supersedes(old.epoch, &old.start)) else {
+            return;
+        };
+        for &PeerMeta { id: peer, store } in &old.peers {
+            let mut region = owner.region.clone();
+            region.id = old.id;
+            let message = FromScheduler::Removed { region, peer };
+            output.from_scheduler.push((store, message));
+        }
+    }
+
     fn handle_region_heartbeat(
         &mut self,
         from: StoreId,
@@ -295,6 +311,7 @@ impl Scheduler {
             // with a removal notice so that it can destroy itself.
             let (id, epoch) = (report.region.id, report.region.epoch);
             self.notify_if_removed(id, epoch, report.leader, output);
+            self.notify_if_superseded(&report.region, output);
             return Err(Refused::StaleHeartbeat);
         };
         self.track_resize(displaced.before.as_ref(), &info);

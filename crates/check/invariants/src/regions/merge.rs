@@ -52,16 +52,7 @@ impl Merges {
         hashes: &SplitHashes,
     ) -> CheckResult {
         let id = fact.region;
-        if let FactBody::Recovering(state) = &fact.body {
-            self.recovered.extend_from_slice(&state.plan.regions);
-        }
-        // A recovery of the target looks like proof for a rollback to the old replicas of the
-        // source, even if others have merged. All of them are about to be destroyed.
-        let is_superseded = |old: &Region| {
-            let mut recovered = self.recovered.iter();
-            recovered.any(|it| it.id == id && it.supersedes(old.epoch, &it.start))
-        };
-        if held.is_some_and(is_superseded) {
+        if held.is_some_and(|held| self.is_superseded(held)) {
             return Ok(());
         }
         let position = self
@@ -127,6 +118,17 @@ impl Merges {
             }
             _ => Ok(()),
         }
+    }
+
+    pub(super) fn on_recovery(&mut self, regions: &[Region]) {
+        self.recovered.extend_from_slice(regions);
+    }
+
+    /// Whether a recovery has replaced `old`. Its replicas are not checked, because they can take
+    /// the target's new generation as proof for a rollback even if others have merged.
+    fn is_superseded(&self, old: &Region) -> bool {
+        let mut recovered = self.recovered.iter();
+        recovered.any(|it| it.id == old.id && it.epoch.generation() > old.epoch.generation())
     }
 
     pub(super) fn on_snapshot(&mut self, store: StoreId, region: RegionId) {

@@ -109,6 +109,7 @@ impl Regions {
                     }
                 }
             }
+            FactBody::Recovering(state) => self.merges.on_recovery(&state.plan.regions),
             FactBody::Merged { .. } => {
                 if let Some(source) = self.history.held(store, fact.region) {
                     self.tiling.record_merge((store, event), source);

@@ -6,7 +6,7 @@ use types::{
     id::{RegionId, StoreId},
     io::Stop,
     recovery::{Outage, RecoveryFrame, RecoveryPlan, RecoveryReport, Writes},
-    store::{AdminCommand, AdminRequest, Region, RegionEpoch, Reply},
+    store::{AdminCommand, AdminRequest, RegionEpoch, Reply},
 };
 
 use super::Conductor;

@@ -151,7 +151,10 @@ impl Peer {
             return Err(AdminError::BadSplitKey);
         }
         // The scheduler repeats a step until it has taken effect, with new IDs each time.
-        let is_same = |pending: Proposal| matches!(pending, Proposal::Split(it) if it.epoch == split.epoch && it.key == split.key);
+        let is_same = |pending| match pending {
+            Proposal::Split(it) => it.epoch == split.epoch && it.key == split.key,
+            _ => false,
+        };
         if self.has_pending_proposal(&is_same) {
             return Ok(());
         }
