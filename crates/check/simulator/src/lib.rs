@@ -6,7 +6,8 @@
 //! * [`group`] hosts a *raw group*: Raft peers without the store layer.
 //! * [`golden`] and [`fresh`] define runs whose hashes must be identical on every platform.
 //!
-//! This crate uses no clocks, threads or files, and the web app does not depend on it.
+//! This crate uses no clocks, threads or files. The web app uses only its planner and shrinker, to
+//! test the code of students.
 
 #![deny(clippy::float_arithmetic)]
 

@@ -10,7 +10,7 @@ use std::{
 
 use types::{action::Action, id::StoreId, time::US_PER_MS};
 
-pub(crate) use list_steps::list_steps;
+pub use list_steps::list_steps;
 
 use cluster::{rng::Rng, sim::ScriptStep};
 
@@ -68,6 +68,8 @@ const MIN_STORES: u64 = 3;
 const ALTERNATE_SEED_COUNT: u64 = 24;
 /// Maximum number of consecutive unsuccessful attempts to remove random steps.
 const MAX_FAILED_TRIES: u32 = 60;
+/// [`shrink_keeping_times`] tries other seeds only for a run with more steps than this.
+const FEW_STEPS: usize = 8;
 
 /// Shrinks the failing run `start`. The callback `fails` runs a candidate and returns the number of
 /// events until the run failed in the expected way, or `None` if it did not. It is called at most
@@ -85,6 +87,7 @@ pub fn shrink(
         events: u64::MAX,
         tries: 0,
         budget,
+        keeps_times: false,
         fails,
     };
     if !search.try_candidate(start) {
@@ -120,15 +123,69 @@ pub fn shrink(
     })
 }
 
+/// Like [`shrink`], for runs that are expensive and have long timeouts. Removing a step does not
+/// move the later ones, so no step remains merely because an election needs its pause.
+pub fn shrink_keeping_times(
+    start: Reproduction,
+    budget: u32,
+    fails: impl FnMut(&Reproduction) -> Option<u64>,
+) -> Option<Shrunk> {
+    let mut search = Search {
+        best: start.clone(),
+        events: u64::MAX,
+        tries: 0,
+        budget,
+        keeps_times: true,
+        fails,
+    };
+    if !search.try_candidate(start) {
+        return None;
+    }
+    let mut before = u64::MAX;
+    while search.events < before {
+        before = search.events;
+        search.remove_steps_by_kind();
+        search.remove_steps();
+        search.remove_stores();
+        if search.events == before && search.best.steps.len() > FEW_STEPS {
+            search.remove_random_steps();
+        }
+    }
+    Some(Shrunk {
+        run: search.best,
+        events: search.events,
+        tries: search.tries,
+    })
+}
+
 struct Search<F> {
     best: Reproduction,
     events: u64,
     tries: u32,
     budget: u32,
+    /// Whether the pause of a removed step is added to that of the next step.
+    keeps_times: bool,
     fails: F,
 }
 
 impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
+    /// Returns the best run without the steps that `is_removed` selects by index and value.
+    fn without(&self, is_removed: impl Fn(usize, &Step) -> bool) -> Reproduction {
+        let mut run = self.best.clone();
+        let (mut nth, mut removed_us) = (0, 0);
+        run.steps.retain_mut(|step| {
+            let is_kept = !is_removed(nth, step);
+            nth += 1;
+            if !is_kept {
+                removed_us += step.pause_us.unwrap_or_default();
+            } else if let Some(pause_us) = step.pause_us.as_mut().filter(|_| self.keeps_times) {
+                *pause_us += std::mem::take(&mut removed_us);
+            }
+            is_kept
+        });
+        run
+    }
+
     /// Executes the candidate `run`, keeps it if it is better than the best run so far, and returns
     /// whether it was kept. A candidate is better if it fails after fewer events, or has fewer
     /// steps and fails after the same number of events.
@@ -185,8 +242,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
             let mut from = 0;
             while from < self.best.steps.len() {
                 let to = (from + size).min(self.best.steps.len());
-                let mut run = self.best.clone();
-                run.steps.drain(from..to);
+                let run = self.without(|nth, _| (from..to).contains(&nth));
                 if !self.try_candidate(run) {
                     from = to;
                 }
@@ -232,8 +288,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
             let is_first = !self.best.steps[..nth]
                 .iter()
                 .any(|step| self::step_kind(step) == kind);
-            let mut run = self.best.clone();
-            run.steps.retain(|step| self::step_kind(step) != kind);
+            let run = self.without(|_, step| self::step_kind(step) == kind);
             if !is_first || !self.try_candidate(run) {
                 nth += 1;
             }
@@ -242,9 +297,8 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
 
     fn remove_stores(&mut self) {
         for stores in MIN_STORES..self.best.stores {
-            let mut run = self.best.clone();
+            let mut run = self.without(|_, step| !uses_only_stores(step, stores));
             run.stores = stores;
-            run.steps.retain(|step| uses_only_stores(step, stores));
             if self.try_candidate(run) {
                 break;
             }
@@ -361,6 +415,16 @@ mod tests {
         assert_eq!(shrunk.map(|shrunk| shrunk.tries), Some(tries));
         assert!(tries <= 50);
         assert_eq!(shrink(start, 50, |_| None), None);
+    }
+
+    #[test]
+    fn shrink_keeping_times_does_not_move_steps() {
+        let shrunk = shrink_keeping_times(sample_run(100, &[13, 57]), 200, |run| {
+            (count_heal_steps(run) == 2).then_some(run.steps.len() as u64)
+        });
+        let steps = shrunk.expect("run should fail").run.steps;
+        let pauses: Vec<_> = steps.iter().filter_map(|step| step.pause_us).collect();
+        assert_eq!(pauses, [14 * 8 * US_PER_MS, 44 * 8 * US_PER_MS]);
     }
 
     #[test]

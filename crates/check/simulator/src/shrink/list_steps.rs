@@ -8,7 +8,8 @@ use cluster::sim::ScriptStep;
 /// Merges the `planned` and `chosen` steps up to `end` into one list, and returns the list and the
 /// time of its last step. In `chosen`, an entry without a step marks a pause in the simulation, and
 /// is followed by the steps that were performed during that pause.
-pub(crate) fn list_steps(
+#[must_use]
+pub fn list_steps(
     planned: &[(VirtualTime, ScriptStep)],
     chosen: &[(VirtualTime, Option<ScriptStep>)],
     end: VirtualTime,
