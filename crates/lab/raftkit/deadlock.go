@@ -30,7 +30,7 @@ func (m *MutexHook) BeforeLock() { m.stall.lastAttempt = m.stall.duration }
 // checkDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
 // each step of virtual time, so it needs neither a timer nor the clock.
 func checkDeadlocks(elapsed time.Duration) {
-	if session != nil || goroutineID == nil {
+	if session != nil && !isGenerated || goroutineID == nil {
 		return
 	}
 	for _, s := range running {

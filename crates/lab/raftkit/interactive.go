@@ -68,7 +68,7 @@ func newInteractiveSession(servers int) *interactiveSession {
 		tracedLinks: map[[2]int]bool{}, messageControls: newMessageControls()}
 }
 
-// RunInteractive starts a cluster in interactive mode. It never returns.
+// RunInteractive starts a cluster in interactive mode.
 func RunInteractive() {
 	h := newInteractiveSession(min(max(intFromEnv("RAFTKIT_SERVERS", 5), 1), maxServers))
 	h.network, _ = CurrentLab.MakeNetwork().(network)
@@ -80,7 +80,6 @@ func RunInteractive() {
 		h.prepareServerStart(id)()
 	}
 	h.traceLinkChanges()
-	select {}
 }
 
 // BlockIfTakenOver is called after the tester sleeps. It blocks the tester forever if the user has
@@ -133,6 +132,7 @@ func executeCommands(commands string) {
 		a, _ := strconv.Atoi(first)
 		b, _ := strconv.Atoi(text)
 		switch {
+		case isGenerated && executePlanCommand(name, rest):
 		case WrapCluster != nil:
 			executeStoreCommand(command)
 		case name == "take-over" && session == nil:
@@ -278,7 +278,7 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	if isReply {
 		pair[0], pair[1] = pair[1], pair[0]
 	}
-	if !h.isCut[pair] && !h.isDropped[call] {
+	if !h.isCut[pair] && !h.isDropped[call] && !(isReply && isReplyLost()) {
 		return true
 	}
 	delete(h.isDropped, call)
@@ -286,7 +286,7 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	return false
 }
 
-// HandleApplyMsg handles an apply message on behalf of a minimal service that keeps no state.
+// HandleApplyMsg handles an apply message on behalf of a minimal service.
 func HandleApplyMsg(raft, applyCh, message any) {
 	Applied(applyCh, message)
 	// In the 2021 and 2022 labs, a server installs a snapshot only when the service calls
@@ -295,8 +295,14 @@ func HandleApplyMsg(raft, applyCh, message any) {
 		CondInstallSnapshot(term, index int, snapshot []byte) bool
 	})
 	m := reflect.Indirect(reflect.ValueOf(message))
-	if ok && m.FieldByName("SnapshotValid").Bool() {
-		impl.CondInstallSnapshot(int(m.FieldByName("SnapshotTerm").Int()),
+	isRejected := ok && m.FieldByName("SnapshotValid").Bool() &&
+		!impl.CondInstallSnapshot(int(m.FieldByName("SnapshotTerm").Int()),
 			int(m.FieldByName("SnapshotIndex").Int()), m.FieldByName("Snapshot").Bytes())
+	switch s := serversByApplyCh[addressOf(applyCh)]; {
+	case s == nil:
+	case isRejected:
+		s.serviceIndex = 0 // a later edition's server may have installed it by itself
+	default:
+		s.applyToService(m, ok)
 	}
 }

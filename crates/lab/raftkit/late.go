@@ -55,7 +55,7 @@ func (r *request) delayReply(reply any) {
 		return
 	}
 	timeout := time.After(time.Duration(wait) * time.Microsecond)
-	for !s.isKilled && !r.isOutdated() {
+	for !s.isKilled && !r.isOutdated() && maxExtraDelay > 0 {
 		select {
 		case <-s.roleChangeChan():
 		case <-timeout:
@@ -121,8 +121,8 @@ func (s *Server) delayRequest(args any) {
 	defer func() { s.hasLateRequest = false }()
 	before, term := terms(), s.reported.numbers[termPart]
 	normalDelay := time.Duration(maxExtraDelay) * time.Microsecond
-	for waited := time.Duration(0); waited < maxReelectionWait &&
-		!s.isKilled; waited += changePollInterval {
+	for waited := time.Duration(0); waited < maxReelectionWait && !s.isKilled &&
+		maxExtraDelay > 0; waited += changePollInterval {
 		now := &s.reported.numbers
 		isLeading := now[termPart] == term && now[leaderPart] == 1
 		if terms() != before || isLeading && waited >= normalDelay {

@@ -104,7 +104,8 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 			return nil
 		}
 		err := errNoPower
-		if hasPower(m.From) && hasPower(m.To) && !activeStoreSession.consumeDropRequest(sent.call) {
+		isLost := activeStoreSession.consumeDropRequest(sent.call) || m.isResponse() && isReplyLost()
+		if hasPower(m.From) && hasPower(m.To) && !isLost {
 			err = send()
 		}
 		if err != nil {
@@ -202,6 +203,11 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 // interactive mode, such a message is traced only if it changes the receiver.
 func (m Message) isHeartbeatLike() bool {
 	return m.Kind == heartbeatKind || m.Kind == appendKind && m.Entries == 0
+}
+
+func (m Message) isResponse() bool {
+	return m.Kind == appendResponseKind || m.Kind == voteResponseKind ||
+		m.Kind == heartbeatResponseKind
 }
 
 // isPersisted reports whether a peer has persisted the vote or entries that m acknowledges.

@@ -30,6 +30,7 @@ type Server struct {
 	links             []*link // one per server
 	snapshot          int     // the index of the service's last snapshot, or 0
 	delivered         int     // the last index that the service received from the apply channel
+	serviceIndex      int     // the last index that the kit's own service applied, or 0 if unknown
 	applier           uint64  // the goroutine that last received from the apply channel, or 0
 	isDirty           bool    // an assignment has run since the state was last read
 	tookFirstSnapshot bool    // it took the first snapshot of the run

@@ -47,6 +47,8 @@ type storeSession struct {
 	isUnreliable bool
 	isAfterTest  bool
 	operations   int // the number of operations started
+	// isChangeDone reports whether the latest membership change has taken effect. It may be nil.
+	isChangeDone func() bool
 	messageControls
 }
 

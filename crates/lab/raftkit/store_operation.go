@@ -168,6 +168,8 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		return StoreReply{Outcome: StoreDown}
 	case r.Region.Peers[r.Store] == 0:
 		return StoreReply{Outcome: NoPeer}
+	case isGenerated && r.Verb == "split" && bytes.Equal(r.Key, r.Region.Start):
+		return StoreReply{Outcome: Done} // TinyKV's split checker picks a key inside the region
 	}
 	if r.Verb == "split" {
 		for range 1 + len(r.Region.Peers) {
@@ -280,9 +282,15 @@ func (o *operation) compactLog() StoreReply {
 // scheduleOperator adds an operator to the scheduler, which resends it on each heartbeat from the
 // leader.
 func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
+	if isGenerated && !o.awaitTurn() {
+		return StoreReply{Outcome: Refused, Error: "the previous membership change is pending"}
+	}
 	region := o.cluster.RegionByID(o.region)
 	if region == nil {
 		return StoreReply{Outcome: noLeader}
+	}
+	if isGenerated && verb == "remove" && len(region.Peers) <= minPeers {
+		return StoreReply{Outcome: Refused, Error: "the region has too few peers"}
 	}
 	peer := region.Peers[store]
 	if peer == 0 && verb != "add" {
@@ -292,7 +300,7 @@ func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 		peer = o.cluster.AllocID()
 	}
 	o.cluster.Schedule(verb, o.region, store, peer)
-	return o.waitForEffect(StoreReply{Outcome: Unknown}, func() bool {
+	hasEffect := func() bool {
 		region, leader, r := o.cluster.RegionByID(o.region), findLeader(o.region), replicas[peer]
 		switch verb {
 		case "add":
@@ -302,7 +310,11 @@ func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 			return region != nil && region.Peers[store] != peer
 		}
 		return leader != nil && leader.store == int(store)
-	})
+	}
+	if o.isChangeDone = nil; verb != "transfer" {
+		o.isChangeDone = hasEffect
+	}
+	return o.waitForEffect(StoreReply{Outcome: Unknown}, hasEffect)
 }
 
 // waitForEffect polls until a request that was not rejected takes effect, or the operation times

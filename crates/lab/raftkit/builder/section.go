@@ -25,6 +25,7 @@ type metadata struct {
 	Course      string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
 	Tests       []string          `json:"tests"`
 	Interactive bool              `json:"hand,omitempty"`     // whether interactive mode is available
+	Faults      bool              `json:"faults,omitempty"`   // whether it can follow a fault plan
 	Skeleton    []string          `json:"skeleton,omitempty"` // see skeletonParts
 	Files       map[string]string `json:"files"`
 }
@@ -33,7 +34,8 @@ type metadata struct {
 // number of tests.
 func (l *lab) buildMetadataSection() (section []byte, tests int, err error) {
 	d := metadata{Kit: kitVersion, Go: l.version, Dir: filepath.Base(l.dir),
-		Tests: []string{}, Interactive: l.isInteractive, Files: map[string]string{}}
+		Tests: []string{}, Interactive: l.isInteractive, Faults: l.isInteractive,
+		Files: map[string]string{}}
 	if l.tinykv != "" {
 		d.Dir, d.Course = filepath.Base(l.tinykv), "tinykv"
 	}

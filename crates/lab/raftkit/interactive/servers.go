@@ -8,8 +8,11 @@ import (
 	"testing"
 )
 
-// TestByHand is the kit's interactive test, in which the user controls the servers.
-func TestByHand(*testing.T) { raftkit.RunInteractive() }
+// TestByHand is the kit's interactive test, in which the user or a fault plan controls the servers.
+func TestByHand(t *testing.T) {
+	raftkit.RunInteractive()
+	raftkit.AwaitVerdict(t)
+}
 
 func init() {
 	raftkit.CurrentLab = raftkit.Lab{

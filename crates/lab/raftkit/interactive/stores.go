@@ -17,12 +17,12 @@ import (
 	"MODULE/proto/pkg/raft_serverpb"
 )
 
-// TestByHand is the kit's interactive test, in which the user controls the stores.
-func TestByHand(*testing.T) {
+// TestByHand is the kit's interactive test, in which the user or a fault plan controls the stores.
+func TestByHand(t *testing.T) {
 	c := NewTestCluster(raftkit.RequestedStoreCount(), config.NewTestConfig())
 	c.Start()
 	raftkit.RunStoresInteractive(c)
-	select {}
+	raftkit.AwaitVerdict(t)
 }
 
 // A raftkitCluster calls the stores' routers and the scheduler directly. It avoids the tests'
