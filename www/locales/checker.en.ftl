@@ -625,6 +625,39 @@ location-hint = { $function } (start looking here)
 location-tester = { $function } (the test fails here)
 location-test = { $function } (the test that was running)
 
+## The steps of a generated run
+
+story-full = { $count ->
+    [one] { $count } step
+   *[other] { $count } steps
+} on { $servers } servers
+story-shrunk = { $count ->
+    [one] { $count } step
+   *[other] { $count } steps
+} on { $servers } servers, shrunk from { $before }
+story-line = { $number }. At { $time } s: { $step }
+story-crash = { $server } crashes.
+story-restart = { $server } restarts.
+story-partition = The network is partitioned into { $groups }.
+story-block = Only these links are down: { $links }.
+story-heal = All links are up again.
+story-loss = The network starts dropping 10% of messages.
+story-loss-ends = The network stops dropping messages.
+story-lost-replies = { $count }% of replies are lost, so senders repeat their requests.
+story-lost-replies-end = Replies are no longer lost.
+story-late-replies = Some requests and replies start arriving late.
+story-late-replies-end = Requests and replies no longer arrive late.
+story-latency = The typical message delay is now up to { $count } ms.
+story-snapshots = Each service takes a snapshot every { $count } entries.
+story-request = A client sends { $call } to the leader.
+story-request-stale = A client sends { $call } to { $server }, a stale leader.
+story-compact = The leader of region { $region } is asked to compact its log.
+story-split = The region that contains the key { $key } is asked to split there.
+story-add-peer = The scheduler is asked to add a peer of region { $region } on { $server }.
+story-remove-peer = The scheduler is asked to remove the peer of region { $region } on { $server }.
+story-transfer = The scheduler is asked to transfer the leadership of region { $region } to { $server }.
+story-recovery = All faults end, and the test checks that the cluster makes progress.
+
 ## `cargo xtask check-raft`
 
 cli-passed = passed

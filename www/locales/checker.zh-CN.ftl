@@ -535,6 +535,33 @@ location-hint = { $function }（从这里开始查找）
 location-tester = { $function }（测试在这里失败）
 location-test = { $function }（当时正在运行的测试）
 
+## The steps of a generated run
+
+story-full = { $servers } 台服务器，{ $count } 步
+story-shrunk = { $servers } 台服务器，{ $count } 步（由 { $before } 步缩减而来）
+story-line = { $number }. 第 { $time } 秒：{ $step }
+story-crash = { $server } 崩溃。
+story-restart = { $server } 重启。
+story-partition = 网络分区为 { $groups }。
+story-block = 只有这些链路断开：{ $links }。
+story-heal = 所有链路恢复。
+story-loss = 网络开始丢弃 10% 的消息。
+story-loss-ends = 网络不再丢弃消息。
+story-lost-replies = { $count }% 的回复丢失，发送方因此重发请求。
+story-lost-replies-end = 回复不再丢失。
+story-late-replies = 部分请求和回复开始延迟到达。
+story-late-replies-end = 请求和回复不再延迟到达。
+story-latency = 消息的通常延迟变为最多 { $count } 毫秒。
+story-snapshots = 每个服务每 { $count } 个条目创建一次快照。
+story-request = 客户端向 Leader 发送 { $call }。
+story-request-stale = 客户端向过期的 Leader { $server } 发送 { $call }。
+story-compact = 请求 Region { $region } 的 Leader 压缩日志。
+story-split = 请求包含键 { $key } 的 Region 在该键处分裂。
+story-add-peer = 请求调度器在 { $server } 上添加 Region { $region } 的 Peer。
+story-remove-peer = 请求调度器移除 Region { $region } 在 { $server } 上的 Peer。
+story-transfer = 请求调度器把 Region { $region } 的 Leader 转移到 { $server }。
+story-recovery = 所有故障结束，测试检查集群能否继续工作。
+
 ## `cargo xtask check-raft`
 
 cli-passed = 通过

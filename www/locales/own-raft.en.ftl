@@ -274,6 +274,8 @@ ask-evidence = { $count ->
 # What the test did
 
 faults-title = Faults before this point
+story-copy = Copy the steps
+story-copied = Copied
 fault-crash = { $servers } crashed
 fault-restart = { $servers } restarted
 fault-cut = Links cut: { $servers }

@@ -225,6 +225,8 @@ ask-evidence = 轨迹中的 { $count } 行
 # 测试做了什么
 
 faults-title = 此刻之前最近的故障
+story-copy = 复制步骤
+story-copied = 已复制
 fault-crash = { $servers } 崩溃
 fault-restart = { $servers } 重启
 fault-cut = 链路断开：{ $servers }

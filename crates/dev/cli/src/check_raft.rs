@@ -17,8 +17,8 @@ use anyhow::{Context, Result, bail};
 use clap::Args;
 use i18n::{Lang, Locale};
 use lab::{
-    Bug, Cause, Program, Progress, Refusal, RunResult, SavedRun, Schedule, Search, ToRunner,
-    Verdict,
+    Bug, Cause, GENERATED_TEST_PREFIX, Program, Progress, Refusal, RunResult, SavedRun, Schedule,
+    Search, ToRunner, Verdict,
 };
 use log_check::trace::Code;
 use serde::Serialize;
@@ -34,13 +34,17 @@ pub(crate) struct CheckRaft {
     /// that all tests get equal CPU time.
     #[arg(long, default_value_t = 600, value_name = "RUNS")]
     schedules: u32,
+    /// Run only generated fault schedules, this many in total.
+    #[arg(long, value_name = "RUNS", conflicts_with_all = ["schedules", "schedule"])]
+    generated: Option<u32>,
     /// Run only tests whose name contains this text, such as 3B.
     #[arg(long, value_name = "TEXT")]
     test: Option<String>,
     /// The number of parallel runs. Defaults to the number of cores.
     #[arg(long)]
     jobs: Option<usize>,
-    /// Run only this schedule of the selected test, and print the program's full output.
+    /// Run only this schedule of the selected test, and print the program's full output. A
+    /// generated schedule that fails is shrunk first.
     #[arg(long, value_name = "NUMBER", requires = "test")]
     schedule: Option<u32>,
     /// With `--schedule`: also write the trace to this file.
@@ -120,6 +124,8 @@ struct BugSummary {
     line: Option<String>,
     /// The other failures that precede or follow this one in the same run.
     related: Vec<String>,
+    /// The steps of the shrunk run, or `None` if no generated schedule exposed the bug.
+    steps: Option<Vec<String>>,
 }
 
 /// Runs the tests and prints the verdict.
@@ -167,8 +173,10 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let request = ToRunner {
         schedule,
         include_lines: true,
+        plan: None,
+        shrink: true,
     };
-    let result = runner.run(request);
+    let result = runner.run(&request);
     let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
         std::fs::write(trace, &result.lines)
@@ -210,6 +218,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         shortest: (result.length, schedule),
         tests: Vec::new(),
         context: result.context.clone(),
+        shrunk: result.story.is_some().then(|| Box::new(result.clone())),
     };
     println!("{}", format_bug(&bug, &[], &program, &options.locale()));
     Ok(verdict)
@@ -224,6 +233,14 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
             bail!("no test has `{filter}` in its name");
         }
     }
+    if options.generated.is_some() {
+        let tests = &mut program.tests;
+        tests.retain(|name| name.starts_with(GENERATED_TEST_PREFIX));
+        if tests.is_empty() {
+            bail!("generated faults need a started part of the Raft lab or of TinyKV's store.wasm");
+        }
+    }
+    let planned = options.generated.unwrap_or(options.schedules);
     let all_tests = first
         .opened
         .as_ref()
@@ -231,10 +248,10 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         .tests
         .clone();
     let search = Mutex::new(Search::new(&program, None));
-    lock_ignoring_poison(&search).set_planned_runs(options.schedules);
+    lock_ignoring_poison(&search).set_planned_runs(planned);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let jobs = options.jobs.unwrap_or(cores).max(1);
-    let bar = indicatif::ProgressBar::new(options.schedules.into());
+    let bar = indicatif::ProgressBar::new(planned.into());
     let runs = Mutex::new(Vec::new());
     let mut first = Some(first);
     thread::scope(|scope| {
@@ -295,6 +312,9 @@ fn print_results(
             detail: locale.translate(&bug.cause.detail()),
             line: locate_bug(bug, program, locale).map(|(code, _)| format_location(&code)),
             related: related_failures(bug, &progress.bugs, locale),
+            steps: bug
+                .story()
+                .map(|it| it.lines().map(|it| locale.translate(&it)).collect()),
         };
         let report = JsonReport {
             verdict: progress.verdict(),
@@ -371,15 +391,11 @@ fn run_worker(
             .iter()
             .position(|other| other == name)
             .unwrap_or(0);
-        let request = ToRunner {
-            schedule: Schedule {
-                test: u16::try_from(test)?,
-                ..schedule
-            },
-            include_lines: false,
-        };
+        let mut request = lock_ignoring_poison(search).request(schedule, false);
+        request.schedule.test = u16::try_from(test)?;
+        let is_shrinking = request.shrink;
         let start = Instant::now();
-        let result = match current.run(request) {
+        let result = match current.run(&request) {
             Some(result) => {
                 runner = Some(current);
                 RunResult { schedule, ..result }
@@ -387,11 +403,17 @@ fn run_worker(
             None => RunResult::hung(schedule, 0),
         };
         let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
-        on_result(&result, elapsed_ms);
+        if !is_shrinking {
+            on_result(&result, elapsed_ms);
+        }
         let mut search = lock_ignoring_poison(search);
         let bugs = &search.progress().bugs;
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
-        if let Some(cause) = result.cause.as_ref().filter(is_new) {
+        if let Some(cause) = result
+            .cause
+            .as_ref()
+            .filter(|it| !is_shrinking && is_new(it))
+        {
             let (number, title) = (schedule.number, options.locale().translate(&cause.title()));
             let line = cause.code().map(format_location).unwrap_or_default();
             // A search takes minutes, so report new bugs immediately.
@@ -440,7 +462,9 @@ fn format_seconds(us: u64) -> String {
 
 /// Formats one of `all` bugs for the terminal.
 fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> String {
-    let mut text = format!("{}\n", locale.translate(&bug.cause.title()));
+    let shrunk = bug.shrunk.as_ref().and_then(|run| run.cause.as_ref());
+    let cause = shrunk.unwrap_or(&bug.cause);
+    let mut text = format!("{}\n", locale.translate(&cause.title()));
     // Writing to a `String` cannot fail.
     if let Some((code, label)) = locate_bug(bug, program, locale) {
         let line = program.line(&code.file, code.line).unwrap_or_default();
@@ -450,11 +474,22 @@ fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> Str
             let _ = writeln!(text, "  {}", locale.tr("cli-called-from", lines));
         }
     }
-    let detail = locale.translate(&bug.cause.detail());
+    let detail = locale.translate(&cause.detail());
     if !detail.is_empty() {
         let _ = writeln!(text, "  {detail}");
     }
-    for moment in bug.cause.moments() {
+    if let Some(story) = bug.story() {
+        let (title, Schedule { test, number }) = (locale.translate(&story.title()), bug.shortest.1);
+        let _ = writeln!(
+            text,
+            "  {} #{number}: {title}",
+            program.tests[usize::from(test)]
+        );
+        for line in story.lines() {
+            let _ = writeln!(text, "    {}", locale.translate(&line));
+        }
+    }
+    for moment in cause.moments() {
         let marker = if moment.is_proof { '!' } else { ' ' };
         let _ = write!(
             text,

@@ -29,7 +29,18 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
         ],
     ),
     ("wasi-host", &[]),
-    ("lab", &["i18n", "types", "trace", "log-check", "wasi-host"]),
+    (
+        "lab",
+        &[
+            "i18n",
+            "types",
+            "cluster",
+            "simulator",
+            "trace",
+            "log-check",
+            "wasi-host",
+        ],
+    ),
     (
         "lab-worker",
         &[

@@ -273,6 +273,16 @@ pub enum Panel {
     /// A prompt to rebuild the program and load the new build.
     Reload,
     Save,
+    Story(Story),
+}
+
+/// The steps of a generated run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Story {
+    pub title: Text,
+    pub steps: Vec<Step>,
+    /// The lines of text that the user can copy.
+    pub text: Vec<Text>,
 }
 
 /// The answer to a *Why?* question.

@@ -134,6 +134,8 @@ impl Controller {
                 schedule: watch.schedule,
             }
         };
+        let story = self.state.shown.as_ref().and_then(|shown| shown.story());
+        self.player.plan = story.map(|story| story.plan.clone());
         let result = self.player.open_run(run);
         self.select_server(watch.server);
         if let Ok(result) = &result {

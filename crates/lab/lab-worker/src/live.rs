@@ -4,9 +4,7 @@ use lab::{Begin, Live, Machine, MessageOrder, Order, Program, Stopped};
 use types::{
     action::{Action, ActionOutcome, MessageAction, Misuse, OperationId},
     event::{EventId, OutputId},
-    id::StoreId,
     raft::{LogIndex, Term},
-    store::Command,
     time::VirtualTime,
     verdict::{Moment, Violation},
 };
@@ -16,11 +14,6 @@ use crate::{
     message::{clamp_for_js, store_id},
     run::{Place, TraceRun},
 };
-
-/// The name of the maximum latency setting, which also applies to the user's servers.
-const LATENCY_SETTING: &str = "latency_ms_max";
-/// The name of the message loss setting. Any nonzero value makes the lab's network unreliable.
-const LOSS_SETTING: &str = "loss_permille";
 
 /// How long the servers run after an action, so that its first effects are visible.
 const SETTLE_US: u64 = 1_000;
@@ -49,8 +42,8 @@ impl Session {
     /// Starts the servers and runs them until they are ready for user actions.
     pub(crate) fn new(program: UserProgram, begin: Begin, run: &mut TraceRun) -> Self {
         let UserProgram { machine, program } = program;
-        let stores = match begin {
-            Begin::Servers { servers, .. } if program.is_tinykv() => servers as usize,
+        let stores = match &begin {
+            Begin::Servers { servers, .. } if program.is_tinykv() => *servers as usize,
             _ => 0,
         };
         let mut session = Self {
@@ -171,29 +164,6 @@ pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Vi
 /// Translates a UI action into an [`Order`], the command format of the user's servers.
 pub(crate) fn action_to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
     Ok(match action {
-        Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. }
-            if run.is_tinykv() =>
-        {
-            Order::operation(action)?
-        }
-        Action::Crash { store } => Order::Crash(server_number(*store)?),
-        Action::Start { store } => Order::Start(server_number(*store)?),
-        Action::Heal => Order::Cut(Vec::new()),
-        Action::Block { ways } => {
-            let link =
-                |(from, to): &(StoreId, StoreId)| Ok((server_number(*from)?, server_number(*to)?));
-            Order::Cut(ways.iter().map(link).collect::<Result<_, Misuse>>()?)
-        }
-        Action::Partition { groups } => Order::Cut(links_across_partition(groups)?),
-        Action::Submit { command, via } => Order::Command {
-            server: via.map(server_number).transpose()?,
-            text: command_text(command)?,
-        },
-        Action::Set { name, value } if name == LATENCY_SETTING => {
-            let us = u32::try_from(value.saturating_mul(1_000));
-            Order::Delay(us.unwrap_or(u32::MAX))
-        }
-        Action::Set { name, value } if name == LOSS_SETTING => Order::Unreliable(*value > 0),
         Action::Message {
             id,
             duplicate: false,
@@ -213,40 +183,7 @@ pub(crate) fn action_to_order(run: &TraceRun, action: &Action) -> Result<Order, 
                 MessageAction::Double => return Err(Misuse::OwnServers),
             },
         },
-        _ => return Err(Misuse::OwnServers),
-    })
-}
-
-fn server_number(store: StoreId) -> Result<u32, Misuse> {
-    u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
-}
-
-/// Returns all directed network links between servers on different sides of a partition.
-fn links_across_partition(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
-    let mut links = Vec::new();
-    for from in groups {
-        for to in groups.iter().filter(|to| *to != from) {
-            for (from, to) in from
-                .iter()
-                .flat_map(|from| to.iter().map(move |to| (from, to)))
-            {
-                links.push((server_number(*from)?, server_number(*to)?));
-            }
-        }
-    }
-    Ok(links)
-}
-
-/// Formats a put as the command to pass to the student's `Start` method: `key=value`, or only the
-/// key if the value is empty.
-fn command_text(command: &Command) -> Result<String, Misuse> {
-    let Command::Put { key, value, .. } = command else {
-        return Err(Misuse::OwnServers);
-    };
-    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
-    Ok(match value.is_empty() {
-        true => text(key),
-        false => format!("{}={}", text(key), text(value)),
+        _ => Order::from_action(action, run.is_tinykv())?,
     })
 }
 

@@ -1,7 +1,7 @@
 //! Handles the page's playback requests for a trace, using the same protocol as the simulated
 //! cluster.
 
-use lab::{Begin, Schedule};
+use lab::{Begin, Plan, Schedule};
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
     watched::MAX_PLAYBACK_STEP_US,
@@ -35,6 +35,8 @@ pub struct Player {
     group: u32,
     /// The schedule of the shown run, or `None` if the user cannot take control of its servers.
     schedule: Option<Schedule>,
+    /// The plan of the shown run, if it is a generated one.
+    pub(crate) plan: Option<Plan>,
     /// The user's program. `None` if none is loaded, or while an interactive session owns it.
     program: Option<UserProgram>,
     session: Option<Session>,
@@ -137,8 +139,12 @@ impl Player {
             none => {
                 let schedule = self.schedule.ok_or(Misuse::OwnServers)?;
                 let program = self.program.take().ok_or(Misuse::OwnServers)?;
-                let us = now.get();
-                none.insert(Session::new(program, Begin::Test { schedule, us }, run))
+                let (plan, us) = (self.plan.clone(), now.get());
+                none.insert(Session::new(
+                    program,
+                    Begin::Test { schedule, plan, us },
+                    run,
+                ))
             }
         };
         let result = session.apply_action(run, now, action);

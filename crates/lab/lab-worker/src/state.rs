@@ -7,7 +7,7 @@ use std::{collections::BTreeSet, rc::Rc};
 
 use lab::{
     Bug, Cause, DiskHistory, Length, Program, Progress, ReadRunError, Refusal, RunResult, Schedule,
-    StoreHistory,
+    StoreHistory, Story,
 };
 use lab_protocol::{Fold, ScheduleId};
 use log_check::{
@@ -148,6 +148,12 @@ impl ShownRun {
             region: 1,
             ..Self::default()
         }
+    }
+
+    /// The steps of a generated run. They no longer apply once the user has taken over.
+    pub(crate) fn story(&self) -> Option<&Story> {
+        let story = self.result.as_ref()?.story.as_deref();
+        story.filter(|_| !self.is_taken_over)
     }
 }
 

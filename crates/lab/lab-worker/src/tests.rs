@@ -58,6 +58,7 @@ const fn make_schedule(test: u16, number: u32) -> Schedule {
 /// Returns a bug that causes a panic on `line` in the given schedules of `test`.
 fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
     Bug {
+        shrunk: None,
         cause: Cause::Crash(Crash::Panic {
             message: "index out of range".to_owned(),
             code: Some(code_at(line)),

@@ -328,6 +328,7 @@ impl State {
         if shown.is_taken_over {
             // Clear the verdict, because it applies only to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
+            result.story = None;
             result.context = lab::FailureContext::EMPTY;
         }
         let name = format!("{test}-{}.run", shown.schedule.number);

@@ -10,7 +10,9 @@
 mod cause;
 mod context;
 mod ending;
+mod execute;
 mod flood;
+mod generated;
 mod go_output;
 mod holders;
 mod kit;
@@ -31,6 +33,8 @@ mod verdict;
 
 pub use self::cause::Cause;
 pub use self::context::FailureContext;
+pub use self::execute::Executor;
+pub use self::generated::{GENERATED_TEST_PREFIX, Plan, Story};
 pub use self::go_output::{Crash, Waiting};
 pub use self::kit::{KitLink, KitProgram, KitStatus, kit_for_page};
 pub use self::length::Length;

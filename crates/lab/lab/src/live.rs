@@ -9,9 +9,10 @@ use trace::{Line, OperationStep};
 use types::action::Misuse;
 use wasi_host::{End, Settings};
 
+use crate::generated::Driver;
 use crate::run::SLICE_US;
 use crate::schedule::settings_without_test;
-use crate::{Program, Schedule};
+use crate::{Plan, Program, Schedule};
 
 mod order;
 
@@ -70,7 +71,7 @@ impl Machine for wasi_host::Program {
 }
 
 /// The starting point of an interactive session.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Begin {
     /// Fresh servers without a test.
     Servers {
@@ -85,6 +86,8 @@ pub enum Begin {
     Test {
         /// The run to replay.
         schedule: Schedule,
+        /// The plan of the run, if it is a generated one.
+        plan: Option<Plan>,
         /// The virtual time at which the user takes control, in microseconds.
         us: u64,
     },
@@ -117,6 +120,8 @@ pub struct Live<M: ?Sized> {
 #[derive(Debug, Default)]
 struct Run {
     checker: TraceChecker,
+    /// Replays a generated run until the takeover.
+    driver: Option<Driver>,
     /// Output not yet returned by `take_lines`.
     lines: Vec<u8>,
     /// Total output so far, in bytes.
@@ -165,19 +170,24 @@ impl<M: Machine + ?Sized> Live<M> {
     }
 
     fn restart(&mut self) {
-        let settings = match self.begin {
+        let mut driver = None;
+        let settings = match self.begin.clone() {
             Begin::Servers {
                 seed,
                 servers,
                 delay_us,
             } => settings_without_test(seed, servers, delay_us),
-            Begin::Test { schedule, .. } => schedule.live_settings(&self.program),
+            Begin::Test { schedule, plan, .. } => match plan {
+                Some(plan) => driver.insert(Driver::new(plan)).settings(true),
+                None => schedule.live_settings(&self.program),
+            },
         };
         self.machine.start(&settings);
         self.executed = 0;
         self.run = Run {
             is_taken_over: matches!(self.begin, Begin::Servers { .. }),
             stops_on_violation: true,
+            driver,
             ..Run::default()
         };
     }
@@ -239,7 +249,9 @@ impl<M: Machine + ?Sized> Live<M> {
             Begin::Test { us, .. } if !self.run.is_taken_over => us.saturating_sub(now),
             _ => ORDER_INTERVAL_US - now % ORDER_INTERVAL_US,
         };
-        let slice = u32::try_from(left).map_or(SLICE_US, |left| left.min(SLICE_US));
+        let driver = self.run.driver.as_mut();
+        let limit = driver.map_or(SLICE_US, |driver| driver.act(&mut *self.machine));
+        let slice = u32::try_from(left).map_or(limit, |left| left.min(limit));
         let end = self.machine.step(slice);
         self.read_output();
         if end.is_some() || self.run.size > MAX_TRACE_BYTES {
@@ -256,7 +268,7 @@ impl<M: Machine + ?Sized> Live<M> {
             return;
         };
         if !self.run.is_taken_over && self.now_us() >= us {
-            self.run.is_taken_over = true;
+            (self.run.is_taken_over, self.run.driver) = (true, None);
             if self.program.is_tinykv() {
                 self.run.checker.check_history();
             }
@@ -307,10 +319,11 @@ impl<M: Machine + ?Sized> Live<M> {
 impl Run {
     /// Processes one line, without its newline.
     fn process_line(&mut self, line: &[u8]) {
-        let event = self
-            .checker
-            .check_line(line)
-            .map(|timed| (timed.group, timed.line));
+        let timed = self.checker.check_line(line);
+        if let (Some(driver), Some(timed)) = (&mut self.driver, &timed) {
+            driver.observe(timed);
+        }
+        let event = timed.map(|timed| (timed.group, timed.line));
         if let Some((_, Line::Operation { step, .. })) = &event
             && matches!(step, OperationStep::End { .. })
         {

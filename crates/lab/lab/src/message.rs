@@ -2,15 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Program, RunResult, Schedule};
+use crate::{Plan, Program, RunResult, Schedule};
 
 /// A request to a runner. The compiled module must be sent before the first request.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToRunner {
     /// The run to execute.
     pub schedule: Schedule,
     /// Whether to include the full trace and output in the result.
     pub include_lines: bool,
+    /// A shrunk plan of this generated schedule. The full plan runs only if this one passes.
+    pub plan: Option<Plan>,
+    /// Whether to shrink a failure of this generated schedule, and return the shrunk run.
+    pub shrink: bool,
 }
 
 /// A message from a runner.

@@ -25,11 +25,14 @@ pub struct Program {
     /// The course name, such as `tinykv`. Empty for MIT 6.824.
     #[serde(default)]
     pub course: String,
-    /// The names of all tests, in the order of the files.
+    /// The names of all tests, in the order of the files, followed by the generated tests.
     pub tests: Vec<String>,
     /// Whether the program supports interactive control. See [`Live`](crate::Live).
     #[serde(default, rename = "hand")]
     pub is_interactive: bool,
+    /// Whether the program can follow a generated [`Plan`](crate::Plan).
+    #[serde(default, rename = "faults")]
+    pub can_generate: bool,
     /// Suffixes of the names of the lab parts that are still the course's skeleton: `3B` or `C`.
     #[serde(default)]
     pub skeleton: Vec<String>,
@@ -47,7 +50,8 @@ impl Program {
     /// Parses the custom section. Returns `None` if it is corrupt or from another raftkit version.
     #[must_use]
     pub fn read(section: &[u8]) -> Option<Self> {
-        let program: Self = serde_json::from_slice(section).ok()?;
+        let mut program: Self = serde_json::from_slice(section).ok()?;
+        program.add_generated_tests();
         let fits = u16::try_from(program.tests.len()).is_ok();
         (program.kit == KIT_VERSION && fits && !program.tests.is_empty()).then_some(program)
     }

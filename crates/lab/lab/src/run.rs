@@ -10,7 +10,7 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
-use crate::{Length, Program, Schedule};
+use crate::{Length, Program, Schedule, Story};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -42,6 +42,8 @@ pub struct RunResult {
     pub lines: Vec<u8>,
     /// The details of the failure besides its cause.
     pub context: FailureContext,
+    /// The steps of a generated run, or `None` for a run of a course test.
+    pub story: Option<Box<Story>>,
 }
 
 /// Consumes the output of a run and computes its result.
@@ -57,6 +59,8 @@ pub struct Observer<'a> {
     last_response_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
+    /// Whether the run was stopped at a violation, so that its test neither passed nor failed.
+    is_stopped: bool,
 }
 
 impl<'a> Observer<'a> {
@@ -73,14 +77,21 @@ impl<'a> Observer<'a> {
             last_response_ms: None,
             hash: 0,
             lines: include_lines.then(Vec::new),
+            is_stopped: false,
         }
     }
 
     /// Processes complete lines.
     pub fn read(&mut self, lines: &[u8]) {
+        self.read_with(lines, |_| {});
+    }
+
+    /// Processes complete lines, and passes each trace event to `on_event`.
+    pub(crate) fn read_with(&mut self, lines: &[u8], mut on_event: impl FnMut(&Timed<'_>)) {
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
             if let Some(timed) = self.checker.check_line(line) {
+                on_event(&timed);
                 self.flood.apply(&timed);
                 self.go.holders.apply(&timed);
                 self.go.ending.apply(&timed);
@@ -107,6 +118,22 @@ impl<'a> Observer<'a> {
         self.flood.flooding_rpc().is_some()
     }
 
+    pub(crate) fn has_violation(&self) -> bool {
+        self.checker.has_violation()
+    }
+
+    /// Computes the result of a run that was stopped at its first violation.
+    pub(crate) fn finish_at_violation(mut self, virtual_ms: u64) -> RunResult {
+        self.is_stopped = true;
+        self.finish(&End::Exit(0), virtual_ms)
+    }
+
+    /// Whether injected delays may make a correct solution fail. A generated run checks for
+    /// progress only after its faults have ended.
+    fn has_delays(&self) -> bool {
+        self.schedule.has_delays() && self.program.generated_part(self.schedule.test).is_none()
+    }
+
     /// Computes the result after the run has ended.
     #[must_use]
     pub fn finish(mut self, end: &End, virtual_ms: u64) -> RunResult {
@@ -114,8 +141,9 @@ impl<'a> Observer<'a> {
             self.go.on_exit(self.program);
         }
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
-        let has_failed = !(has_passed || *end == End::Exit(0) && self.go.is_skipped());
-        let has_exited = matches!(end, End::Exit(_)) && !self.should_abort();
+        let is_undecided = self.is_stopped || *end == End::Exit(0) && self.go.is_skipped();
+        let (has_failed, has_delays) = (!has_passed && !is_undecided, self.has_delays());
+        let has_exited = matches!(end, End::Exit(_)) && !self.should_abort() && !self.is_stopped;
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let tester_line = self.go.ending.tester_line(self.program, reason.as_deref());
         let mut verdict = self.checker.finish();
@@ -126,7 +154,7 @@ impl<'a> Observer<'a> {
         let is_aborted = self.go.is_aborted();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
-        let is_only_slow = self.schedule.has_delays()
+        let is_only_slow = has_delays
             && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout_without_deadlock(cause)));
         let crash = match &fatal {
@@ -151,11 +179,6 @@ impl<'a> Observer<'a> {
             .standstill
             .map(|still| Cause::Standstill(Box::new(still)));
         // The harness may panic when it aborts a test. Prefer the underlying cause.
-        let is_harness_failure = |crash: &Cause| match crash {
-            Cause::Crash(Crash::Panic { code, .. }) => code.is_none(),
-            Cause::Crash(Crash::Timeout(_)) => true,
-            _ => false,
-        };
         let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
         let fatal = fatal.filter(|crash| !is_known || !is_harness_failure(crash));
         let mild = mild.filter(|_| !is_known);
@@ -165,7 +188,7 @@ impl<'a> Observer<'a> {
             .into_iter()
             .flatten();
         // Injected delays can exceed the lab's time limits, which is not a bug.
-        let mut all = all.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
+        let mut all = all.filter(|cause| cause.is_certain() || !has_delays);
         let cause = all.next();
         let context = cause.as_ref().map_or(FailureContext::EMPTY, |cause| {
             let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
@@ -183,6 +206,7 @@ impl<'a> Observer<'a> {
             hash: self.hash,
             lines: self.lines.unwrap_or_default(),
             context,
+            story: None,
         }
     }
 }
@@ -202,6 +226,14 @@ fn cause_of_end(end: &End, program: &Program) -> Option<Cause> {
         End::TimeLimit => Some(Cause::Crash(Crash::Timeout(Vec::new()))),
         End::Exit(_) => None,
     }
+}
+
+/// Whether the crash may be the harness's way of aborting a test.
+const fn is_harness_failure(crash: &Cause) -> bool {
+    matches!(
+        crash,
+        Cause::Crash(Crash::Panic { code: None, .. } | Crash::Timeout(_))
+    )
 }
 
 /// Whether the test timed out without a deadlock.
@@ -231,6 +263,7 @@ impl RunResult {
             hash: 0,
             lines: Vec::new(),
             context: FailureContext::EMPTY,
+            story: None,
         }
     }
 

@@ -67,7 +67,7 @@ impl SavedRun {
         }
     }
 
-    /// Parses version 1 of the format, which lacks [`RunResult::context`].
+    /// Parses version 1 of the format, which lacks [`RunResult::context`] and the story.
     fn read_version_1(bytes: &[u8]) -> Option<Self> {
         let (test, result, files) = codec::decode(bytes).ok()?;
         let (schedule, has_passed, cause, reason, virtual_ms, length, hash, lines) = result;
@@ -81,6 +81,7 @@ impl SavedRun {
             hash,
             lines,
             context: FailureContext::EMPTY,
+            story: None,
         };
         Some(Self {
             test,

@@ -162,6 +162,30 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
     }
 }
 
+/// Settings for a generated run, or for taking over such a run if `is_live`.
+pub(crate) fn generated_settings(
+    seed: u32,
+    servers: u32,
+    delay_us: u64,
+    is_live: bool,
+) -> Settings {
+    let environment = [
+        ("RAFTKIT_GENERATED", 1),
+        ("RAFTKIT_SERVERS", servers.into()),
+        ("RAFTKIT_DELAY", delay_us),
+        ("RAFTKIT_SHUFFLE", YIELD_PERCENT.into()),
+    ];
+    let environment = environment.map(|(name, value)| (name.to_owned(), value.to_string()));
+    let (timeout_secs, time_limit_ns) = match is_live {
+        true => (LIVE_TIMEOUT_SECS, u64::MAX),
+        false => (DELAYED_TEST_TIMEOUT_SECS, MAX_RUN_TIME_NS),
+    };
+    Settings {
+        time_limit_ns,
+        ..build_settings(seed, LIVE_TEST_NAME, timeout_secs, environment.into())
+    }
+}
+
 fn build_settings(
     seed: u32,
     test: &str,

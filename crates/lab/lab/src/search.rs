@@ -1,14 +1,18 @@
 //! Chooses the next schedule to run and aggregates the results.
 
 mod earlier;
+mod shrinking;
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
 
 pub use self::earlier::{BugStatus, EarlierBug};
 use crate::ranking::rank_bugs;
-use crate::{Cause, FailureContext, Length, Program, RunResult, Schedule, Verdict};
+use crate::{
+    Cause, FailureContext, GENERATED_TEST_PREFIX, Length, Plan, Program, RunResult, Schedule,
+    Verdict,
+};
 
 /// Number of runs planned initially. They take a few minutes on eight cores.
 const INITIAL_RUNS: u32 = 600;
@@ -54,12 +58,15 @@ pub struct Bug {
     /// The first run that exposed the bug.
     pub first: Schedule,
     /// The run that reproduces the bug with the fewest injected faults. Ties are broken by
-    /// duration.
+    /// duration. Once there is a shrunk run, it is that run.
     pub shortest: (Length, Schedule),
     /// The tests that expose the bug.
     pub tests: Vec<BugTest>,
     /// The fallback location from the first run, and the consequences from all runs.
     pub context: FailureContext,
+    /// The result of shrinking a generated run that exposed the bug.
+    #[serde(skip)]
+    pub shrunk: Option<Box<RunResult>>,
 }
 
 /// How often a test exposes a bug.
@@ -130,6 +137,10 @@ pub struct Search {
     /// The bugs for which the search has already planned runs to find a shorter reproduction. Each
     /// bug is identified by its first run.
     shortened: BTreeSet<Schedule>,
+    /// The generated runs that are queued for shrinking or being shrunk, with their failures.
+    shrinking: BTreeMap<Schedule, Cause>,
+    /// The shrunk plans of this build and of earlier ones.
+    plans: BTreeMap<Schedule, Plan>,
     progress: Progress,
 }
 
@@ -137,7 +148,12 @@ pub struct Search {
 /// only the last ones cover splits and membership changes. Short tests therefore run first. The
 /// rest are taken alternately from the start and the end of the test list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
-    const SHORT_TESTS: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
+    const SHORT_TESTS: [&str; 4] = [
+        "TestOne",
+        "TestTransferLeader",
+        "TestBasicConfChange",
+        GENERATED_TEST_PREFIX,
+    ];
     if !program.is_tinykv() {
         nth
     } else if SHORT_TESTS
@@ -177,6 +193,8 @@ impl Search {
             reruns,
             slow: BTreeSet::new(),
             shortened: BTreeSet::new(),
+            shrinking: BTreeMap::new(),
+            plans: earlier.map_or_else(BTreeMap::new, |(before, it)| it.plans_for(before, program)),
             queue,
             progress,
         }
@@ -236,7 +254,7 @@ impl Search {
         let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
         // Do not try to shorten hangs, because each such run blocks a worker for 30 seconds and
         // yields no trace.
-        let new = new.filter(|bug| bug.cause != Cause::Hang);
+        let new = new.filter(|bug| bug.cause != Cause::Hang && bug.shrunk.is_none());
         let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
         for (first, test) in &new {
             self.shortened.insert(*first);
@@ -327,9 +345,13 @@ impl Search {
         };
         test.running = test.running.saturating_sub(1);
         test.spent_ms += real_ms;
+        self.slow.remove(&result.schedule);
+        if self.shrinking.remove(&result.schedule).is_some() {
+            return self.record_shrunk(result);
+        }
+        self.plan_shrinking(&result);
         let progress = &mut self.progress;
         progress.runs += 1;
-        self.slow.remove(&result.schedule);
         for bug in progress.earlier.iter_mut().flatten() {
             bug.record(&result);
         }
@@ -395,6 +417,7 @@ impl Progress {
                 first: schedule,
                 shortest: (result.length, schedule),
                 tests: Vec::new(),
+                shrunk: None,
                 context: FailureContext {
                     fallback: result.context.fallback,
                     consequences: Vec::new(),
@@ -405,7 +428,7 @@ impl Progress {
         let bug = &mut self.bugs[nth];
         let has_new_links = bug.context.add_consequences(result.context.consequences);
         bug.reason = bug.reason.take().or(result.reason);
-        if result.length < bug.shortest.0 {
+        if result.length < bug.shortest.0 && bug.shrunk.is_none() {
             bug.shortest = (result.length, schedule);
         }
         let test = match bug.tests.iter().position(|test| test.test == schedule.test) {

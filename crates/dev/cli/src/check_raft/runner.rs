@@ -67,8 +67,8 @@ impl Runner {
 
     /// Runs one test under one schedule. Returns `None` if the process timed out or exited, which
     /// counts as a hang.
-    pub(super) fn run(&mut self, request: ToRunner) -> Option<RunResult> {
-        send_request(&mut self.stdin, &codec::encode(&request)).ok()?;
+    pub(super) fn run(&mut self, request: &ToRunner) -> Option<RunResult> {
+        send_request(&mut self.stdin, &codec::encode(request)).ok()?;
         loop {
             match self.responses.recv_timeout(RESPONSE_TIMEOUT) {
                 Ok(FromRunner::Done(result)) => return Some(*result),

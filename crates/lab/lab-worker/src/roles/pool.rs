@@ -74,7 +74,9 @@ struct Worker {
 
 #[derive(Clone, Copy)]
 struct Running {
-    request: ToRunner,
+    schedule: Schedule,
+    /// Whether the page has requested this run, rather than the search.
+    is_shown: bool,
     started_ms: f64,
     /// Number of watchdog checks since the worker's last message.
     missed_checks: u32,
@@ -190,12 +192,13 @@ impl State {
     /// because the page is still waiting for it.
     fn cancel_runs(&mut self, matches: impl Fn(Schedule) -> bool) {
         let is_canceled = |worker: &mut Worker| {
-            let request = worker.run.map(|run| run.request);
-            request.is_some_and(|it| !it.include_lines && matches(it.schedule))
+            worker
+                .run
+                .is_some_and(|it| !it.is_shown && matches(it.schedule))
         };
         for worker in self.workers.extract_if(.., is_canceled) {
             if let (Some(run), Some(search)) = (worker.run, &mut self.search) {
-                search.requeue(run.request.schedule);
+                search.requeue(run.schedule);
             }
         }
     }
@@ -211,8 +214,8 @@ impl State {
         };
         let before = search.extra_workers();
         for run in self.workers.iter().filter_map(|worker| worker.run) {
-            if !run.request.include_lines && Date::now() - run.started_ms > slow_ms {
-                search.mark_slow(run.request.schedule);
+            if !run.is_shown && Date::now() - run.started_ms > slow_ms {
+                search.mark_slow(run.schedule);
             }
         }
         search.extra_workers() > before && !self.is_memory_full
@@ -326,24 +329,16 @@ impl Inner {
         let Some(worker) = worker.filter(|worker| worker.run.is_none()) else {
             return;
         };
-        let wanted = state.wanted.take().map(|schedule| ToRunner {
-            schedule,
-            include_lines: true,
-        });
-        let is_stopped = state.is_stopped;
-        let next = || {
-            let schedule = if is_stopped { None } else { search.next_run() };
-            schedule.map(|schedule| ToRunner {
-                schedule,
-                include_lines: false,
-            })
-        };
-        let Some(request) = wanted.or_else(next) else {
+        let wanted = state.wanted.take();
+        let next = || (!state.is_stopped).then(|| search.next_run()).flatten();
+        let Some(schedule) = wanted.or_else(next) else {
             return;
         };
-        worker.client.send(&request);
+        let is_shown = wanted.is_some();
+        worker.client.send(&search.request(schedule, is_shown));
         worker.run = Some(Running {
-            request,
+            schedule,
+            is_shown,
             started_ms: Date::now(),
             missed_checks: 0,
             virtual_ms: 0,
@@ -357,7 +352,7 @@ impl Inner {
             let Some(run) = worker.and_then(|worker| worker.run.take()) else {
                 return;
             };
-            if run.request.include_lines {
+            if run.is_shown {
                 Event::Shown(Box::new(result))
             } else {
                 let real_ms = (Date::now() - run.started_ms).max(0.0) as u64;
@@ -390,10 +385,10 @@ impl Inner {
             };
             state.is_memory_full = true;
             match (state.workers.remove(index).run, &mut state.search) {
-                (Some(run), _) if run.request.include_lines => {
-                    state.wanted = Some(run.request.schedule);
+                (Some(run), _) if run.is_shown => {
+                    state.wanted = Some(run.schedule);
                 }
-                (Some(run), Some(search)) => search.requeue(run.request.schedule),
+                (Some(run), Some(search)) => search.requeue(run.schedule),
                 _ => {}
             }
             state.workers.iter().map(|worker| worker.id).collect()
@@ -427,8 +422,8 @@ impl Inner {
             return;
         }
         for run in silent {
-            let result = RunResult::hung(run.request.schedule, run.virtual_ms);
-            if run.request.include_lines {
+            let result = RunResult::hung(run.schedule, run.virtual_ms);
+            if run.is_shown {
                 (self.emit)(Event::Shown(Box::new(result)));
             } else if let Some(search) = &mut self.state.borrow_mut().search {
                 search.record(result, (now - run.started_ms).max(0.0) as u64);

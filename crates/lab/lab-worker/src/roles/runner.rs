@@ -2,8 +2,7 @@
 //! a Node process in `cargo xtask check-raft`.
 
 use js_sys::{Date, WebAssembly::Module};
-use lab::{FromRunner, Observer, Program, RunResult, SLICE_US, ToRunner, open};
-use wasi_host::End;
+use lab::{Executor, FromRunner, Program, RunResult, ToRunner, open};
 use wasm_bindgen::JsCast;
 
 const PARENT_PORT: port::Server<ToRunner, FromRunner> = port::Server::NEW;
@@ -38,21 +37,17 @@ pub(crate) fn run() {
 
 impl Opened {
     fn run(&mut self, request: ToRunner) -> RunResult {
-        let Self { module, program } = self;
-        let mut observer = Observer::new(program, request.schedule, request.include_lines);
-        module.start(&request.schedule.settings(program));
         let mut last_heartbeat = Date::now();
-        loop {
-            let end = module.step(SLICE_US);
-            observer.read(&module.take_output());
-            let virtual_ms = module.now_ns() / 1_000_000;
-            if let Some(end) = end.or_else(|| observer.should_abort().then_some(End::TimeLimit)) {
-                return observer.finish(&end, virtual_ms);
-            }
-            if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
-                last_heartbeat = Date::now();
-                PARENT_PORT.send(&FromRunner::Alive(virtual_ms));
-            }
-        }
+        let mut executor = Executor {
+            machine: &mut self.module,
+            program: &self.program,
+            on_progress: |virtual_ms| {
+                if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
+                    last_heartbeat = Date::now();
+                    PARENT_PORT.send(&FromRunner::Alive(virtual_ms));
+                }
+            },
+        };
+        executor.execute(request)
     }
 }

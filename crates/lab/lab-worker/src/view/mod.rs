@@ -9,6 +9,7 @@ mod run;
 pub(crate) mod search;
 mod selection;
 mod server;
+mod story;
 
 use i18n::{Arg, Message, format::truncate};
 use lab::{Program, ReadRunError, Refusal};

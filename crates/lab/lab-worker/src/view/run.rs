@@ -12,7 +12,7 @@ use trace::{Code, MAX_STORES};
 use super::{
     client::client_panel, count_arg, disk::disk_panel, evidence, faults::faults_panel,
     lesson::source_listing_panel, new_button, new_step, quote_source, search, server, server_name,
-    t, tr,
+    story::story_panel, t, tr,
 };
 use crate::{
     lesson::Lesson,
@@ -89,12 +89,16 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
     let selected = card.steps.iter().find(|step| step.is_selected);
     let at = shown.stage_us.or_else(|| selected?.us);
     let is_own = shown.saved.is_none();
+    let story = shown.story();
+    let story = story.map(|story| story_panel(shown, story, card.label.clone()));
+    let faults = faults_panel(shown, program).filter(|_| story.is_none());
     let panels = vec![
         server::answer_panel(shown, program),
+        story,
         client_panel(program, shown),
         disk_panel(shown),
         server::fields_panel(shown),
-        faults_panel(shown, program),
+        faults,
         // For a saved run, hide the output panel if it is empty. Also hide the reload panel,
         // because the user cannot rebuild that run's program.
         (is_own || !shown.output.is_empty()).then(|| output_panel(shown, at)),
@@ -151,7 +155,10 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         steps,
         notes: consequences
             .map(Into::into)
-            .chain((is_staged && !shown.schedule.has_delays()).then(|| t("run-no-time")))
+            .chain(
+                (is_staged && !shown.schedule.has_delays() && shown.story().is_none())
+                    .then(|| t("run-no-time")),
+            )
             .collect(),
         ..new_card(tone, Some(tr("run-of", name)), title)
     }

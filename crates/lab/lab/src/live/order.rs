@@ -5,12 +5,18 @@ use std::fmt::Write as _;
 use types::{
     action::{Action, MAX_DELAY_MS, Misuse},
     id::StoreId,
+    store::Command,
 };
 
 use crate::stores::operation;
 
 /// Maximum command length in bytes.
 pub const MAX_COMMAND_LEN: usize = 100;
+
+/// The name of the maximum latency setting, which also applies to the user's servers.
+const LATENCY_SETTING: &str = "latency_ms_max";
+/// The name of the message loss setting. Any nonzero value makes the lab's network unreliable.
+const LOSS_SETTING: &str = "loss_permille";
 
 /// A control command for the servers. Server IDs are the same as in the lab's tests.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,6 +73,39 @@ impl Order {
         operation::encode(action).map(Self::Operation)
     }
 
+    /// Translates an action on the servers or the network.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the kit cannot execute the action.
+    pub fn from_action(action: &Action, is_tinykv: bool) -> Result<Self, Misuse> {
+        Ok(match action {
+            Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. } if is_tinykv => {
+                Self::operation(action)?
+            }
+            Action::Crash { store } => Self::Crash(server_number(*store)?),
+            Action::Start { store } => Self::Start(server_number(*store)?),
+            Action::Heal => Self::Cut(Vec::new()),
+            Action::Block { ways } => {
+                let link = |(from, to): &(StoreId, StoreId)| {
+                    Ok((server_number(*from)?, server_number(*to)?))
+                };
+                Self::Cut(ways.iter().map(link).collect::<Result<_, Misuse>>()?)
+            }
+            Action::Partition { groups } => Self::Cut(links_across_partition(groups)?),
+            Action::Submit { command, via } => Self::Command {
+                server: via.map(server_number).transpose()?,
+                text: command_text(command)?,
+            },
+            Action::Set { name, value } if name == LATENCY_SETTING => {
+                let us = u32::try_from(value.saturating_mul(1_000));
+                Self::Delay(us.unwrap_or(u32::MAX))
+            }
+            Action::Set { name, value } if name == LOSS_SETTING => Self::Unreliable(*value > 0),
+            _ => return Err(Misuse::OwnServers),
+        })
+    }
+
     /// Validates this control command. `is_up` indicates which servers are running.
     pub(super) fn validate(&self, is_up: &[bool]) -> Result<(), Misuse> {
         let store = |server: u32| StoreId::new(server.into());
@@ -107,7 +146,7 @@ impl Order {
     }
 
     /// Encodes this control command as text lines for raftkit. `servers` is the cluster size.
-    pub(super) fn encode(&self, servers: usize) -> String {
+    pub(crate) fn encode(&self, servers: usize) -> String {
         match self {
             Self::Cut(links) => {
                 let mut lines = String::new();
@@ -139,6 +178,39 @@ impl Order {
             },
         }
     }
+}
+
+fn server_number(store: StoreId) -> Result<u32, Misuse> {
+    u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
+}
+
+/// Returns all directed network links between servers on different sides of a partition.
+fn links_across_partition(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
+    let mut links = Vec::new();
+    for from in groups {
+        for to in groups.iter().filter(|to| *to != from) {
+            for (from, to) in from
+                .iter()
+                .flat_map(|from| to.iter().map(move |to| (from, to)))
+            {
+                links.push((server_number(*from)?, server_number(*to)?));
+            }
+        }
+    }
+    Ok(links)
+}
+
+/// Formats a put as the command to pass to the student's `Start` method: `key=value`, or only the
+/// key if the value is empty.
+fn command_text(command: &Command) -> Result<String, Misuse> {
+    let Command::Put { key, value, .. } = command else {
+        return Err(Misuse::OwnServers);
+    };
+    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+    Ok(match value.is_empty() {
+        true => text(key),
+        false => format!("{}={}", text(key), text(value)),
+    })
 }
 
 /// The error for a command, key or value of `bytes` bytes that the kit does not accept.

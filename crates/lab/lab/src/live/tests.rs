@@ -114,6 +114,7 @@ fn live_run_matches_search_run_until_takeover() {
     };
     let schedule = Schedule { test: 0, number: 1 };
     let begin = Begin::Test {
+        plan: None,
         schedule,
         us: 250_000,
     };

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 4] = [
+const SOURCE_PATHS: [&str; 5] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/lab/lab/src/context.rs",
+    "crates/lab/lab/src/generated/story.rs",
     "crates/dev/cli/src/check_raft.rs",
 ];
 

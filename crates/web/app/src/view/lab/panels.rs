@@ -2,18 +2,18 @@
 
 use lab_protocol::{
     Command, Topic,
-    view::{Answer, Field, Fields, Guess, Listing, Output, Panel, SourceLine, Step},
+    view::{Answer, Field, Fields, Guess, Listing, Output, Panel, SourceLine, Step, Story},
 };
 use yew::prelude::*;
 
 use super::{
     command_button, file_button, render_busy_indicator, render_each, render_paragraph,
-    render_source_excerpt, render_source_line, run::seek_button, stores, text_element,
+    render_source_excerpt, render_source_line, run::seek_button, stores, text_element, translate,
     translated_element,
 };
 use crate::{
     i18n::format::{format_seconds, truncate},
-    update::LabMsg,
+    update::{LabMsg, PastMsg},
     view::{
         button::{button, icon_button},
         context::ViewContext,
@@ -44,6 +44,7 @@ pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u6
         Panel::Output(one) => ("output", render_program_output(cx, one)),
         Panel::Reload => ("reload", render_reload_prompt(cx)),
         Panel::Save => ("save", render_save_panel(cx)),
+        Panel::Story(story) => ("story", render_story(cx, story)),
     };
     html! { <key={key}>{ content }</> }
 }
@@ -82,6 +83,25 @@ fn render_faults(cx: ViewContext<'_>, faults: &[Step]) -> Html {
     html! {
         <section class="own-answer own-faults" data-testid="own-faults">
             { text_element("h2", cx.t("faults-title")) }{ render_events(cx, None, faults) }
+        </section>
+    }
+}
+
+fn render_story(cx: ViewContext<'_>, story: &Story) -> Html {
+    let mut text = String::new();
+    for line in &story.text {
+        text += &translate(cx, line);
+        text.push('\n');
+    }
+    let (icon, label) = match cx.state.dialogs.share.copied.as_ref() == Some(&text) {
+        true => ("check", "story-copied"),
+        false => ("double", "story-copy"),
+    };
+    html! {
+        <section class="own-answer own-faults" data-testid="own-story">
+            { translated_element(cx, "h2", &story.title) }
+            { render_events(cx, Some("own-story-step"), &story.steps) }
+            { button(cx, "btn sm", "own-story-copy", icon, label, PastMsg::Copy(text)) }
         </section>
     }
 }

@@ -1,0 +1,237 @@
+//! Executes a [`Plan`] through the kit's manual controls.
+
+use std::collections::BTreeMap;
+
+use trace::{Line, Timed, store_of};
+use types::{
+    action::Action,
+    id::{RegionId, StoreId},
+    scheduler::OperatorRequest,
+    time::US_PER_MS,
+};
+use wasi_host::Settings;
+
+use super::plan::{BASE_LATENCY_MS, KEYS, LEADER, SNAPSHOT_INTERVAL};
+use super::{Part, Plan, Story};
+use crate::{Machine, Order, SLICE_US, schedule::generated_settings};
+
+/// The time between the last step and the end of all faults. It exceeds an election timeout.
+const REST_US: u64 = 1_500_000;
+/// The minimum time between two steps, which keeps the kit from reordering them.
+const MIN_PAUSE_US: u32 = 1_000;
+/// The planner's settings that only a generated run supports, and the kit's commands for them.
+const PLAN_COMMANDS: [(&str, &str); 3] = [
+    ("duplicate_permille", "lose-replies"),
+    ("reorder_permille", "late-replies"),
+    (SNAPSHOT_INTERVAL, "snapshots"),
+];
+
+/// Sends the steps of a plan when they are due, and records what they did as a [`Story`].
+#[derive(Debug)]
+pub(crate) struct Driver {
+    story: Story,
+    /// The number of server starts so far. The plan begins once all servers have started.
+    starts: u32,
+    /// The number of steps that have run.
+    done: usize,
+    /// When the previous step was due, or `None` before the plan begins.
+    last_us: Option<u64>,
+    /// The term of each peer that acts as a leader, by group and peer.
+    leaders: BTreeMap<(u32, u32), u64>,
+    /// The Raft groups in order of creation.
+    groups: Vec<u32>,
+    /// The crashed servers, in the order in which they crashed.
+    down: Vec<StoreId>,
+    is_cut: bool,
+}
+
+impl Driver {
+    pub(crate) const fn new(plan: Plan) -> Self {
+        Self {
+            story: Story {
+                plan,
+                steps: Vec::new(),
+                recovery_us: None,
+            },
+            starts: 0,
+            done: 0,
+            last_us: None,
+            leaders: BTreeMap::new(),
+            groups: Vec::new(),
+            down: Vec::new(),
+            is_cut: false,
+        }
+    }
+
+    /// The sandbox settings. With `is_live`, the run has no time limit but is otherwise identical.
+    pub(crate) fn settings(&self, is_live: bool) -> Settings {
+        let Plan { seed, servers, .. } = self.story.plan;
+        generated_settings(seed, servers, BASE_LATENCY_MS * US_PER_MS, is_live)
+    }
+
+    /// Returns the story, and the number of steps that suffice to repeat the run. That includes the
+    /// next step, because without it the faults might end earlier.
+    pub(crate) fn finish(self) -> (Story, usize) {
+        (self.story, self.done + 1)
+    }
+
+    /// Tracks the servers and their roles.
+    pub(crate) fn observe(&mut self, timed: &Timed<'_>) {
+        let group = timed.group;
+        match &timed.line {
+            Line::StoreStatus { is_up: true, .. } => self.starts += 1,
+            Line::Start { .. } => {
+                self.starts += u32::from(group == 0);
+                if !self.groups.contains(&group) {
+                    self.groups.push(group);
+                }
+            }
+            Line::State(state) if state.is_leader() => {
+                self.leaders.insert((group, state.server), state.term);
+            }
+            Line::State(state) => drop(self.leaders.remove(&(group, state.server))),
+            Line::Crash { server, .. } => drop(self.leaders.remove(&(group, *server))),
+            _ => {}
+        }
+    }
+
+    /// Sends the next step if it is due. Returns for how many microseconds the program should run
+    /// before the next call.
+    pub(crate) fn act(&mut self, machine: &mut (impl Machine + ?Sized)) -> u32 {
+        let now = machine.now_us();
+        if self.starts < self.story.plan.servers || self.story.recovery_us.is_some() {
+            return SLICE_US;
+        }
+        let next = self.story.plan.steps.get(self.done);
+        let due = *self.last_us.get_or_insert(now) + next.map_or(REST_US, |(pause, _)| *pause);
+        if now < due {
+            return u32::try_from(due - now).map_or(SLICE_US, |left| left.min(SLICE_US));
+        }
+        let lines = match next.cloned() {
+            Some((_, action)) => {
+                (self.done, self.last_us) = (self.done + 1, Some(due));
+                self.resolve(action).and_then(|action| {
+                    let lines = self.encode(&action)?;
+                    self.story.steps.push((now, action));
+                    Some(lines)
+                })
+            }
+            None => {
+                self.story.recovery_us = Some(now);
+                Some(self.recovery_commands())
+            }
+        };
+        if let Some(lines) = lines {
+            // If the program has ended, its next step reports that.
+            machine.send_orders(&lines);
+        }
+        MIN_PAUSE_US
+    }
+
+    /// The IDs that the course gives its servers.
+    fn servers(&self) -> impl Iterator<Item = StoreId> + use<> {
+        let plan = &self.story.plan;
+        let first = u64::from(plan.part.is_tinykv());
+        (first..).take(plan.servers as usize).map(StoreId::new)
+    }
+
+    /// Translates a server of the plan into the course's numbering.
+    fn server(&self, planned: StoreId) -> Option<StoreId> {
+        if planned != LEADER {
+            return self.servers().nth(usize::try_from(planned.get() - 1).ok()?);
+        }
+        let leaders = self.leaders.iter();
+        let first = leaders.filter(|((group, _), _)| Some(group) == self.groups.first());
+        let ((_, peer), _) = first.max_by_key(|(_, term)| **term)?;
+        Some(StoreId::new(store_of(*peer).into()))
+    }
+
+    /// A leader that has not yet learned of its successor.
+    fn stale_leader(&self) -> Option<StoreId> {
+        let leaders = || self.leaders.iter();
+        let ((_, peer), _) = leaders().find(|((group, _), term)| {
+            leaders().any(|((other, _), newer)| other == group && newer > *term)
+        })?;
+        Some(StoreId::new(store_of(*peer).into()))
+    }
+
+    fn region(&self, planned: RegionId) -> Option<RegionId> {
+        let nth = usize::try_from(planned.get()).ok()?;
+        let group = self.groups.get(nth).or(self.groups.last())?;
+        Some(RegionId::new((*group).into()))
+    }
+
+    /// Replaces the placeholders in a step. Returns `None` if the step would have no effect.
+    fn resolve(&mut self, mut action: Action) -> Option<Action> {
+        match &mut action {
+            Action::Crash { store } => {
+                *store = self.server(*store).filter(|it| !self.down.contains(it))?;
+                self.down.push(*store);
+            }
+            Action::Start { store } => {
+                // The matching crash may have hit the leader instead of this server.
+                let planned = self.server(*store);
+                let nth = self.down.iter().position(|it| Some(*it) == planned);
+                *store = *self.down.get(nth.unwrap_or(0))?;
+                self.down.retain(|it| it != store);
+            }
+            Action::Partition { groups } => {
+                let mut rest: Vec<StoreId> = self.servers().collect();
+                for group in groups.iter_mut() {
+                    let servers = group.iter().map(|it| self.server(*it));
+                    let servers: Vec<StoreId> = servers.collect::<Option<_>>()?;
+                    *group = rest.extract_if(.., |it| servers.contains(it)).collect();
+                }
+                groups.extend((!rest.is_empty()).then_some(rest));
+                self.is_cut = true;
+            }
+            Action::Block { ways } if !ways.is_empty() => {
+                for (from, to) in ways {
+                    (*from, *to) = (self.server(*from)?, self.server(*to)?);
+                }
+                self.is_cut = true;
+            }
+            Action::Heal | Action::Block { .. } => {
+                return std::mem::take(&mut self.is_cut).then_some(Action::Heal);
+            }
+            Action::Submit { via, .. } => *via = via.and_then(|_| self.stale_leader()),
+            Action::Admin { request, .. } => request.region = self.region(request.region)?,
+            Action::Operator {
+                request:
+                    OperatorRequest::AddPeer { region, store }
+                    | OperatorRequest::RemovePeer { region, store }
+                    | OperatorRequest::TransferLeader { region, to: store },
+            } => (*region, *store) = (self.region(*region)?, self.server(*store)?),
+            _ => {}
+        }
+        Some(action)
+    }
+
+    fn encode(&self, action: &Action) -> Option<String> {
+        if let Action::Set { name, value } = action
+            && let Some((_, command)) = PLAN_COMMANDS.iter().find(|(it, _)| it == name)
+        {
+            return Some(format!("{command} {value}"));
+        }
+        let is_tinykv = self.story.plan.part.is_tinykv();
+        let ids = self.story.plan.servers as usize + usize::from(is_tinykv);
+        Some(Order::from_action(action, is_tinykv).ok()?.encode(ids))
+    }
+
+    /// Ends all faults, and asks the kit to check that the cluster recovers.
+    fn recovery_commands(&self) -> String {
+        let restarts = self.down.iter().map(|&store| Action::Start { store });
+        let actions = restarts.chain([Action::Heal]);
+        let mut lines: Vec<String> = actions.filter_map(|it| self.encode(&it)).collect();
+        let (delay, part) = (BASE_LATENCY_MS * US_PER_MS, self.story.plan.part);
+        let goal = match part {
+            Part::Election => String::new(),
+            _ if part.is_tinykv() => KEYS.join(" "),
+            _ => "log".to_owned(),
+        };
+        lines.push(format!(
+            "unreliable 0\nlose-replies 0\nlate-replies 0\ndelay {delay}\nfinish {goal}"
+        ));
+        lines.join("\n")
+    }
+}

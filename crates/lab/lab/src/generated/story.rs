@@ -1,0 +1,123 @@
+//! Describes the steps of a generated run.
+
+use i18n::{Arg, Message, format::format_seconds};
+use serde::{Deserialize, Serialize};
+use types::{action::Action, id::StoreId, scheduler::OperatorRequest, store::Command};
+
+use super::{Plan, plan::SNAPSHOT_INTERVAL};
+
+/// What a generated run did, up to its failure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Story {
+    /// The plan that reproduces the run.
+    pub plan: Plan,
+    /// The steps that ran, with their times in microseconds and the course's server IDs.
+    pub(super) steps: Vec<(u64, Action)>,
+    /// When all faults ended, or `None` if the run failed earlier.
+    pub(super) recovery_us: Option<u64>,
+}
+
+impl Story {
+    /// Says how many servers and steps the run has, and whether it was shrunk.
+    #[must_use]
+    pub fn title(&self) -> Message {
+        let title = match self.plan.shrunk_from {
+            Some(before) => Message::new("story-shrunk").with("before", before),
+            None => Message::new("story-full"),
+        };
+        let title = title.with("servers", u64::from(self.plan.servers));
+        title.with("count", self.steps().count())
+    }
+
+    /// Describes each step, with its time in microseconds.
+    pub fn steps(&self) -> impl Iterator<Item = (u64, Message)> {
+        let steps = self.steps.iter();
+        let steps = steps.filter_map(|(us, action)| Some((*us, describe(action)?)));
+        steps.chain(
+            self.recovery_us
+                .map(|us| (us, Message::new("story-recovery"))),
+        )
+    }
+
+    /// The steps as numbered lines of text.
+    pub fn lines(&self) -> impl Iterator<Item = Message> {
+        (1..).zip(self.steps()).map(|(number, (us, step))| {
+            let line = Message::new("story-line").with("number", Arg::Number(number));
+            line.with("time", format_seconds(us)).with("step", step)
+        })
+    }
+}
+
+fn name(server: StoreId) -> String {
+    format!("S{}", server.get())
+}
+
+fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+/// Returns `None` for an action that plans do not contain, which only a corrupt file can have.
+fn describe(action: &Action) -> Option<Message> {
+    let about = |key, server: &StoreId| Message::new(key).with("server", name(*server));
+    Some(match action {
+        Action::Crash { store } => about("story-crash", store),
+        Action::Start { store } => about("story-restart", store),
+        Action::Heal => Message::new("story-heal"),
+        Action::Partition { groups } => {
+            let names = |group: &Vec<StoreId>| Vec::from_iter(group.iter().copied().map(name));
+            let groups: Vec<String> = groups.iter().map(|it| names(it).join(" ")).collect();
+            Message::new("story-partition").with("groups", groups.join(" | "))
+        }
+        Action::Block { ways } => {
+            let link = |(from, to): &(StoreId, StoreId)| format!("{} → {}", name(*from), name(*to));
+            let links: Vec<String> = ways.iter().map(link).collect();
+            Message::new("story-block").with("links", links.join(", "))
+        }
+        Action::Set { name, value } => describe_setting(name, *value)?,
+        Action::Submit { command, via } => {
+            let call = match command {
+                Command::Put { key, value, .. } if value.is_empty() => {
+                    format!("Start({})", text(key))
+                }
+                Command::Put { key, value, .. } => format!("Put({}, {})", text(key), text(value)),
+                Command::Get { key, .. } => format!("Get({})", text(key)),
+                Command::Delete { key, .. } => format!("Delete({})", text(key)),
+                _ => return None,
+            };
+            let stale = via.as_ref().map(|via| about("story-request-stale", via));
+            let request = stale.unwrap_or_else(|| Message::new("story-request"));
+            request.with("call", call)
+        }
+        Action::Admin { request, .. } => {
+            Message::new("story-compact").with("region", Arg::Number(request.region.get()))
+        }
+        Action::Operator { request } => {
+            let message = match request {
+                OperatorRequest::AddPeer { store, .. } => about("story-add-peer", store),
+                OperatorRequest::RemovePeer { store, .. } => about("story-remove-peer", store),
+                OperatorRequest::TransferLeader { to, .. } => about("story-transfer", to),
+                OperatorRequest::Split { key, .. } => {
+                    return Some(Message::new("story-split").with("key", text(key.as_ref()?)));
+                }
+                _ => return None,
+            };
+            message.with("region", Arg::Number(request.region()?.get()))
+        }
+        _ => return None,
+    })
+}
+
+fn describe_setting(name: &str, value: u64) -> Option<Message> {
+    let counted = |key, count| Message::new(key).with("count", Arg::Count(count));
+    Some(match (name, value) {
+        ("loss_permille", 0) => Message::new("story-loss-ends"),
+        ("loss_permille", _) => Message::new("story-loss"),
+        ("duplicate_permille", 0) => Message::new("story-lost-replies-end"),
+        ("duplicate_permille", _) => counted("story-lost-replies", value.div_ceil(10)),
+        ("reorder_permille", 0) => Message::new("story-late-replies-end"),
+        ("reorder_permille", _) => Message::new("story-late-replies"),
+        ("latency_ms_max", _) => counted("story-latency", value),
+        (SNAPSHOT_INTERVAL, _) => counted("story-snapshots", value),
+        _ => return None,
+    })
+}
