@@ -29,6 +29,7 @@ mod operations;
 mod own_log;
 mod own_raft;
 mod own_raft_bugs;
+mod own_raft_generated;
 mod own_raft_hashes;
 mod own_raft_interactive;
 mod own_raft_stage;

@@ -316,7 +316,7 @@ async fn check_cli_exit_codes() -> Result<()> {
         ),
         (["BasicAgree", "--schedules", "1"], 1, "1 failed"),
         (["BasicAgree", "--schedule", "2"], 2, "inconclusive: hash"),
-        (["3A", "--schedules", "1"], 3, "0 inconclusive, 2 not run"),
+        (["3A", "--schedules", "1"], 3, "0 inconclusive, 3 not run"),
     ] {
         let mut check = Command::new(&tools);
         check.arg("check-raft").arg(&program);

@@ -102,7 +102,7 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
                     test: run.test,
                     number: run.schedule,
                 },
-                include_lines: false,
+                ..ToRunner::default()
             })
         };
         let requests: Vec<Vec<u8>> = runs.iter().map(encode_request).collect();

@@ -11,10 +11,10 @@ use crate::{
     screens::audit_page,
 };
 
-/// Number of schedules to run. The two course tests each run once on the course's network, and one
-/// of them runs again with delays. The fourth schedule runs the test that `raftkit` adds, which
-/// starts once both course tests have passed.
-const SCHEDULE_COUNT: &str = "4";
+/// Number of schedules to run. The two course tests and the two generated tests each run once, and
+/// one course test may run again without delays. The test that `raftkit` adds starts once all four
+/// have passed.
+const SCHEDULE_COUNT: &str = "6";
 
 /// Covers both `check-raft` and manual commands in one test, so that the program is built only
 /// once.

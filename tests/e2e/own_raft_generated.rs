@@ -1,0 +1,118 @@
+//! Tests generated fault schedules and their shrinking on the Go fixtures.
+
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, ensure};
+use serde::Deserialize;
+use serde_json::Value;
+use tests::harness::{
+    build_lab, by, choose_file, copy_dir, repo_root, run_parallel, run_raftkit, until,
+};
+use tokio::process::Command;
+
+use crate::own_raft::wait_for_text;
+
+const SHRINK_TIMEOUT: Duration = Duration::from_secs(180);
+/// A server that never reads its persisted state. Only a restart exposes this.
+const STATE_NOT_RESTORED: (&str, &str) = ("rf.readPersist(persister.ReadRaftState())", "");
+/// A store that answers a request with the result of the entry that replaced it. Only a request to
+/// a stale leader exposes this.
+const ANSWERS_BY_INDEX: (&str, &str) = (" && request.Command == string(entry.Data)", "");
+
+const SELECT_TEST: &str = "
+    const list = document.querySelector('[data-testid=own-select]');
+    list.value = [...list.options].find((it) => it.text === 'TestGeneratedFaults3C').value;
+    list.dispatchEvent(new Event('change', { bubbles: true }));
+    return null;";
+
+#[derive(Debug, Deserialize)]
+struct Report {
+    verdict: String,
+    bugs: Vec<ReportedBug>,
+}
+
+#[derive(Debug, Deserialize)]
+struct ReportedBug {
+    steps: Vec<String>,
+}
+
+async fn run_generated(program: &Path, part: &str, runs: u32) -> Result<Report> {
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+    let mut command = Command::new(tools);
+    command.arg("check-raft").arg(program);
+    command.args(["--json", "--runner", &page, "--jobs", "1", "--test", part]);
+    let output = command.arg(format!("--generated={runs}")).output().await?;
+    let report = serde_json::from_slice(&output.stdout);
+    report.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())
+}
+
+async fn build_tinykv(dir: &Path, (old, new): (&str, &str)) -> Result<PathBuf> {
+    copy_dir(&repo_root().join("tests/tinykv"), dir)?;
+    let path = dir.join("kv/raftstore/peer.go");
+    let code = std::fs::read_to_string(&path)?;
+    ensure!(code.contains(old), "`{old}` not found in the solution");
+    std::fs::write(&path, code.replacen(old, new, 1))?;
+    Ok(run_raftkit(dir, "./kv").await?.with_file_name("store.wasm"))
+}
+
+#[tokio::test]
+async fn correct_fixtures_pass_generated_faults() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let raft = build_lab(dir.path(), None).await?;
+        let store = build_tinykv(&dir.path().join("tinykv"), ("", "")).await?;
+        for (program, runs) in [(raft, 8), (store, 4)] {
+            let report = run_generated(&program, "", runs).await?;
+            ensure!(report.verdict == "passed", "{report:?}");
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
+        let page = fixture.page("&own_raft=1").await?;
+        choose_file(&page, &program).await?;
+        page.find_within(&by("own-select"), SHRINK_TIMEOUT).await?;
+        page.eval_async::<Value>(SELECT_TEST, &[]).await?;
+        page.find_within(&by("own-watch"), SHRINK_TIMEOUT).await?;
+        let steps = until("the run has been shrunk", SHRINK_TIMEOUT, || async {
+            page.click(&by("own-watch")).await?;
+            let story = page.find_within(&by("own-story"), SHRINK_TIMEOUT).await?;
+            let text = story.text().await?;
+            if text.contains("shrunk from") {
+                return Ok(Some(text));
+            }
+            page.click(&by("own-back")).await.map(|()| None)
+        })
+        .await?;
+        let is_minimal = steps.starts_with("2 steps on 3 servers");
+        ensure!(is_minimal && steps.contains("crashes"), "{steps}");
+        page.click(&by("own-story-step")).await?;
+        page.click(&by("own-story-copy")).await?;
+        wait_for_text(&page, "own-story-copy", "Copied").await
+    })
+    .await
+}
+
+#[tokio::test]
+#[ignore = "slow: shrinks TinyKV runs"]
+async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let program = build_tinykv(dir.path(), ANSWERS_BY_INDEX).await?;
+        let report = run_generated(&program, "2B", 1).await?;
+        let steps = &report.bugs.first().context("no bug was found")?.steps;
+        ensure!(steps.len() <= 12, "{steps:#?}");
+        Ok(())
+    })
+    .await
+}
