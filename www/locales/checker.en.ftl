@@ -656,7 +656,7 @@ story-split = The region that contains the key { $key } is asked to split there.
 story-add-peer = The scheduler is asked to add a peer of region { $region } on { $server }.
 story-remove-peer = The scheduler is asked to remove the peer of region { $region } on { $server }.
 story-transfer = The scheduler is asked to transfer the leadership of region { $region } to { $server }.
-story-recovery = All faults end, and the test checks that the cluster makes progress.
+story-recovery = All faults end and any crashed servers restart. The cluster must now make progress.
 
 ## `cargo xtask check-raft`
 

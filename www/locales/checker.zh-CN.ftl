@@ -560,7 +560,7 @@ story-split = 请求包含键 { $key } 的 Region 在该键处分裂。
 story-add-peer = 请求调度器在 { $server } 上添加 Region { $region } 的 Peer。
 story-remove-peer = 请求调度器移除 Region { $region } 在 { $server } 上的 Peer。
 story-transfer = 请求调度器把 Region { $region } 的 Leader 转移到 { $server }。
-story-recovery = 所有故障结束，测试检查集群能否继续工作。
+story-recovery = 所有故障结束，崩溃的服务器重启。集群此时必须能继续工作。
 
 ## `cargo xtask check-raft`
 

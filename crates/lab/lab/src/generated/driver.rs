@@ -19,6 +19,8 @@ use crate::{Machine, Order, SLICE_US, schedule::generated_settings};
 const REST_US: u64 = 1_500_000;
 /// The minimum time between two steps, which keeps the kit from reordering them.
 const MIN_PAUSE_US: u32 = 1_000;
+/// A story dates each step this much later than it was sent, so that seeking shows its effect.
+const EFFECT_US: u64 = 200;
 /// The planner's settings that only a generated run supports, and the kit's commands for them.
 const PLAN_COMMANDS: [(&str, &str); 3] = [
     ("duplicate_permille", "lose-replies"),
@@ -112,12 +114,12 @@ impl Driver {
                 (self.done, self.last_us) = (self.done + 1, Some(due));
                 self.resolve(action).and_then(|action| {
                     let lines = self.encode(&action)?;
-                    self.story.steps.push((now, action));
+                    self.story.steps.push((now + EFFECT_US, action));
                     Some(lines)
                 })
             }
             None => {
-                self.story.recovery_us = Some(now);
+                self.story.recovery_us = Some(now + EFFECT_US);
                 Some(self.recovery_commands())
             }
         };
