@@ -61,6 +61,8 @@ func throttleClient() {
 type pendingRequest struct {
 	isGet bool
 	key   string
+	shard int // see shardOf
+	group int // the replica group that the request was sent to, 0 if none, or unknownGroup
 }
 
 // A tracedValue is the last value traced for a key. The next value often shares a prefix with it.
@@ -83,13 +85,14 @@ var (
 // ClientRequestStarted is called when a client starts a request, and returns the request's ID. For
 // a write, values holds the value to write and, in some editions of the lab, its version.
 func ClientRequestStarted(client any, call, key string, values ...any) int {
+	shard := shardOf(key)
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if clients[client] == 0 {
 		clients[client] = len(clients) + 1
 	}
 	lastRequestID++
-	pendingRequests[lastRequestID] = pendingRequest{call == "Get", key}
+	pendingRequests[lastRequestID] = pendingRequest{isGet: call == "Get", key: key, shard: shard}
 	l := newLine().addInt("ask", lastRequestID).addInt("client", clients[client]).addText("call", call)
 	l = append(appendPercentEncoded(append(l.addKey("key"), '"'), key), '"', ',')
 	if call == "Append" {
@@ -107,6 +110,7 @@ func ClientRequestFinished(requestID int, values ...any) {
 	defer kitLock.Unlock()
 	q := pendingRequests[requestID]
 	delete(pendingRequests, requestID)
+	q.traceServingGroup(requestID)
 	newLine().addInt("answer", requestID).appendClientValues(requestID, q.key, q.isGet, values).write()
 }
 

@@ -38,6 +38,7 @@ func TestGoldenTrace(t *testing.T) {
 	}
 	emitMITLabTrace()
 	emitTinyKVTrace()
+	emitShardTrace()
 	var got string
 	for i, line := range hostLines {
 		// Add the timestamp, as the WASI host does in a real run.
@@ -131,4 +132,20 @@ func emitTinyKVTrace() {
 	replicas[2].recordProgress()
 	PeerCreated(1, 2, 2, 0, nil)
 	StoreStopped(1)
+}
+
+func emitShardTrace() {
+	type Config struct {
+		Num    int
+		Shards [2]int
+	}
+	InitShards(func(key string) int { return len(key) })
+	end := connectEndpoint("server-101-0")
+	MakeCalled([]*int{end}, 0, nil, nil)
+	ConfigReturned(Config{1, [2]int{100, 101}})
+	ConfigReturned(&Config{1, [2]int{100, 101}})
+	CallFinished(0, true, &struct{ Config Config }{Config{Num: 2}})
+	request := ClientRequestStarted("client", "Get", "k")
+	recordContact(end, struct{ Key string }{"k"})
+	ClientRequestFinished(request, "")
 }

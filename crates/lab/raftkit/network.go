@@ -52,6 +52,9 @@ func LinkEnabled(name any, isUp bool) {
 	if l == nil || l.owner == nil || l.isUp == isUp || l.owner.isKilled || session != nil {
 		return
 	}
+	if isSharded {
+		return // these tests cut only the links of a server that they crash
+	}
 	l.isUp = isUp
 	traceLink(l.from, l.to, isUp)
 }
@@ -74,7 +77,11 @@ func NetworkSet(setting string, isOn bool) {
 func BeforeRequest(end, args any) {
 	sender := endpointOwner(end)
 	if sender == nil {
-		throttleClient()
+		if !isSharded || recordContact(end, args) {
+			throttleClient()
+		} else {
+			sleepMicros(shardRequestMicros)
+		}
 		return
 	}
 	MaybeYield()
@@ -114,7 +121,7 @@ func CallStarted(end any, method string, args any) int {
 	r := &request{sender: l.owner, to: l.to, term: now[termPart], vote: now[votePart]}
 	r.isVoteRequest = voteMethodName.MatchString(method)
 	calls[lastCall], handlers[method] = r, r.isVoteRequest
-	line := newLine().addInt("rpc", lastCall).addInt("from", l.from).addInt("to", l.to)
+	line := l.owner.newLine().addInt("rpc", lastCall).addInt("from", l.from).addInt("to", l.to)
 	l.owner.appendSendLocation(line.addText("call", method).addValue("args", args)).write()
 	return lastCall
 }
@@ -154,7 +161,7 @@ func DeliverReply(call int) bool {
 
 func traceCallStatus(call int, status string) {
 	if r := calls[call]; r != nil && !r.sender.isKilled {
-		newLine().addInt("rpc", call).addText("is", status).write()
+		r.sender.newLine().addInt("rpc", call).addText("is", status).write()
 	}
 }
 
@@ -162,6 +169,9 @@ func traceCallStatus(call int, status string) {
 func CallFinished(call int, hasReply bool, reply any) {
 	kitLock.Lock()
 	r := calls[call]
+	if isSharded && r == nil && hasReply {
+		recordConfigNumbers(reply)
+	}
 	kitLock.Unlock()
 	if r == nil {
 		return
@@ -176,9 +186,9 @@ func CallFinished(call int, hasReply bool, reply any) {
 	switch {
 	case r.sender.isKilled:
 	case hasReply:
-		newLine().addInt("rpc", call).addText("is", "back").addValue("reply", reply).write()
+		r.sender.newLine().addInt("rpc", call).addText("is", "back").addValue("reply", reply).write()
 		r.trackOutdatedReply()
 	default:
-		newLine().addInt("rpc", call).addText("is", "lost").write()
+		r.sender.newLine().addInt("rpc", call).addText("is", "lost").write()
 	}
 }

@@ -41,7 +41,7 @@ func MatchSet() {
 		}
 		r.match = s.matchIndex(r.to)
 		if r == own && r.match != old && r.isOutdated() {
-			line := newLine().addInt("counted", r.to).addInt("of", r.term).addInt("by", s.id)
+			line := s.newLine().addInt("counted", r.to).addInt("of", r.term).addInt("by", s.id)
 			line = line.addInt("life", s.incarnation).addInt("term", s.reported.numbers[termPart])
 			s.appendLocation(line.addInt("match", r.match)).write()
 		}

@@ -7,7 +7,9 @@ func Saved(persister any, parts ...[]byte) {
 	for _, part := range parts {
 		size += len(part)
 	}
-	if requestInterval > 0 {
+	if isSharded {
+		size /= shardSaveSpeedup
+	} else if requestInterval > 0 {
 		size *= saveSlowdownFactor
 	}
 	hostSave(int32(size))
@@ -27,7 +29,7 @@ func (s *Server) tracePersistedState() {
 	}
 	term, _, _ := s.readRole()
 	s.dropVoteTermFieldIfInvalid(term)
-	line := newLine().addInt("saved", s.id).addInt("life", s.incarnation).addInt("term", term)
+	line := s.newLine().addInt("saved", s.id).addInt("life", s.incarnation).addInt("term", term)
 	if l.vote != nil || l.votes != nil {
 		line = line.addInt("vote", l.voteInTerm(term, s.raft))
 	}

@@ -9,6 +9,7 @@ import (
 // A Server is one incarnation of a server, from Make to Kill.
 type Server struct {
 	id, incarnation int
+	group           int            // the Raft group, or 0 if the lab has only one; see groupOf
 	layout          *layout        // nil until Make returns
 	raft            unsafe.Pointer // the student's struct
 	// getState is a copy of GetState that the kit may call while the server's lock is held. It is
@@ -76,27 +77,28 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 		ballast = make([]byte, ballastSize)
 		watchLockHolders()
 	}
+	ends := findEndpoints(reflect.ValueOf(peers), maxStructDepth)
+	group := groupOf(ends)
 	// Mark the previous incarnation as killed. Its Kill method is not hooked if it is promoted from
 	// an embedded struct.
 	for _, earlier := range running {
-		if earlier.id == me {
+		if earlier.id == me && earlier.group == group {
 			earlier.kill()
 		}
 	}
-	s := &Server{id: me, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
+	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
 		disk:      addressOf(persister),
 		persister: persister}
 	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
 	delete(serversByApplyCh, nil)
 	delete(serversByPersister, nil)
-	ends := findEndpoints(reflect.ValueOf(peers), maxStructDepth)
 	for i := range ends.Len() {
 		if link := links[ends.Index(i).Interface()]; link != nil {
 			link.from, link.to, link.owner = me, i, s
 			s.links = append(s.links, link)
 		}
 	}
-	line := newLine().addInt("start", me).addInt("life", s.incarnation).addInt("of", ends.Len())
+	line := s.newLine().addInt("start", me).addInt("life", s.incarnation).addInt("of", ends.Len())
 	line.appendTestLine().write()
 	return s
 }
@@ -157,7 +159,7 @@ func (s *Server) MakeReturned(raft any) {
 	s.traceState()
 	s.isMainKnown = s.main != nil
 	for i, other := range running {
-		if other.id == s.id {
+		if other.id == s.id && other.group == s.group {
 			running[i] = s
 			return
 		}
@@ -273,7 +275,7 @@ func (s *Server) kill() {
 	}
 	s.isKilled = true
 	s.notifyRoleChange()
-	newLine().addInt("kill", s.id).addInt("life", s.incarnation).appendTestLine().write()
+	s.newLine().addInt("kill", s.id).addInt("life", s.incarnation).appendTestLine().write()
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(serversByApplyCh, s.applyCh)
@@ -295,7 +297,7 @@ func StartReturned(raft, command any, index, term int, isLeader bool) {
 	s.recordRoleValue(true)
 	s.traceStateIfUnlocked()
 	s.calibrateLogIndexes(command, index, term)
-	line := newLine().addInt("command", index).addInt("to", s.id).addInt("in", term)
+	line := s.newLine().addInt("command", index).addInt("to", s.id).addInt("in", term)
 	line.addValue("is", command).appendTestLine().write()
 }
 
@@ -332,7 +334,7 @@ func SnapshotReturned(raft any, index int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s := servers[addressOf(raft)]; s != nil {
-		newLine().addInt("snapshot", index).addInt("by", s.id).write()
+		s.newLine().addInt("snapshot", index).addInt("by", s.id).write()
 	}
 }
 
@@ -355,7 +357,7 @@ func traceApplyMsg(applyCh, message any) bool {
 		s.applier = goroutineID()
 	}
 	s.traceStateIfUnlocked()
-	newLine().addInt("apply", s.id).addInt("life", s.incarnation).addValue("is", message).write()
+	s.newLine().addInt("apply", s.id).addInt("life", s.incarnation).addValue("is", message).write()
 	return true
 }
 

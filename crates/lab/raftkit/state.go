@@ -85,7 +85,7 @@ func (s *Server) traceState() {
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
-	full := append(newLine().addInt("id", s.id).addInt("life", s.incarnation), line...)
+	full := append(s.newLine().addInt("id", s.id).addInt("life", s.incarnation), line...)
 	s.appendAssignments(s.appendLocation(full), now, isLogNew).write()
 	if now[termPart] != old.numbers[termPart] || now[leaderPart] != old.numbers[leaderPart] {
 		s.notifyRoleChange()

@@ -52,7 +52,7 @@ func TimerRestarted(to any, timer string) {
 		case !isVoteRequest:
 			electionTimers[timer] = true
 		case electionTimers[timer]:
-			line := newLine().addInt("timer", s.id).addInt("life", s.incarnation)
+			line := s.newLine().addInt("timer", s.id).addInt("life", s.incarnation)
 			line.addText("at", code.line).addText("in", code.function).write()
 		}
 		return

@@ -122,6 +122,8 @@ func (kv *KVServer) restore(data []byte) {
 
 func (kv *KVServer) Kill() { kv.rf.Kill() }
 
+func (kv *KVServer) Raft() *raft.Raft { return kv.rf }
+
 func StartKVServer(servers []*labrpc.ClientEnd, me int, disk *raft.Persister,
 	maxRaftState int) *KVServer {
 	gob.Register(Args{})

@@ -80,7 +80,9 @@ func buildProgram(dir, output string, onOpen func(*lab)) (program []byte, tests 
 func (l *lab) compileWithHooks(output string) error {
 	for disabled := (disabledHooks{}); ; {
 		hooks := &hooks{lab: l, disabledHooks: disabled, copies: map[string]string{}}
-		if err := hooks.writeInstrumentedFiles(); err != nil {
+		if err := hooks.writeInstrumentedFiles(); err == errShardsNeedNetwork {
+			return err
+		} else if err != nil {
 			return l.explainGoCommandFailure(err.Error())
 		}
 		stderr, err := l.compileTests(hooks.copies, output)

@@ -44,10 +44,10 @@ func findTestDir(arg string) (string, error) {
 	if raftTypeName(files) != "" {
 		return dir, nil
 	}
+	if isInShardKV1(dir) {
+		return "", errShards
+	}
 	if isServiceDir(dir, files) {
-		if isShardingLab(dir) {
-			return "", errShards
-		}
 		return dir, nil
 	}
 	found := findRaftDirs(dir, maxSearchDepth)

@@ -76,6 +76,9 @@ func (h *hooks) writeInstrumentedFiles() error {
 			return err
 		}
 	}
+	if !hasNetwork && h.isSharded() {
+		return errShardsNeedNetwork
+	}
 	if !hasNetwork {
 		h.notes = append(h.notes,
 			"messages are not shown because the tests do not use the standard labrpc.")

@@ -27,6 +27,9 @@ func (h *hooks) hookService(own goPackage) error {
 	}
 	if len(files) > 0 {
 		files[0].footer += "\nfunc init() { raftkit.InitClients() }\n"
+		if h.isSharded() {
+			h.hookShards(files)
+		}
 	}
 	return h.writeEditedFiles(files)
 }
@@ -37,6 +40,9 @@ func (h *hooks) hookHelperFile(f *sourceFile) {
 	h.hookImports(f)
 	hookApplyChannels(f)
 	hookLoopsAndGoroutines(f)
+	if !h.disabledHooks.clients {
+		f.hookQuery()
+	}
 }
 
 // hookClerk traces client requests and their results.

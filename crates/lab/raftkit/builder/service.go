@@ -5,14 +5,14 @@ import (
 	"go/ast"
 	"os"
 	"path/filepath"
-	"strings"
 )
 
 // The labs that build on Raft test a key/value service: kvraft until 2024, then kvraft1 and
-// kvraft1/rsm. Their tests are in the service's directory, and the student's Raft is in another.
+// kvraft1/rsm, and until 2024 also shardctrler and shardkv. Their tests are in the service's
+// directory, and the student's Raft is in another.
 
-var errShards = errors.New("the sharding labs are not supported: " +
-	"pass the directory that contains your raft.go, or kvraft")
+var errShards = errors.New("shardkv1, the sharding lab since 2025, is not supported: " +
+	"pass raft1, kvraft1 or kvraft1/rsm")
 
 // isServiceDir reports whether a directory contains a service and its tests. A service is
 // recognized by the type names that the lab prescribes: Clerk or, since 2025, RSM.
@@ -21,9 +21,11 @@ func isServiceDir(dir string, files []*ast.File) bool {
 	return len(tests) > 0 && (declaresType(files, "Clerk") || declaresType(files, "RSM"))
 }
 
-// isShardingLab reports whether a directory is one of the sharding labs: shardmaster, shardctrler,
-// shardkv, shardgrp and so on.
-func isShardingLab(dir string) bool { return strings.HasPrefix(filepath.Base(dir), "shard") }
+// isInShardKV1 reports whether a directory is shardkv1 or one of its packages. In that lab, the
+// controller is a client of a key/value server, and groups come and go.
+func isInShardKV1(dir string) bool {
+	return filepath.Base(dir) == "shardkv1" || filepath.Base(filepath.Dir(dir)) == "shardkv1"
+}
 
 func declaresType(files []*ast.File, name string) bool {
 	for _, file := range files {

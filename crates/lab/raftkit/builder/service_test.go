@@ -79,7 +79,7 @@ func TestDetectsServiceDirectories(t *testing.T) {
 		write(name+"/a_test.go", "package a\n")
 		dir := write(name+"/a.go", "package a\n\ntype "+typ+" struct{}\n")
 		found, err := findTestDir(dir)
-		if strings.HasPrefix(name, "shard") {
+		if strings.HasPrefix(name, "shardkv1") {
 			if err != errShards {
 				t.Errorf("%s: %v", name, err)
 			}

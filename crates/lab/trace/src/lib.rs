@@ -12,6 +12,7 @@ mod line;
 mod log;
 mod message;
 mod parse;
+mod shard;
 mod state;
 
 pub use self::client::{Call, Completion, Invocation, OperationStep, Outcome, Row, Text};
@@ -22,6 +23,7 @@ pub use self::line::{
 };
 pub use self::log::{Log, TermSpan};
 pub use self::message::{Fields, Kind, Value};
+pub use self::shard::{CONTROLLER_GROUP, ShardEvent, isolate_group, shard_groups};
 pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, VoteEncoding};
 
 /// Maximum number of TinyKV stores that a trace can distinguish. This exceeds the number of servers

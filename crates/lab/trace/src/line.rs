@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Causes, Code, Completion, Disk, FieldNames, Fields, Invocation, OperationStep, Row, StateLine,
+    Causes, Code, Completion, Disk, FieldNames, Fields, Invocation, OperationStep, Row, ShardEvent,
+    StateLine,
 };
 
 /// An event with its timestamp.
@@ -11,7 +12,7 @@ use crate::{
 pub struct Timed<'a> {
     /// Virtual microseconds since the run began.
     pub us: u64,
-    /// The Raft group: the region ID in TinyKV, and 0 in the MIT labs.
+    /// The Raft group: the region ID in TinyKV, the group in `shardkv`, and otherwise 0.
     pub group: u32,
     pub line: Line<'a>,
 }
@@ -152,6 +153,8 @@ pub enum Line<'a> {
     Invocation(Invocation<'a>),
     /// A client receives the result of a request.
     Completion(Completion<'a>),
+    /// An event of the sharding labs.
+    Shard(ShardEvent),
     /// A TinyKV peer sends a request to a peer that does not exist.
     Undeliverable {
         /// The type of the message.

@@ -3,8 +3,8 @@
 use crate::json::{Object, Raw};
 use crate::{
     Applied, Causes, Completion, Disk, Field, FieldNames, Fields, Invocation, Line, Log, Members,
-    OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, StateLine, Step, StoreLine,
-    Text, Timed, Unserved, WaitingWorker,
+    OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, ShardEvent, StateLine,
+    Step, StoreLine, Text, Timed, Unserved, WaitingWorker,
 };
 
 impl<'a> Timed<'a> {
@@ -87,7 +87,8 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
         "kit" => Line::Kit(parse_field_names(&tag.object()?)),
         _ => {
             return parse_tester_event(key, tag, fields)
-                .or_else(|| parse_tinykv_event(key, tag, fields));
+                .or_else(|| parse_tinykv_event(key, tag, fields))
+                .or_else(|| ShardEvent::parse(key, tag, fields).map(Line::Shard));
         }
     })
 }

@@ -4,7 +4,7 @@
 use trace::json::Object;
 use trace::{
     Applied, Call, Completion, Disk, Field, Invocation, Line, Members, Response, ResponseFlaw,
-    Saved, Step, StoreLine, Text, Timed, Unserved,
+    Saved, ShardEvent, Step, StoreLine, Text, Timed, Unserved,
 };
 
 const GOLDEN_TRACE: &str = include_str!("golden.jsonl");
@@ -98,6 +98,15 @@ fn parses_tinykv_events() {
         Line::Response(Response { flaw: Some(ResponseFlaw::Second), .. }),
         Line::Unserved(Unserved { store: 1, since: 9, times: 1, error: "NotLeader" }),
     }
+}
+
+#[test]
+fn parses_shard_events() {
+    assert_events! {
+        Line::Shard(ShardEvent::Config { number: 1, owners }) if owners == [100, 101],
+        Line::Shard(ShardEvent::Served { shard: 1, gid: 101, newest: 2, .. }),
+    }
+    assert!(trace::shard_groups(GOLDEN_TRACE.as_bytes()).eq([101]));
 }
 
 #[test]

@@ -1,0 +1,178 @@
+package raftkit
+
+import (
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+)
+
+// The shardkv tests run several Raft groups: the controller and the replica groups. The kit relies
+// only on what the course defines: the tester's server names, the Config type, Query and key2shard.
+
+const (
+	// shardRequestMicros is the cost of a request to the controller or between groups. These bypass
+	// the clients' queue, because the tests allow only a second for a migration.
+	shardRequestMicros = 1_000
+	// shardSaveSpeedup is the factor by which persisting is faster. Twelve servers share one virtual
+	// clock, and the controller's log grows with every poll.
+	shardSaveSpeedup = 4
+	// unknownGroup stands for several groups, or for a server that is not in a replica group.
+	unknownGroup = -1
+)
+
+var (
+	isSharded bool
+	// keyToShard is the student's key2shard, or nil if it was not found.
+	keyToShard func(string) int
+	// groups maps the name of each group's first server to the group's number in the trace.
+	groups = map[any]int{}
+	// configs holds the last traced assignment of shards for each configuration number.
+	configs = map[int][]int{}
+	// newestConfig is the highest configuration number that has left the controller.
+	newestConfig int
+	// controllers counts the groups that are not replica groups. TestRejection, added in 2024, starts
+	// a second controller with its own configurations.
+	controllers int
+
+	replicaName = regexp.MustCompile("^server-([0-9]+)-[0-9]+$")
+)
+
+// InitShards is called at the start of a program that runs the shardkv tests.
+func InitShards(key2shard func(string) int) { isSharded, keyToShard = true, key2shard }
+
+// gidOf returns the ID of the replica group that an endpoint leads to, or unknownGroup.
+func gidOf(l *link) int {
+	if match := replicaName.FindStringSubmatch(fmt.Sprint(l.server)); match != nil {
+		if gid, err := strconv.Atoi(match[1]); err == nil {
+			return gid
+		}
+	}
+	return unknownGroup
+}
+
+// groupOf returns the number of the Raft group with these endpoints, or 0 if the lab has only one
+// group. A replica group's number is its ID. The controller starts first, so its number is 1.
+func groupOf(ends reflect.Value) int {
+	if !isSharded || ends.Len() == 0 || links[ends.Index(0).Interface()] == nil {
+		return 0
+	}
+	first := links[ends.Index(0).Interface()]
+	if groups[first.server] == 0 {
+		group := max(gidOf(first), len(groups)+1)
+		groups[first.server] = group
+		controllers += boolToInt(gidOf(first) == unknownGroup)
+		newLine().addInt("group", group).addBool("sharded", true).write()
+	}
+	return groups[first.server]
+}
+
+// newLine starts a line about the server.
+func (s *Server) newLine() line {
+	if s.group == 0 {
+		return newLine()
+	}
+	return newLine().addInt("group", s.group)
+}
+
+// recordContact records the group that an RPC goes to in each pending client request whose key the
+// RPC contains, and reports whether there is such a request. Matching by key may include another
+// client's RPC, but unlike matching by goroutine, it cannot miss one of the client's own.
+func recordContact(end, args any) (isClient bool) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	if links[end] == nil {
+		return false
+	}
+	gid := gidOf(links[end])
+	visitFields(reflect.ValueOf(args), maxTraceDepth, func(field reflect.Value) {
+		for id, q := range pendingRequests {
+			if field.Kind() != reflect.String || field.String() != q.key {
+				continue
+			}
+			if q.group == 0 {
+				q.group = gid
+			} else if q.group != gid {
+				q.group = unknownGroup
+			}
+			pendingRequests[id], isClient = q, true
+		}
+	})
+	return isClient
+}
+
+// traceServingGroup traces the group that served a finished request, if the request went to only
+// one group. Otherwise a group that does not own the shard may have answered it as a duplicate.
+func (q pendingRequest) traceServingGroup(id int) {
+	if q.group > 0 && q.shard >= 0 {
+		l := newLine().addInt("shard", q.shard).addInt("gid", q.group).addInt("request", id)
+		l.addInt("newest", newestConfig).write()
+	}
+}
+
+// shardOf returns the shard of a key, or -1 if it is unknown. It runs the student's code, so the
+// caller must not hold kitLock.
+func shardOf(key string) int {
+	if keyToShard == nil {
+		return -1
+	}
+	return keyToShard(key)
+}
+
+// recordConfigNumbers updates newestConfig from a reply, because a server can bypass Query. The
+// shards in a reply are ignored, because they are meaningless if the request was rejected.
+func recordConfigNumbers(reply any) {
+	visitFields(reflect.ValueOf(reply), maxTraceDepth, func(field reflect.Value) {
+		number, _ := readConfig(field)
+		newestConfig = max(newestConfig, number)
+	})
+}
+
+// ConfigReturned is called after the controller's Clerk.Query. It traces each configuration once,
+// and again if a later query returns different shards under the same number.
+func ConfigReturned(config any) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	number, owners := readConfig(reflect.Indirect(reflect.ValueOf(config)))
+	if number > 0 && controllers <= 1 && !slices.Equal(configs[number], owners) {
+		configs[number], newestConfig = owners, max(newestConfig, number)
+		newLine().addInt("config", number).addInts("owners", owners).write()
+	}
+}
+
+// readConfig returns the number of a Config and the owner of each shard, or 0 for any other value.
+func readConfig(v reflect.Value) (number int, owners []int) {
+	if v.Kind() != reflect.Struct || v.Type().Name() != "Config" {
+		return 0, nil
+	}
+	num, shards := v.FieldByName("Num"), v.FieldByName("Shards")
+	isList := shards.Kind() == reflect.Array || shards.Kind() == reflect.Slice
+	if !num.CanInt() || !isList || !isInteger(shards.Type().Elem().Kind()) {
+		return 0, nil
+	}
+	for i := range shards.Len() {
+		owners = append(owners, reflectValueToInt(shards.Index(i)))
+	}
+	return int(num.Int()), owners
+}
+
+// visitFields calls visit for v and the values in it, down to depth levels. It skips maps and lists
+// of plain values, which hold the data of a migrating shard.
+func visitFields(v reflect.Value, depth int, visit func(reflect.Value)) {
+	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	visit(v)
+	switch {
+	case depth == 0:
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			visitFields(v.Field(i), depth-1, visit)
+		}
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct:
+		for i := range v.Len() {
+			visitFields(v.Index(i), depth-1, visit)
+		}
+	}
+}
