@@ -36,6 +36,8 @@ pub(super) struct Violation {
 #[derive(Debug, Default)]
 pub(super) struct Cluster {
     pub(super) size: usize,
+    /// The number of this group, if the lab is `shardkv`.
+    pub(super) shard_group: Option<u32>,
     rules: Group,
     /// Number of findings from the state checker (`rules`) that have already been processed.
     processed: usize,
@@ -57,7 +59,7 @@ pub(super) struct Cluster {
     has_commits: bool,
     /// Whether the implementation has a commit index field. If not, raftkit reports the index
     /// delivered to the service, which advances one entry at a time and is not set directly.
-    has_commit_field: bool,
+    pub(super) has_commit_field: bool,
     /// Whether a follower's log was seen to change outside a request handler, which means that
     /// state lines lag behind the actual state.
     has_late_logs: bool,

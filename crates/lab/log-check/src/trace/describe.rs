@@ -65,6 +65,7 @@ impl Event {
                 is_first,
             } => violation.event_title(is_first),
             Self::Client(ref exchange) => return exchange.title(id),
+            Self::Shard(step) => return step.title(id),
         };
         message.with("server", server_name(id))
     }

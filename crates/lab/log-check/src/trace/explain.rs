@@ -107,9 +107,11 @@ impl Cluster {
         };
         let mut states = self.servers.iter().filter_map(|it| it.state.as_ref());
         let is_tinykv = states.any(|now| now.members.is_some());
-        let kind = match is_tinykv || matches!(violation.anomaly, Anomaly::Store(_)) {
-            true => ViolationKind::Peers(violation.anomaly, servers),
-            false => ViolationKind::Servers(violation.anomaly, servers),
+        let is_peers = is_tinykv || matches!(violation.anomaly, Anomaly::Store(_));
+        let kind = match self.shard_group {
+            Some(group) => ViolationKind::Group(violation.anomaly, servers, group),
+            None if is_peers => ViolationKind::Peers(violation.anomaly, servers),
+            None => ViolationKind::Servers(violation.anomaly, servers),
         };
         TraceViolation::new(violation.anomaly.invariant(), kind, moments, blamed, call)
     }

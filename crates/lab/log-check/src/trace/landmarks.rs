@@ -5,7 +5,8 @@ use trace::Code;
 
 use crate::finding::Anomaly;
 
-use super::outcome::{Stall, StallKind, TraceViolation};
+use super::outcome::{Stall, StallKind, TraceViolation, ViolationKind};
+use super::shards::ShardViolation;
 use super::sources::{self, SourceFiles};
 
 /// Number of lines, up to a crash, that are searched for a use of the applied index.
@@ -184,6 +185,7 @@ const COMMIT: &[&str] = &[
     "func step(",
 ];
 const APPLY: &[&str] = &["func handleraftready(", "applych <-", "func make("];
+const REBALANCE: &[&str] = &["func balance (", "range .groups", "func ) join("];
 const SERVICE: &[&str] = &[
     "func handleraftready(",
     "range applych",
@@ -195,8 +197,12 @@ impl TraceViolation {
     /// Returns the code to read first if the trace shows no responsible line.
     #[must_use]
     pub fn find_hint(&self, files: &SourceFiles) -> Option<Code> {
-        let is_client = self.is_client_visible();
-        find_line(files, if is_client { SERVICE } else { APPLY })
+        let patterns = match self.kind {
+            ViolationKind::Shard(ShardViolation::ConfigsDiffer { .. }) => REBALANCE,
+            ViolationKind::Answer(_) | ViolationKind::Shard(_) => SERVICE,
+            _ => APPLY,
+        };
+        find_line(files, patterns)
     }
 }
 

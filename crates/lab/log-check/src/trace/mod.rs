@@ -22,6 +22,7 @@ mod requests;
 mod rollback;
 mod root_cause;
 mod server;
+mod shards;
 mod sources;
 mod standstill;
 mod steps;
@@ -31,11 +32,12 @@ pub mod why;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trace::{Line, Timed, store_of};
+use trace::{Line, ShardEvent, Timed, store_of};
 
 use self::cluster::Cluster;
 use self::outages::Outages;
 use self::requests::Requests;
+use self::shards::Shards;
 use self::stores::Stores;
 
 // Trace types that appear in verdicts and evidence.
@@ -47,6 +49,7 @@ pub use self::evidence::{
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::landmarks::find_line;
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
+pub use self::shards::group_name;
 pub use self::sources::{SourceFiles, call_stack, complete_location, locate_sender};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
@@ -62,6 +65,7 @@ pub struct TraceChecker {
     groups: BTreeMap<u32, Cluster>,
     /// The client history of the current test.
     requests: Requests,
+    shards: Shards,
     /// TinyKV stores with a blocked worker.
     waiting: BTreeMap<u32, Stall>,
     /// TinyKV regions in which client requests keep failing.
@@ -108,8 +112,17 @@ impl TraceChecker {
         if timed.group == 0 {
             self.requests.record(timed.us, &timed.line);
         }
+        self.shards.record(timed.us, &timed.line);
         match &timed.line {
-            Line::Invocation(_) | Line::Completion(_) => {}
+            Line::Invocation(_)
+            | Line::Completion(_)
+            | Line::Shard(ShardEvent::Config { .. } | ShardEvent::Served { .. }) => {}
+            // All groups run the same Raft on the same network.
+            _ if self.shards.has_groups && timed.group == 0 => {
+                for group in self.groups.values_mut() {
+                    group.handle_event(timed, line);
+                }
+            }
             Line::WaitingWorker(worker) => {
                 let stall = Stall::from_blocked_worker(timed.us, worker);
                 self.waiting.insert(store_of(worker.store), stall);
@@ -148,7 +161,13 @@ impl TraceChecker {
         if !self.groups.contains_key(&number) && self.groups.len() < MAX_GROUPS {
             let other = self.groups.values().next();
             let cut = other.map(|other| other.cut.clone()).unwrap_or_default();
-            self.groups.insert(number, Cluster::new(cut));
+            let mut group = Cluster::new(cut);
+            if self.shards.has_groups {
+                // The kit reports its fields only once, for the first server.
+                group.has_commit_field = other.is_none_or(|other| other.has_commit_field);
+                group.shard_group = Some(number);
+            }
+            self.groups.insert(number, group);
         }
         let Some(group) = self.groups.get_mut(&number) else {
             self.is_partial = true;
@@ -180,6 +199,7 @@ impl TraceChecker {
             self.violation = self.first_violation();
             self.groups.clear();
             self.stores = Stores::default();
+            self.shards = Shards::default();
             self.waiting.clear();
             self.ambiguous.clear();
             self.outages = Outages::default();
@@ -197,18 +217,25 @@ impl TraceChecker {
     #[must_use]
     pub fn has_violation(&self) -> bool {
         let mut groups = self.groups.values();
-        self.violation.is_some() || groups.any(|group| group.root_violation().is_some())
+        self.violation.is_some()
+            || self.shards.violation.is_some()
+            || groups.any(|group| group.root_violation().is_some())
     }
 
     fn first_violation(&self) -> Option<TraceViolation> {
         self.violation.clone().or_else(|| {
             let groups = self.groups.values();
             let broken = groups.filter_map(|group| Some(group.explain(group.root_violation()?)));
+            let broken = broken.chain(self.shards.violation.clone());
             broken.min_by_key(|broken| (broken.is_often_harmless(), broken.end_us()))
         })
     }
 
     fn current_stall(&self) -> Option<Stall> {
+        // The `shardkv` tests stop whole groups on purpose, so an idle group explains nothing.
+        if self.shards.has_groups {
+            return None;
+        }
         let waiting = self.waiting.values().min_by_key(|stall| stall.since_us);
         let groups = || self.groups.values().find_map(Cluster::find_stall);
         let outage = || self.outages.find_stall(&self.groups);

@@ -5,13 +5,14 @@ use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
-use crate::describe::tinykv_advice;
+use crate::describe::{message, tinykv_advice};
 use crate::finding::Anomaly;
 
 use super::answers::{Exchange, InvalidResponse};
 use super::lagging::Lagging;
 use super::landmarks;
 use super::outages::Outage;
+use super::shards::{ShardStep, ShardViolation, group_name};
 use super::sources::{self, SourceFiles};
 use super::stores::StoreViolation;
 
@@ -39,7 +40,7 @@ pub struct TraceViolation {
     /// Never empty.
     pub moments: Vec<Moment>,
     #[serde(rename = "what")]
-    kind: ViolationKind,
+    pub(super) kind: ViolationKind,
     /// The index in `moments` of the event that most likely caused the violation.
     blamed: Option<u32>,
     /// The RPC method of the blamed request, or empty if no request is blamed.
@@ -55,6 +56,9 @@ pub(super) enum ViolationKind {
     Answer(InvalidResponse),
     /// A violation by one or two TinyKV peers.
     Peers(Anomaly, (u32, u32)),
+    /// A violation by one or two servers of this Raft group in `shardkv`.
+    Group(Anomaly, (u32, u32), u32),
+    Shard(ShardViolation),
 }
 
 impl TraceViolation {
@@ -89,10 +93,11 @@ impl TraceViolation {
     #[must_use]
     pub fn title(&self) -> Message {
         let (anomaly, servers) = match &self.kind {
-            ViolationKind::Servers(anomaly, servers) | ViolationKind::Peers(anomaly, servers) => {
-                (*anomaly, servers)
-            }
+            ViolationKind::Servers(anomaly, servers)
+            | ViolationKind::Peers(anomaly, servers)
+            | ViolationKind::Group(anomaly, servers, _) => (*anomaly, servers),
             ViolationKind::Answer(response) => return response.title(),
+            ViolationKind::Shard(violation) => return violation.title(),
         };
         let mut title = anomaly.title(|id| server_name(u32::try_from(id).unwrap_or(u32::MAX)));
         match anomaly {
@@ -106,9 +111,23 @@ impl TraceViolation {
             }
             _ => {}
         }
-        title
+        let title = title
             .with("server", server_name(servers.0))
-            .with("other", server_name(servers.1))
+            .with("other", server_name(servers.1));
+        match self.group() {
+            Some(group) => message!("rule-in-group", group = group_name(group), title),
+            None => title,
+        }
+    }
+
+    /// The Raft group that caused the violation, if the lab is `shardkv` and the group is known.
+    #[must_use]
+    pub const fn group(&self) -> Option<u32> {
+        match self.kind {
+            ViolationKind::Group(.., group) => Some(group),
+            ViolationKind::Shard(violation) => Some(violation.group()),
+            _ => None,
+        }
     }
 
     /// Returns a summary that is the same for every run with this bug.
@@ -138,7 +157,10 @@ impl TraceViolation {
     /// between servers, and 2 for a wrong response to a client.
     #[must_use]
     pub fn distance(&self) -> u8 {
-        self.anomaly().map_or(2, |it| it.is_disagreement().into())
+        match self.anomaly() {
+            Some(anomaly) => anomaly.is_disagreement().into(),
+            None => 1 + u8::from(self.is_client_visible()),
+        }
     }
 
     pub(super) const fn is_client_visible(&self) -> bool {
@@ -152,8 +174,10 @@ impl TraceViolation {
 
     const fn anomaly(&self) -> Option<Anomaly> {
         match self.kind {
-            ViolationKind::Servers(anomaly, _) | ViolationKind::Peers(anomaly, _) => Some(anomaly),
-            ViolationKind::Answer(_) => None,
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => Some(anomaly),
+            ViolationKind::Answer(_) | ViolationKind::Shard(_) => None,
         }
     }
 
@@ -169,8 +193,11 @@ impl TraceViolation {
 
     fn summary_and_advice_keys(&self) -> (&'static str, &'static str) {
         let anomaly = match &self.kind {
-            ViolationKind::Servers(anomaly, _) | ViolationKind::Peers(anomaly, _) => *anomaly,
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => *anomaly,
             ViolationKind::Answer(response) => return response.summary_keys(),
+            ViolationKind::Shard(violation) => return violation.summary_keys(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
         let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
@@ -407,6 +434,7 @@ pub(super) enum Event {
     ResumesAt {
         applied: u64,
     },
+    Shard(ShardStep),
 }
 
 impl Moment {
@@ -414,7 +442,7 @@ impl Moment {
     #[must_use]
     pub const fn store(&self) -> Option<u32> {
         match self.event {
-            Event::Client(_) => None,
+            Event::Client(_) | Event::Shard(_) => None,
             _ => Some(store_of(self.server)),
         }
     }

@@ -57,6 +57,7 @@ impl TraceChecker {
             return;
         };
         let all = groups.flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
+        let all = all.chain(self.shards.violation.clone());
         let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
         later.sort_by_key(TraceViolation::end_us);
         let client = self.requests.check_linearizability();

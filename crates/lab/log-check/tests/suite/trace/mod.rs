@@ -9,6 +9,7 @@ mod regions;
 mod report;
 mod root_cause;
 mod rules;
+mod shards;
 mod standstill;
 mod support;
 mod why;
