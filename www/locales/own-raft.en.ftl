@@ -9,7 +9,7 @@ start-download = Download raftkit.go
 start-run = Run it there
 start-copy = Copy
 start-copied = Copied
-start-run-more = This writes `raft.wasm` and does not modify your code. For the key/value lab, use `./kvraft` instead.
+start-run-more = This writes `raft.wasm` and does not modify your code. For later labs, use `./kvraft`, `./shardctrler` or `./shardkv`.
 start-run-tinykv = TinyKV: `go run raftkit.go .` also writes `store.wasm`, for 2B, 2C and 3B.
 start-run-watch = To rebuild on every save, run `go run raftkit.go -watch ./raft` and open the link that it prints.
 start-bring = Open the file here
@@ -186,6 +186,7 @@ run-back = All tests
 run-label = What went wrong
 run-of = { $test }, schedule { $number }
 run-next = Next failure
+run-one-group = The diagram shows one Raft group at a time. Requests between groups are not shown.
 run-shorter = { $count ->
     [0] Shorter: { $time }, no faults
     [one] Shorter: { $time }, 1 fault

@@ -84,6 +84,8 @@ pub enum Command {
     Select(usize),
     /// Saves `raftkit.go` as a download.
     DownloadKit,
+    /// Shows this Raft group of the open `shardkv` run.
+    ShowGroup(u32),
 }
 
 /// What a *Why?* question is about.

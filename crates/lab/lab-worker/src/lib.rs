@@ -10,6 +10,7 @@
 mod actions;
 mod controller;
 mod frame;
+mod groups;
 mod lesson;
 mod live;
 mod message;

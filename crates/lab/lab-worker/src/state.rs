@@ -15,6 +15,7 @@ use log_check::{
     trace::{Evidence, FieldHistory, TestActions, why::Explanation},
 };
 
+use crate::groups::ShardedRun;
 use crate::lesson::Lesson;
 
 pub(crate) use self::{
@@ -119,6 +120,8 @@ pub(crate) struct ShownRun {
     pub bytes_read: Option<usize>,
     /// The test name and any source code, if the run was loaded from a file.
     pub saved: Option<SavedProgram>,
+    /// The Raft groups, if this is a `shardkv` run.
+    pub sharded: Option<ShardedRun>,
     /// The run reconstructed from a log, if it was loaded from one.
     pub log: Option<Rc<LoggedRun>>,
     /// The user's progress in the lesson, if this is the lesson's run.

@@ -1,6 +1,7 @@
 //! Tests for loading a build, searching it for bugs and showing runs, and for locale completeness.
 
 mod edit_loop;
+mod groups;
 
 use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
 

@@ -18,6 +18,7 @@ use protocol::watched::WatchedMoment;
 use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 
+use crate::groups::ShardedRun;
 use crate::lesson::{self, Lesson};
 use crate::state::{
     Build, Choice, Failure, File, Kit, SavedProgram, Search, ShownRun, State, schedule_id,
@@ -106,7 +107,19 @@ impl ShownRun {
     /// trace, because the user's action has rewritten the trace.
     pub(crate) fn take_over(&mut self) {
         self.is_taken_over = true;
-        (self.why, self.evidence) = (None, Vec::new());
+        self.evidence = Vec::new();
+        self.clear_index();
+    }
+
+    fn show_group(&mut self, group: u32) -> Option<Effect> {
+        let (watch, lines) = self.sharded.as_mut()?.show(group, self.stage_us)?;
+        self.clear_index();
+        Some(Effect::Watch(watch, lines))
+    }
+
+    /// Discards the data that [`Self::index_trace`] derives, and the *Why?* answer.
+    fn clear_index(&mut self) {
+        self.why = None;
         (self.fields, self.actions) = (FieldHistory::default(), TestActions::default());
         (self.stores, self.disks) = (StoreHistory::default(), DiskHistory::default());
         (self.output, self.bytes_read) = (Vec::new(), None);
@@ -324,7 +337,11 @@ impl State {
     pub(crate) fn export_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
         let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
         let mut result = shown.result.as_deref()?.clone();
-        result.lines = trace.to_vec();
+        result.lines = shown
+            .sharded
+            .as_ref()
+            .map_or(trace, |it| &it.trace)
+            .to_vec();
         if shown.is_taken_over {
             // Clear the verdict, because it applies only to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
@@ -347,7 +364,8 @@ impl State {
         let shown = self.shown.as_mut()?;
         shown.is_staged = true;
         shown.cause = result.cause.clone().or(shown.cause.take());
-        let (lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
+        let (mut lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
+        let sharded = ShardedRun::extract(&mut lines, shown.cause.as_ref());
         shown.evidence = extract_evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
         let entry = shown
             .evidence
@@ -374,6 +392,10 @@ impl State {
             schedule: is_interactive.then_some(schedule_id(schedule)),
             ..Watch::default()
         };
+        shown.sharded = sharded.map(|sharded| ShardedRun {
+            watch: watch.clone(),
+            ..sharded
+        });
         Some(Effect::Watch(watch, lines))
     }
 
@@ -431,6 +453,7 @@ impl State {
                 return Some(Effect::Select);
             }
             Command::DownloadKit => return Some(Effect::Task(Task::FetchKit)),
+            Command::ShowGroup(group) => return self.playback_run_mut()?.show_group(group),
             // These commands need the trace, so the controller handles them by calling
             // `answer_question` and `export_run`.
             Command::Why(_) | Command::Save { .. } => {}

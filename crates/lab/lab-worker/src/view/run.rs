@@ -6,7 +6,7 @@ use lab_protocol::{
     Command,
     view::{Button, Card, Output, Panel, Remark, Run, RunKind, Step, Text},
 };
-use log_check::{LoggedMoment, LoggedRun};
+use log_check::{LoggedMoment, LoggedRun, trace::group_name};
 use trace::{Code, MAX_STORES};
 
 use super::{
@@ -15,6 +15,7 @@ use super::{
     story::story_panel, t, tr,
 };
 use crate::{
+    groups::ShardedRun,
     lesson::Lesson,
     state::{Build, ShownRun, State, schedule_id},
     steps,
@@ -85,7 +86,10 @@ fn search_status_texts(build: &Build) -> Vec<Text> {
 }
 
 fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
-    let card = test_card(state, shown, program);
+    let mut card = test_card(state, shown, program);
+    if let Some(sharded) = &shown.sharded {
+        add_group_controls(&mut card, sharded);
+    }
     let selected = card.steps.iter().find(|step| step.is_selected);
     let at = shown.stage_us.or_else(|| selected?.us);
     let is_own = shown.saved.is_none();
@@ -109,6 +113,22 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
     Run {
         search: build.map(search_status_texts).unwrap_or_default(),
         ..base_run_view(RunKind::Test, shown, card, panels)
+    }
+}
+
+/// Names the Raft group that the diagram shows, and adds a button for each of the others.
+fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
+    let name = |group| Text::from(group_name(group));
+    let label = card.label.take().into_iter().chain([name(sharded.shown)]);
+    card.label = label.reduce(|test, group| Arg::join("pair-dot", [test, group]));
+    let others = sharded.groups.iter().filter(|it| **it != sharded.shown);
+    let button = |it: &u32| new_button("own-group", "chevron", name(*it), Command::ShowGroup(*it));
+    card.buttons.extend(others.map(button));
+    card.notes.push(t("run-one-group"));
+    if sharded.shown != sharded.initial {
+        for step in &mut card.steps {
+            step.server = None;
+        }
     }
 }
 

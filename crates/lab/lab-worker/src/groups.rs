@@ -1,0 +1,60 @@
+//! Shows a `shardkv` run one Raft group at a time, so that it looks like any other 6.824 run.
+
+use lab::Cause;
+use lab_protocol::Watch;
+use trace::{CONTROLLER_GROUP, isolate_group, shard_groups};
+use types::time::VirtualTime;
+
+/// Maximum number of groups that the user can choose from. The course's tests start four.
+const MAX_GROUPS: usize = 16;
+
+/// A run with several Raft groups, each with its own servers.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ShardedRun {
+    /// The trace of all groups.
+    pub trace: Vec<u8>,
+    pub groups: Vec<u32>,
+    pub shown: u32,
+    /// The group that is shown first. The steps of the explanation refer to its servers.
+    pub initial: u32,
+    /// The parameters with which the initial group was opened.
+    pub watch: Watch,
+}
+
+impl ShardedRun {
+    /// If `lines` has several groups, replaces it with the lines of the group that `cause` names,
+    /// or else of the first replica group.
+    pub(crate) fn extract(lines: &mut Vec<u8>, cause: Option<&Cause>) -> Option<Self> {
+        let groups: Vec<u32> = shard_groups(lines).take(MAX_GROUPS).collect();
+        let blamed = match cause {
+            Some(Cause::Rule(violation)) => violation.group(),
+            _ => None,
+        };
+        let replicas = groups.iter().filter(|group| **group != CONTROLLER_GROUP);
+        let mut candidates = blamed.iter().chain(replicas).chain(&groups);
+        let initial = *candidates.find(|group| groups.contains(group))?;
+        let isolated = isolate_group(lines, initial);
+        Some(Self {
+            trace: std::mem::replace(lines, isolated),
+            groups,
+            shown: initial,
+            initial,
+            watch: Watch::default(),
+        })
+    }
+
+    /// Switches to `group` at playback time `us`. Returns how to open it, and its trace.
+    pub(crate) fn show(&mut self, group: u32, us: Option<u64>) -> Option<(Watch, Vec<u8>)> {
+        self.shown = *self.groups.iter().find(|known| **known == group)?;
+        let mut watch = self.watch.clone();
+        let now = us.and_then(|us| VirtualTime::try_from(us).ok());
+        (watch.at, watch.server) = (now.unwrap_or(watch.at), None);
+        if group != self.initial {
+            watch.entry = 0;
+            for moment in &mut watch.moments {
+                moment.server = None;
+            }
+        }
+        Some((watch, isolate_group(&self.trace, group)))
+    }
+}
