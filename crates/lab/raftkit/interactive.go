@@ -186,15 +186,16 @@ func (h *interactiveSession) crashServer(id int) {
 		return
 	}
 	s := running[at]
-	h.servers[id].isUp, h.servers[id].disk = false, copyPersister(s.persister)
-	raft, ends := s.api, s.links
-	kitLock.Lock()
-	s.kill()
-	kitLock.Unlock()
-	for _, l := range ends {
+	raft := s.api
+	// Disconnect first, so that the server cannot acknowledge state that the copy lacks.
+	for _, l := range s.links {
 		h.network.Enable(l.name, false)
 	}
 	h.network.DeleteServer(h.servers[id].name)
+	h.servers[id].isUp, h.servers[id].disk = false, copyPersister(s.persister)
+	kitLock.Lock()
+	s.kill()
+	kitLock.Unlock()
 	if impl, ok := raft.(interface{ Kill() }); ok {
 		go impl.Kill()
 	} else {

@@ -189,6 +189,11 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		values = append(values, r.Value)
 	}
 	pending := StoreRequestStarted(call, r.Family, r.Key, values...)
+	if isGenerated && call == "Get" {
+		// The course neither defines nor tests Get for a missing key, so a solution may reject it
+		// or panic. TinyKV's own server reads through Snap.
+		r.Verb, r.Value, r.Limit = "scan", append(bytes.Clone(r.Key), 0), 1
+	}
 	reply := o.cluster.Send(r)
 	switch {
 	case reply.Outcome != Done:
