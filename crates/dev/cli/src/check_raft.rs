@@ -434,8 +434,12 @@ impl CheckRaft {
     }
 }
 
+/// Returns `file:line`, or an empty string if only the function is known.
 fn format_location(code: &Code) -> String {
-    format!("{}:{}", code.file, code.line)
+    match code.line {
+        0 => String::new(),
+        line => format!("{}:{line}", code.file),
+    }
 }
 
 /// Returns the source line to show for a bug, and its label.
@@ -468,7 +472,8 @@ fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> Str
     // Writing to a `String` cannot fail.
     if let Some((code, label)) = locate_bug(bug, program, locale) {
         let line = program.line(&code.file, code.line).unwrap_or_default();
-        let _ = writeln!(text, "  {} {label}: {line}", format_location(&code));
+        let quote = format!("{} {label}: {line}", format_location(&code));
+        let _ = writeln!(text, "  {}", quote.trim());
         if !code.callers.is_empty() {
             let lines = [("lines", code.callers.join(", ").into())];
             let _ = writeln!(text, "  {}", locale.tr("cli-called-from", lines));

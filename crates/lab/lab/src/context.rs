@@ -9,6 +9,8 @@ use crate::{Cause, Crash, Program, Schedule};
 
 /// Maximum number of consequences kept for a bug.
 const MAX_CONSEQUENCES: usize = 6;
+/// Patterns for [`find_line`] that match the function that drives a server, in both courses.
+const ENTRY_POINT: &[&str] = &["func handleraftready(", "func handleready(", "func make("];
 
 /// The details of a failed run, or of all runs of a bug, besides the [`Cause`].
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +71,7 @@ impl FailureContext {
     }
 
     /// Returns a labeled location for a `cause` that has no source line of its own. The last resort
-    /// is the test that `schedule` runs.
+    /// is the test that `schedule` runs, or the server's entry point if that test is generated.
     #[must_use]
     pub fn fallback_location(
         &self,
@@ -80,6 +82,9 @@ impl FailureContext {
         let (key, code) = match &self.fallback {
             _ if cause.code().is_some_and(|code| code.line > 0) => return None,
             Some(Fallback::Hint(code)) => ("location-hint", code.clone()),
+            _ if program.generated_part(schedule.test).is_some() => {
+                ("location-hint", find_line(&program.files, ENTRY_POINT)?)
+            }
             Some(Fallback::Tester(code)) => ("location-tester", code.clone()),
             None => ("location-test", program.locate_test(schedule.test)?),
         };

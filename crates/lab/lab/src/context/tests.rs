@@ -85,6 +85,21 @@ fn student_panic() -> String {
 }
 
 #[test]
+fn generated_failure_points_to_student_code() {
+    let program = Program {
+        tests: vec!["TestGeneratedFaults3A".to_owned()],
+        files: [("raft.go".to_owned(), "\nfunc Make() {\n}\n".to_owned())].into(),
+        can_generate: true,
+        ..Program::default()
+    };
+    let result = run(1, "    generated.go:60: no leader\n--- FAIL: TestByHand\n");
+    let cause = result.cause.expect("run should fail");
+    let found = (result.context).fallback_location(&cause, &program, result.schedule);
+    let (code, _) = found.expect("the failure should have a location");
+    assert_eq!((code.file.as_str(), code.line), ("raft.go", 2));
+}
+
+#[test]
 fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
     let output = fatal("raft.go:6", "assert", "raft.go:2 config.go:2") + "2024/01/01 failed\n";
     for number in [1, 2] {

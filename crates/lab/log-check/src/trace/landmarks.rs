@@ -184,10 +184,16 @@ const COMMIT: &[&str] = &[
     "func start(",
     "func step(",
 ];
-const APPLY: &[&str] = &["func handleraftready(", "applych <-", "func make("];
+const APPLY: &[&str] = &[
+    "func handleraftready(",
+    "func handleready(",
+    "applych <-",
+    "func make(",
+];
 const REBALANCE: &[&str] = &["func balance (", "range .groups", "func ) join("];
 const SERVICE: &[&str] = &[
     "func handleraftready(",
+    "func handleready(",
     "range applych",
     "<- applych",
     "func get(",
