@@ -513,6 +513,7 @@ advice-client-deduplicate = Track each client's latest request so that it is app
 advice-client-match-request = Reply only if the entry applied at the request's index is that request.
 advice-client-return-maybe = After a retry, ErrVersion may mean that the first attempt succeeded, so return ErrMaybe.
 group-controller = Controller
+group-other-controller = Controller { $number }
 group-replicas = Group { $gid }
 rule-in-group = { $group }: { $title }
 rule-configs-differ = Two queries for configuration { $config } disagree about the owner of shard { $shard }

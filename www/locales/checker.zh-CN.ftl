@@ -426,6 +426,7 @@ advice-client-deduplicate = 记住每个客户端最新的请求，也保存在�
 advice-client-match-request = 只有在该索引处应用的条目正是这个请求时，才回复它。
 advice-client-return-maybe = 请求重发之后，ErrVersion 可能意味着第一次已经生效：应返回 ErrMaybe。
 group-controller = 控制器
+group-other-controller = 控制器 { $number }
 group-replicas = 副本组 { $gid }
 rule-in-group = { $group }：{ $title }
 rule-configs-differ = 两次查询配置 { $config }，得到的分片 { $shard } 的归属不同

@@ -29,6 +29,7 @@ var (
 func EndpointCreated(network, end, name any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
+	skipIfSecondCluster(network)
 	if links[name] == nil {
 		links[name] = &link{network: network, name: name}
 	}

@@ -2,6 +2,7 @@ package raftkit
 
 import (
 	"fmt"
+	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -20,6 +21,8 @@ const (
 	shardSaveSpeedup = 4
 	// unknownGroup stands for several groups, or for a server that is not in a replica group.
 	unknownGroup = -1
+	// firstReplicaGroup is the lowest ID that the course gives a replica group.
+	firstReplicaGroup = 100
 )
 
 var (
@@ -35,12 +38,25 @@ var (
 	// controllers counts the groups that are not replica groups. TestRejection, added in 2024, starts
 	// a second controller with its own configurations.
 	controllers int
+	// shardNetwork is the network of the test's cluster, or nil before it has an endpoint.
+	shardNetwork any
 
 	replicaName = regexp.MustCompile("^server-([0-9]+)-[0-9]+$")
 )
 
 // InitShards is called at the start of a program that runs the shardkv tests.
 func InitShards(key2shard func(string) int) { isSharded, keyToShard = true, key2shard }
+
+// skipIfSecondCluster ends the test as skipped if it uses a second network. The groups,
+// configurations and keys of two clusters would be mistaken for each other.
+func skipIfSecondCluster(network any) {
+	if isSharded && shardNetwork != nil && network != shardNetwork {
+		// The playground matches this line, in lab/src/go_output.rs.
+		fmt.Println("--- SKIP: Test creates a second cluster, which the kit cannot check")
+		os.Exit(0)
+	}
+	shardNetwork = network
+}
 
 // gidOf returns the ID of the replica group that an endpoint leads to, or unknownGroup.
 func gidOf(l *link) int {
@@ -53,16 +69,19 @@ func gidOf(l *link) int {
 }
 
 // groupOf returns the number of the Raft group with these endpoints, or 0 if the lab has only one
-// group. A replica group's number is its ID. The controller starts first, so its number is 1.
+// group. A replica group's number is its ID. Controllers are numbered from 1.
 func groupOf(ends reflect.Value) int {
 	if !isSharded || ends.Len() == 0 || links[ends.Index(0).Interface()] == nil {
 		return 0
 	}
 	first := links[ends.Index(0).Interface()]
 	if groups[first.server] == 0 {
-		group := max(gidOf(first), len(groups)+1)
+		group := gidOf(first)
+		if group < firstReplicaGroup {
+			controllers++
+			group = controllers
+		}
 		groups[first.server] = group
-		controllers += boolToInt(gidOf(first) == unknownGroup)
 		newLine().addInt("group", group).addBool("sharded", true).write()
 	}
 	return groups[first.server]

@@ -41,10 +41,12 @@ func TestSecondControllerStopsTracingOfConfigs(t *testing.T) {
 		Num    int
 		Shards [1]int
 	}
-	isSharded = true
+	isSharded, shardNetwork = true, nil
 	defer func() { isSharded = false }()
 	for i, server := range []string{"ctlr-a", "ctlr-b"} {
-		groupOf(reflect.ValueOf([]*int{connectEndpoint(server)}))
+		if group := groupOf(reflect.ValueOf([]*int{connectEndpoint(server)})); group != i+1 {
+			t.Errorf("controller %d has number %d", i+1, group)
+		}
 		ConfigReturned(Config{1, [1]int{100 + i}})
 	}
 	if !reflect.DeepEqual(configs[1], []int{100}) {

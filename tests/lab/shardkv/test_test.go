@@ -79,3 +79,9 @@ func TestForgottenHandover(t *testing.T) {
 	fresh.Get("x")
 	stale.Get("x")
 }
+
+func TestTwoClusters(t *testing.T) {
+	for gid := 100; gid <= 101; gid++ {
+		startCluster().makeClient().controller.Move(key2shard("x"), gid)
+	}
+}

@@ -2,7 +2,7 @@
 
 use lab::Cause;
 use lab_protocol::Watch;
-use trace::{CONTROLLER_GROUP, isolate_group, shard_groups};
+use trace::{FIRST_REPLICA_GROUP, isolate_group, shard_groups};
 use types::time::VirtualTime;
 
 /// Maximum number of groups that the user can choose from. The course's tests start four.
@@ -30,7 +30,7 @@ impl ShardedRun {
             Some(Cause::Rule(violation)) => violation.group(),
             _ => None,
         };
-        let replicas = groups.iter().filter(|group| **group != CONTROLLER_GROUP);
+        let replicas = groups.iter().filter(|group| **group >= FIRST_REPLICA_GROUP);
         let mut candidates = blamed.iter().chain(replicas).chain(&groups);
         let initial = *candidates.find(|group| groups.contains(group))?;
         let isolated = isolate_group(lines, initial);

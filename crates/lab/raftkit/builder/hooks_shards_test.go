@@ -3,6 +3,7 @@ package main
 import (
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -36,5 +37,13 @@ func TestShardedLabTracesGroupsAndOwners(t *testing.T) {
 	}
 	if configs := trace.linesWith("config"); len(configs) != 3 {
 		t.Errorf("configurations: %v", configs)
+	}
+}
+
+func TestSecondShardedClusterSkipsTest(t *testing.T) {
+	file := buildWasmCached(t, filepath.Join(filepath.Dir(serviceDir(t)), "shardkv"))
+	trace := runWasm(t, file, "TestTwoClusters", 1)
+	if !strings.Contains(trace.output, "--- SKIP: Test") || len(trace.linesWith("start")) != 9 {
+		t.Fatal(trace.output)
 	}
 }

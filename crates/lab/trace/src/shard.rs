@@ -5,8 +5,10 @@ use memchr::memmem;
 use crate::json::{Object, Raw};
 use crate::{Line, Timed, lines_inclusive};
 
-/// The group number of the shard controller. The number of a replica group is its ID.
+/// The group number of the first shard controller. Further controllers get the next numbers.
 pub const CONTROLLER_GROUP: u32 = 1;
+/// The lowest number of a replica group. The number of a replica group is its ID.
+pub const FIRST_REPLICA_GROUP: u32 = 100;
 
 /// An event of `shardctrler` or `shardkv`.
 #[derive(Debug, Clone, PartialEq, Eq)]

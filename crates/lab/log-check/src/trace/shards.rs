@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use i18n::Message;
 use serde::{Deserialize, Serialize};
-use trace::{CONTROLLER_GROUP, Code, Line, ShardEvent};
+use trace::{CONTROLLER_GROUP, Code, FIRST_REPLICA_GROUP, Line, ShardEvent};
 use types::verdict::Invariant;
 
 use crate::describe::message;
@@ -21,7 +21,8 @@ use super::outcome::{Event, Moment, TraceViolation, ViolationKind};
 pub fn group_name(group: u32) -> Message {
     match group {
         CONTROLLER_GROUP => message!("group-controller"),
-        _ => message!("group-replicas", gid = group.to_string()),
+        FIRST_REPLICA_GROUP.. => message!("group-replicas", gid = group.to_string()),
+        _ => message!("group-other-controller", number = group.to_string()),
     }
 }
 
