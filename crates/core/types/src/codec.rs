@@ -1,8 +1,6 @@
 //! The encoding (postcard) and hash function (64-bit XXH3) for all data that is sent, stored,
 //! recorded or compared.
 
-mod decoder;
-
 use postcard::ser_flavors::Flavor;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -150,29 +148,26 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
 ///
 /// Returns `DecodeError` if the input is malformed or has trailing bytes.
 pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, DecodeError> {
-    let (reason, left) = match decoder::take(bytes) {
-        Ok((value, [])) => return Ok(value),
-        Ok((_, rest)) => (None, rest.len()),
-        Err(reason) => (Some(reason), 0),
+    let what = || {
+        std::any::type_name::<T>()
+            .rsplit("::")
+            .next()
+            .unwrap_or("value")
+            .trim_end_matches(['>', ')', ']'])
+            .to_owned()
     };
-    Err(decode_error(std::any::type_name::<T>(), reason, left))
-}
-
-/// Decodes a `T` from the start of `bytes`, and returns it with the remaining bytes. Returns `None`
-/// if the input is malformed or incomplete.
-#[must_use]
-pub fn decode_prefix<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Option<(T, &'a [u8])> {
-    decoder::take(bytes).ok()
-}
-
-/// Describes malformed input, or `left` trailing bytes if there is no `reason`. This function is
-/// not generic, so that all types share its code.
-fn decode_error(type_name: &str, reason: Option<postcard::Error>, left: usize) -> DecodeError {
-    let name = type_name.rsplit("::").next().unwrap_or("value");
-    let what = name.trim_end_matches(['>', ')', ']']).to_owned();
-    match reason.map(|reason| reason.to_string()) {
-        Some(reason) => DecodeError::Malformed { what, reason },
-        None => DecodeError::TrailingBytes { what, left },
+    let (value, rest) =
+        postcard::take_from_bytes(bytes).map_err(|error| DecodeError::Malformed {
+            what: what(),
+            reason: error.to_string(),
+        })?;
+    if rest.is_empty() {
+        Ok(value)
+    } else {
+        Err(DecodeError::TrailingBytes {
+            what: what(),
+            left: rest.len(),
+        })
     }
 }
 

@@ -46,7 +46,7 @@ impl Unpacker {
     /// consumed, so a corrupt payload never completes.
     fn decode_pairs<'a>(&mut self, mut bytes: &'a [u8]) -> &'a [u8] {
         if self.prefix.is_none() {
-            let Some((prefix, rest)) = codec::decode_prefix(bytes) else {
+            let Ok((prefix, rest)) = postcard::take_from_bytes(bytes) else {
                 return bytes;
             };
             self.prefix = Some(prefix);
@@ -56,7 +56,7 @@ impl Unpacker {
             return bytes;
         };
         while *left > 0 {
-            let Some((pair, rest)) = codec::decode_prefix::<RawPair<'_>>(bytes) else {
+            let Ok((pair, rest)) = postcard::take_from_bytes::<RawPair<'_>>(bytes) else {
                 return bytes;
             };
             let (cf, key, value) = pair;
