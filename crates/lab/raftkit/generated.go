@@ -196,6 +196,9 @@ func (s *Server) applyToService(message reflect.Value, isConditional bool) {
 
 // validIndex returns the index of an apply message if its kind is "Command" or "Snapshot".
 func validIndex(message reflect.Value, kind string) (int, bool) {
+	if message.Kind() != reflect.Struct {
+		return 0, false
+	}
 	isValid, index := message.FieldByName(kind+"Valid"), message.FieldByName(kind+"Index")
 	if isValid.Kind() != reflect.Bool || !index.CanInt() {
 		return 0, false

@@ -287,7 +287,14 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	return false
 }
 
-// HandleApplyMsg handles an apply message on behalf of a minimal service.
+// IsSnapshotMsg reports whether an apply message has SnapshotValid set.
+func IsSnapshotMsg(message any) bool {
+	_, isSnapshot := validIndex(reflect.Indirect(reflect.ValueOf(message)), "Snapshot")
+	return isSnapshot
+}
+
+// HandleApplyMsg handles an apply message on behalf of a minimal service. raft is nil until Make
+// has returned.
 func HandleApplyMsg(raft, applyCh, message any) {
 	Applied(applyCh, message)
 	// In the 2021 and 2022 labs, a server installs a snapshot only when the service calls

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -132,5 +133,19 @@ func TestTakeoverStopsTester(t *testing.T) {
 	}
 	if strings.Contains(actual.output, "---") {
 		t.Error(actual.output)
+	}
+}
+
+func TestInteractiveMakeMaySendToApplyChannel(t *testing.T) {
+	root := t.TempDir()
+	copyLab(t, "mutex", root, func(_, text string) string {
+		return strings.Replace(text, "go rf.ticker()", "applyCh <- ApplyMsg{}; go rf.ticker()", 1)
+	})
+	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
+		returnTextUnchanged)
+	file := buildWasmCached(t, filepath.Join(root, "mutex"))
+	trace := runWasm(t, file, interactiveTestPattern, 1, "@100=end")
+	if starts := trace.linesWith("start"); len(starts) != 5 {
+		t.Errorf("started servers: %v", starts)
 	}
 }

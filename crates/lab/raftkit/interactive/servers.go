@@ -33,12 +33,19 @@ func raftkitStartServer(in any, me int, names, servers []any, disk any) any {
 		saved = NEW
 	}
 	applied := make(CHANNEL)
-	raft := Make(ends, me, saved, applied)
+	// Until 2020, the tester reads the channel while Make runs, so Make may send to it.
+	var raft any
+	isMade := make(chan struct{})
 	go func() {
 		for message := range applied {
+			if raftkit.IsSnapshotMsg(message) {
+				<-isMade // the service may have to call CondInstallSnapshot
+			}
 			raftkit.HandleApplyMsg(raft, applied, message)
 		}
 	}()
+	raft = Make(ends, me, saved, applied)
+	close(isMade)
 	server := labrpc.MakeServer()
 	server.AddService(labrpc.MakeService(raft))
 	network.AddServer(servers[me], server)
