@@ -36,6 +36,7 @@ struct Report {
 
 #[derive(Debug, Deserialize)]
 struct ReportedBug {
+    line: String,
     steps: Vec<String>,
 }
 
@@ -109,8 +110,9 @@ async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
     run_parallel(|_| async {
         let dir = tempfile::tempdir()?;
         let program = build_tinykv(dir.path(), ANSWERS_BY_INDEX).await?;
-        let report = run_generated(&program, "2B", 1).await?;
-        let steps = &report.bugs.first().context("no bug was found")?.steps;
+        let report = run_generated(&program, "2B", 4).await?;
+        let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
+        ensure!(line.starts_with("peer.go:"), "{line}");
         ensure!(steps.len() <= 12, "{steps:#?}");
         Ok(())
     })
