@@ -25,6 +25,7 @@ impl FakeConductor {
         config.cluster.settings = settings;
         let mut sim = Simulation::with_setup(config, RULE_REGISTRIES);
         sim.conductor_mut().enable_invariant_checks();
+        sim.conductor_mut().enable_ui_client_history();
         sim.run_ms(0);
         let pace = Pace {
             running: !is_paused,

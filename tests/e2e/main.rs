@@ -38,6 +38,7 @@ mod own_tinykv;
 mod past;
 mod place;
 mod recording;
+mod recovery;
 mod registry;
 mod releases;
 mod reload;

@@ -8,6 +8,7 @@ use protocol::SCENES;
 use serde_json::{Value, json};
 use tests::harness::{Kind, Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{
+    action::Action,
     frame::{Frame, ProcessStatus, StoreFrame},
     raft::Role,
 };
@@ -15,7 +16,8 @@ use types::{
 use crate::{
     own_log::{DROP_LOG, FREE_TEXT_LOG, REPLACED_ENTRY_LOG},
     own_raft::wait_for_text,
-    rows::{press, wait_for_stable_leader},
+    recovery::{crash_all, read_from_replica, write_without_follower},
+    rows::{click_store_menu, press, wait_for_stable_leader},
     scenarios::open_scenario,
 };
 
@@ -476,6 +478,50 @@ async fn split_controls_pass_axe_and_fit_all_windows() -> Result<()> {
         page.find(&by("region").with("start", "m")).await?;
         page.pause().await?;
         audit_page(&page, fixture.kind, "two regions").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = &fixture.page("&theme=light&stores=3").await?;
+        let audit = async |state: &str| {
+            page.pause().await?;
+            audit_page(page, fixture.kind, state).await?;
+            page.play().await
+        };
+        page.wait_for_leader().await?;
+        wait_for_deferred_files(page, "more").await?;
+        let (survivor, others) = write_without_follower(page, "apple").await?;
+        read_from_replica(page, "apple", &format!("stale-{}", survivor.get())).await?;
+        page.find(&by("verdict").with("kind", "attributed")).await?;
+        audit("stale read").await?;
+        page.click(&by("verdict-close")).await?;
+        page.click(&by("check-history")).await?;
+        page.click(&by("verdict-close")).await?;
+
+        let toolbar_top = "return document.querySelector('.toolbar').getBoundingClientRect().top";
+        let top: f64 = page.eval(toolbar_top, &[]).await?;
+        crash_all(page, &others).await?;
+        page.find(&by("banner-recovery")).await?;
+        let moved = page.eval::<f64>(toolbar_top, &[]).await? - top;
+        ensure!(moved.abs() < 1.0, "the toolbar moved by {moved} px");
+        page.act(Action::Heal).await?;
+        click_store_menu(page, others[0], "menu-wipe").await?;
+        page.click(&by("confirm-yes")).await?;
+        click_store_menu(page, others[1], "menu-wipe").await?;
+        wait_for_text(page, "dialog", "lose quorum permanently").await?;
+        audit("quorum warning").await?;
+        page.click(&by("confirm-yes")).await?;
+        wait_for_text(page, "banner-recovery", "cannot recover by itself").await?;
+        audit("outage").await?;
+        page.click(&by("banner-recovery").inside("do-recover"))
+            .await?;
+        page.click(&by("confirm-yes")).await?;
+        wait_for_text(page, "banner-recovery", "put apple = new").await?;
+        audit("recovery report").await?;
+        wait_for_text(page, "report-title", &format!("S1 S2 S3 to {survivor}.")).await
     })
     .await
 }
