@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use cluster::replay::{Replayed, SegmentEnd, replay_nodes};
-use cluster::{Recording, Server};
+use cluster::{ENGINE_VERSION, Recording, Server};
 use mutants::RULE_REGISTRIES;
 
 /// Options of `replay`.
@@ -28,6 +28,13 @@ pub(crate) fn run(options: &Replay) -> Result<()> {
 fn replay_file(options: &Replay) -> Result<Replayed> {
     let file = options.file.display();
     let bytes = std::fs::read(&options.file).with_context(|| format!("cannot read {file}"))?;
+    // Check the version first, because another engine's records may not decode.
+    let engine = Recording::engine_version(&bytes).unwrap_or(ENGINE_VERSION);
+    ensure!(
+        engine == ENGINE_VERSION,
+        "{file} was recorded by engine {engine}, but this is engine {ENGINE_VERSION}; \
+         replay it with that version"
+    );
     let recording = Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))?;
     replay_nodes::<Server>(&recording, &RULE_REGISTRIES)
         .with_context(|| format!("the replay of {file} does not match the recording"))

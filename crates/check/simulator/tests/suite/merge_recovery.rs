@@ -46,7 +46,7 @@ fn recovery_at_every_point_of_a_merge_keeps_all_keys() {
     for delay_ms in (0..240).step_by(12) {
         for (side, extra_ms, isolated_ms) in [(0, 0, 0), (1, 0, 0), (0, 0, 3_000), (1, 500, 3_000)]
         {
-            println!("{delay_ms} ms, side {side}, {extra_ms} ms, {isolated_ms} ms");
+            eprintln!("{delay_ms} ms, side {side}, {extra_ms} ms, {isolated_ms} ms");
             let (mut sim, stores, ids) = two_regions(false);
             start_merge(&mut sim, stores[0], ids);
             sim.run_ms(delay_ms);
