@@ -31,10 +31,11 @@ impl State {
     }
 
     /// The store that the partition tool isolates if the user chooses none, or `None` if every
-    /// store is already isolated.
+    /// running store is already isolated.
     #[must_use]
     pub fn default_isolated_store(&self) -> Option<StoreId> {
-        let can_isolate = |store| self.split_partition_groups(|id| *id == store).is_some();
+        let can_isolate =
+            |store| self.is_up(store) && self.split_partition_groups(|id| *id == store).is_some();
         Some(self.default_target(&can_isolate)).filter(|store| can_isolate(*store))
     }
 
@@ -158,6 +159,15 @@ mod tests {
             dispatch_actions(&mut state, apply),
             [Action::Partition { groups }]
         );
+    }
+
+    #[test]
+    fn partition_tool_does_not_default_to_crashed_store() {
+        let mut frame = fresh_frame();
+        frame.stores[4].life = ProcessStatus::Crashed;
+        let mut state = open_page(frame);
+        state.stage.selected = Some(StoreId::new(5));
+        assert_eq!(state.default_isolated_store(), Some(StoreId::new(1)));
     }
 
     #[test]
