@@ -6,12 +6,13 @@
 
 use serde::Serialize;
 use types::{
-    disk::{RowKey, RowOp},
+    disk::{Row, RowKey, RowOp},
     event::EventId,
     id::RegionId,
     io::Stop,
     raft::{Dialect, Entry, HardState, LogIndex, LogPosition, Message, Term},
     sorted::SortedSet,
+    store::Region,
 };
 
 use crate::{
@@ -402,6 +403,19 @@ impl PeerStorage {
     pub(crate) fn extend_barrier(&mut self, more: Vec<RowOp>) {
         if let Some((_, ops)) = &mut self.pending.barrier {
             ops.extend(more);
+        }
+    }
+
+    /// Removes the key-value pairs in the range of `region` from the staged barrier.
+    pub(crate) fn unstage_pairs(&mut self, region: &Region) {
+        if let Some((_, ops)) = &mut self.pending.barrier {
+            ops.retain(|op| match op {
+                RowOp::Put(Row {
+                    key: RowKey::Data { key, .. },
+                    ..
+                }) => !region.contains(key),
+                _ => true,
+            });
         }
     }
 

@@ -215,6 +215,13 @@ impl Store {
             }
         ) {
             ops.extend(peer.delete_data_ops());
+            // The split that created this peer may still be staged in its parent. Those rows are
+            // written after this deletion, and must not bring the keys back.
+            if let Some(region) = peer.owned_region() {
+                for other in self.peers.values_mut() {
+                    other.storage.unstage_pairs(region);
+                }
+            }
         }
         ops.extend(peer.storage.destroy_ops(tombstone.clone()));
         self.orphan_ops.extend(ops);

@@ -13,7 +13,7 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{R1, TestEnv, config, get, peer, to_bytes, unwrap_raft};
+use crate::harness::{R1, R2, TestEnv, config, get, peer, put, to_bytes, unwrap_raft};
 
 /// How long to wait so that every peer without a leader runs its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
@@ -481,4 +481,43 @@ fn tombstone_needs_matching_peer_and_newer_epoch() {
         let exists = env.node(2).peer(R1).is_some();
         assert_eq!(exists, survives, "{to:?}, conf_ver {conf_ver}");
     }
+}
+
+#[test]
+fn peer_destroyed_before_its_split_is_written_leaves_no_data() {
+    let mut env = TestEnv::new(3);
+    env.write(R1, "a", "1");
+    let leader = env.wait_for_leader_of(R1);
+    let stall = |env: &mut TestEnv, is_leader_stalled: bool| {
+        for n in 1..=3 {
+            env.node(n).disk_stalls = (n == leader) == is_leader_stalled;
+        }
+    };
+    // The put and the split commit together, while the leader's disk is busy with a later entry.
+    stall(&mut env, false);
+    env.submit(leader, put("x", "2"));
+    let command = AdminCommand::Split {
+        key: to_bytes("m"),
+        new_region: R2,
+        new_peers: [21, 22, 23].map(PeerId::new).into(),
+    };
+    let region = R1;
+    env.deliver(leader, Input::Admin(AdminRequest { region, command }));
+    env.settle();
+    stall(&mut env, true);
+    env.submit(leader, put("b", "3"));
+    env.settle();
+    assert_eq!(env.keys_on(leader, R2), ["x"]);
+    let mut message = TestEnv::store_message(leader % 3 + 1, leader, 0, MessageBody::TimeoutNow);
+    let committed = LogPosition::default();
+    (message.region, message.to) = (R2, peer_at(20 + leader, leader));
+    message.epoch.conf_ver = 9;
+    message.body = PeerMessage::Tombstone { committed };
+    env.deliver(leader, Input::Message(message));
+    env.node(leader).disk_stalls = false;
+    env.run_ms(200);
+    assert!(env.node(leader).peer(R2).is_none());
+    let rows = env.node(leader).disk.rows().keys();
+    let data = rows.filter(|key| key.table() == types::disk::Table::Data);
+    assert_eq!(data.count(), 1, "only the parent's key should remain");
 }
