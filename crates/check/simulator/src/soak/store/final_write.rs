@@ -17,11 +17,13 @@ pub(super) type LeaderState = (Term, LogIndex);
 /// after the write requires another write.
 #[derive(Debug, Default)]
 pub(super) struct FinalWrite {
-    /// The IDs of the write attempts made since the current leader was elected.
+    /// The IDs of the write attempts.
     pub(super) tried: BTreeSet<OperationId>,
     done: Option<LeaderState>,
     /// The term of the last known leader.
     leader_term: Option<Term>,
+    /// Whether `tried` has an attempt that an earlier leader may have committed.
+    is_outdated: bool,
 }
 
 impl FinalWrite {
@@ -31,13 +33,15 @@ impl FinalWrite {
         let Some((term, commit)) = leader else {
             return;
         };
-        // After a leader change, the acknowledgment may have come from the old leader.
+        // After a leader change, the acknowledgment may come from the old leader, even much later.
         let is_new = self
             .leader_term
             .replace(term)
             .is_some_and(|before| before < term);
-        if is_new && (is_acked || self.done.is_some()) {
+        self.is_outdated |= is_new && !self.tried.is_empty();
+        if self.is_outdated && (is_acked || self.done.is_some()) {
             self.tried.clear();
+            self.is_outdated = false;
             self.done = None;
         } else if is_acked && self.done.is_none() {
             self.done = Some((term, commit));
@@ -78,6 +82,19 @@ mod tests {
         write.update(leader_state(39, 25), true);
         assert_eq!(write.acked_commit_index(), None);
         assert!(write.tried.is_empty(), "a new write should be required");
+    }
+
+    #[test]
+    fn late_ack_from_old_leader_is_discarded() {
+        let mut write = FinalWrite::default();
+        write.update(leader_state(10, 29), false);
+        write.tried.insert(OperationId::new(1));
+        write.update(leader_state(11, 29), false);
+        write.update(leader_state(11, 29), true);
+        assert_eq!(write.acked_commit_index(), None);
+        write.tried.insert(OperationId::new(2));
+        write.update(leader_state(11, 31), true);
+        assert_eq!(write.acked_commit_index(), Some(LogIndex::new(31)));
     }
 
     #[test]
