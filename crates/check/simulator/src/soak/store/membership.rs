@@ -63,6 +63,7 @@ impl SoakRun {
             all.entry(known.region.id).or_insert(known);
         }
         self.add_wiped_generations(&mut all);
+        self.add_wiped_splits(&mut all);
         // Replicas from before a recovery may have split off regions that no longer count.
         let known: Vec<Region> = all.values().map(|it| it.region.clone()).collect();
         let is_current =
@@ -108,6 +109,23 @@ impl SoakRun {
                     .iter()
                     .filter(|it| self.plan.lost_disks.contains(&it.store));
                 let members = ConfState::from_voters(lost.map(|it| it.id).collect());
+                insert_membership_if_newer(all, region, &members);
+            }
+        }
+    }
+
+    /// Adds the halves of recovered regions that lost all of their disks before the scheduler
+    /// learned of them. They only fill gaps, and never replace a region of their generation.
+    fn add_wiped_splits(&self, all: &mut Memberships) {
+        for region in self.recoveries.regions.iter().rev() {
+            let mut stores = region.peers.iter().map(|it| it.store);
+            let is_lost = stores.all(|store| self.plan.lost_disks.contains(&store));
+            let overlaps = |Membership { region: it, .. }: &Membership| {
+                it.epoch.generation() >= region.epoch.generation()
+                    && (it.contains(&region.start) || region.contains(&it.start))
+            };
+            if is_lost && !all.values().any(overlaps) {
+                let members = ConfState::from_voters(region.peers.iter().map(|it| it.id).collect());
                 insert_membership_if_newer(all, region, &members);
             }
         }

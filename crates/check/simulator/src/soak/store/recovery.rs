@@ -10,7 +10,7 @@ use types::{
     id::{ClientId, StoreId},
     raft::LogIndex,
     recovery::{RecoveredState, RecoveryReport},
-    store::{AdminCommand, ColumnFamily, Command, CommandResult, Request, RequestId},
+    store::{AdminCommand, ColumnFamily, Command, CommandResult, Region, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
     view::FactBody,
 };
@@ -67,6 +67,8 @@ pub(super) struct Recoveries {
     rng: Rng,
     attempts: BTreeMap<RequestId, Attempt>,
     states: Vec<RecoveredState>,
+    /// Every reported version of the recovered regions and their descendants, oldest first.
+    pub(super) regions: Vec<Region>,
     has_split_brain: bool,
     /// Each store's latest output with acknowledgments, and the requests that it acknowledged.
     latest: BTreeMap<StoreId, (EventId, Vec<RequestId>)>,
@@ -110,6 +112,7 @@ impl Recoveries {
             rng,
             attempts: BTreeMap::new(),
             states: Vec::new(),
+            regions: Vec::new(),
             has_split_brain: false,
             latest: BTreeMap::new(),
             unsent: BTreeSet::new(),
@@ -158,6 +161,9 @@ impl Recoveries {
                             .and_modify(|it| it.index = Some(at.index));
                     }
                     FactBody::Recovering(state) => self.states.push((**state).clone()),
+                    FactBody::RegionChanged { region, .. } if region.epoch.generation() > 0 => {
+                        self.regions.push(Region::clone(region));
+                    }
                     _ => {}
                 },
                 _ => {}
