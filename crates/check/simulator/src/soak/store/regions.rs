@@ -217,6 +217,11 @@ impl SoakRun {
         let lost = latest
             .values()
             .filter(|latest| latest.expected_unavailable.is_some());
+        // Replicas from before a recovery are removed peers too, even if their region's ID is gone.
+        peers.retain(|ReportedPeer { shape, .. }| {
+            let replaces = |it: &LatestRegion| it.region.supersedes(shape.epoch, &shape.start);
+            shape.peers.is_empty() || !lost.clone().any(replaces)
+        });
         peers.extend(lost.filter_map(|latest| {
             let peer = latest.region.peers.first()?;
             Some(ReportedPeer {
