@@ -406,7 +406,7 @@ search-choose = choose
 search-paste = Paste an error line to see possible causes.
 search-lookup = Select a course to see matching failures
 # Other words that find a command, by its ID.
-search-synonyms =
+search-synonyms = Synonyms
     .partition = netsplit network split brain cut draw
     .heal = reconnect restore network undo
     .isolate = disconnect unplug partition

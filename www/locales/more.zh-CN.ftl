@@ -396,7 +396,7 @@ search-choose = 选择
 search-paste = 粘贴报错即可查看可能的原因。
 search-lookup = 选择课程以查看匹配的失败
 # Other words that find a command, by its ID.
-search-synonyms =
+search-synonyms = 同义词
     .partition = 网络隔离 脑裂 断网 netsplit network split brain cut draw
     .heal = 重连 修复 reconnect restore network undo
     .isolate = 断开 孤立 disconnect unplug partition
