@@ -72,7 +72,7 @@ impl User {
     }
 
     pub(super) fn take_random_step(&mut self, session: &mut Session) {
-        match self.rng.below(20) {
+        match self.rng.below(23) {
             0 => session.reload(),
             1 | 2 => heal_and_restart_stores(session),
             3 => self.partition_network(session),
@@ -81,6 +81,7 @@ impl User {
             8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
             15 | 16 => self.recover_region(session),
+            17 => self.toggle_pause(session),
             _ => self.click_random_command(session),
         }
     }
@@ -195,6 +196,12 @@ impl User {
                 session.click(commands::CRASH.on(store));
             }
         }
+    }
+
+    /// Pauses or resumes a store. Random clicks would rarely resume a store that they paused.
+    fn toggle_pause(&mut self, session: &mut Session) {
+        let store = self.pick(&session.page.stores());
+        session.click(commands::PAUSE.on(store));
     }
 
     fn partition_network(&mut self, session: &mut Session) {
