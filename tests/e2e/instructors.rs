@@ -255,6 +255,8 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         page.open().await?;
         let leader = page.wait_for_leader().await?.id;
         page.click(&by("share-open")).await?;
+        // The buttons move when the link appears above them.
+        page.find(&by("share-link")).await?;
         page.click(&by("share-scenario")).await?;
         let saved = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
         let goal = format!("goal = \"leads({leader}); down(S1) or down(S2)\"\n# ");
