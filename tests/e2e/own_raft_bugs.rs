@@ -97,7 +97,8 @@ const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
 const DOUBLE_VOTE: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestInitialElection3A",
-    runs: 4,
+    // Only about one schedule in ten has two candidates in a term.
+    runs: 16,
     changes: &[(
         "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
         "canVote := true",
@@ -219,7 +220,8 @@ const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
 const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
     file: SERVICE_FILE,
     test: "TestSnapshot3B",
-    runs: 4,
+    // Only about one schedule in six retries a request across a snapshot.
+    runs: 24,
     changes: &[(
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n",
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n\tkv.state.Done = map[int64]int{}\n",
