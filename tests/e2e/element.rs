@@ -342,7 +342,9 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
             return !!text && [text, text.closest('.em-side')].every((box) =>
                 box.scrollHeight <= box.clientHeight + 1);";
         until("the step is shown unclipped", TIMEOUT * 3, || async {
-            Ok(page.eval::<bool>(fits, &[]).await?.then_some(()))
+            // Firefox returns `null` if the frame navigates while the script runs.
+            let fits: Option<bool> = page.eval(fits, &[]).await?;
+            Ok(fits.filter(|fits| *fits).map(drop))
         })
         .await?;
         page.click(&by("do-partition")).await?;
