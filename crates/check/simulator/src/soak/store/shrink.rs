@@ -205,10 +205,11 @@ impl ClusterSearch {
 
 /// Simplifications to try on a cluster. All but the last produce a configuration that a seed could
 /// also generate.
-const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
+const SIMPLIFICATIONS: [fn(&mut Plan); 22] = [
     |plan| plan.config.host = reliable_host(plan.config.host.seed),
     |plan| plan.core.clear(),
     |plan| plan.clients.scan_permille = 0,
+    |plan| plan.clients.replica_read_permille = 0,
     |plan| plan.clients.batch_permille = 0,
     |plan| plan.clients.family_permille = 0,
     |plan| plan.clients.delete_permille = 0,
@@ -242,6 +243,7 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
             (settings.repair, settings.replicas) = (false, 3);
         });
     },
+    |plan| change_multiraft_settings(plan, |settings| settings.merge_max_bytes = 0),
     |plan| change_multiraft_settings(plan, |settings| settings.max_raft_state_bytes = 0),
     |plan| change_multiraft_settings(plan, |settings| settings.region_max_bytes = 0),
 ];
