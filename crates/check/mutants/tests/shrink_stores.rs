@@ -19,8 +19,10 @@ const MAX_SHRINK_RUNS: u32 = 400;
 /// Maximum number of seeds to try. Some bugs are rarely triggered.
 const MAX_SEEDS_PER_BUG: u64 = 200;
 
-/// The name of each bug, its soak profile, and the first seed to try. These runs have thousands of
-/// events, because a short run leaves little to remove.
+/// Failing runs with fewer events are skipped, because a short run leaves little to remove.
+const MIN_EVENTS: u64 = 2_000;
+
+/// The name of each bug, its soak profile, and the first seed to try.
 const FAILING_RUNS: [(&str, Profile, u64); 9] = [
     ("applies_once_more", Profile::Store, 3),
     ("logs_not_compared", Profile::Store, 2),
@@ -55,9 +57,9 @@ fn invariant_name(line: &str) -> &str {
 }
 
 fn shrink_failure((name, profile, seed): (&'static str, Profile, u64)) -> ShrunkFailure {
-    let mut seeds = seed..seed + MAX_SEEDS_PER_BUG;
-    let small =
-        seeds.find_map(|seed| shrink(seed, profile, Some(injected_bug(name)), MAX_SHRINK_RUNS));
+    let small = (seed..seed + MAX_SEEDS_PER_BUG)
+        .filter_map(|seed| shrink(seed, profile, Some(injected_bug(name)), MAX_SHRINK_RUNS))
+        .find(|small| small.events.0 >= MIN_EVENTS);
     let small = small.unwrap_or_else(|| panic!("{name}: no shrinkable run from seed {seed}"));
     let (before, after) = (&small.before.what, &small.after.what);
     assert_eq!(invariant_name(before), invariant_name(after), "{name}");
