@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
@@ -37,6 +37,12 @@ pub(crate) struct CheckRaft {
     /// Run only generated fault schedules, this many in total.
     #[arg(long, value_name = "RUNS", conflicts_with_all = ["schedules", "schedule"])]
     generated: Option<u32>,
+    /// End the search after this many seconds, and discard the runs in progress.
+    #[arg(long, value_name = "SECONDS", conflicts_with = "schedule")]
+    time_limit: Option<u32>,
+    /// Report generated failures with all their steps, which is faster than shrinking them.
+    #[arg(long)]
+    no_shrink: bool,
     /// Run only tests whose name contains this text, such as 3B.
     #[arg(long, value_name = "TEXT")]
     test: Option<String>,
@@ -174,9 +180,9 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         schedule,
         include_lines: true,
         plan: None,
-        shrink: true,
+        shrink: !options.no_shrink,
     };
-    let result = runner.run(&request);
+    let result = runner.run(&request, None);
     let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
         std::fs::write(trace, &result.lines)
@@ -227,6 +233,8 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
 /// Searches for failures by running the selected tests under many schedules.
 fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let (first, mut program) = open_program(options)?;
+    let limit = options.time_limit.map(|it| Duration::from_secs(it.into()));
+    let deadline = limit.map(|limit| Instant::now() + limit);
     if let Some(filter) = &options.test {
         program.tests.retain(|name| name.contains(filter));
         if program.tests.is_empty() {
@@ -254,6 +262,13 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let bar = indicatif::ProgressBar::new(planned.into());
     let runs = Mutex::new(Vec::new());
     let mut first = Some(first);
+    let worker = Worker {
+        options,
+        program: &program,
+        all_tests: &all_tests,
+        search: &search,
+        deadline,
+    };
     thread::scope(|scope| {
         for _ in 0..jobs {
             let runner = first.take();
@@ -274,9 +289,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
                         hash: format!("{:016x}", result.hash),
                     });
                 };
-                if let Err(error) =
-                    run_worker(options, &program, &all_tests, &search, runner, on_result)
-                {
+                if let Err(error) = worker.run(runner, on_result) {
                     eprintln!("{error:#}");
                 }
             });
@@ -287,7 +300,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let runs = runs.into_inner().unwrap_or_else(PoisonError::into_inner);
     let progress = search.progress();
     print_results(options, &program, progress, runs)?;
-    if progress.runs < progress.planned && progress.bugs.is_empty() {
+    if progress.runs < progress.planned && progress.bugs.is_empty() && !is_expired(deadline) {
         bail!(
             "only {} of {} runs finished",
             progress.runs,
@@ -368,59 +381,67 @@ fn format_table(program: &Program, progress: &Progress, locale: &Locale) -> Stri
     format!("{text}\n{totals}")
 }
 
-/// Runs the schedules that `search` hands out until none remain. `program` contains only the
-/// selected tests, so `all_tests` is needed to look up a test's index in the unfiltered program.
-fn run_worker(
-    options: &CheckRaft,
-    program: &Program,
-    all_tests: &[String],
-    search: &Mutex<Search>,
-    mut runner: Option<Runner>,
-    on_result: impl Fn(&RunResult, u64),
-) -> Result<()> {
-    loop {
-        let Some(schedule) = lock_ignoring_poison(search).next_run() else {
-            return Ok(());
-        };
-        let mut current = match runner.take() {
-            Some(runner) => runner,
-            None => Runner::start(&options.runner, &options.program)?,
-        };
-        let name = &program.tests[usize::from(schedule.test)];
-        let test = all_tests
-            .iter()
-            .position(|other| other == name)
-            .unwrap_or(0);
-        let mut request = lock_ignoring_poison(search).request(schedule, false);
-        request.schedule.test = u16::try_from(test)?;
-        let is_shrinking = request.shrink;
-        let start = Instant::now();
-        let result = match current.run(&request) {
-            Some(result) => {
-                runner = Some(current);
-                RunResult { schedule, ..result }
+/// Runs the schedules of a search, one at a time.
+struct Worker<'a> {
+    options: &'a CheckRaft,
+    /// The program with only the selected tests.
+    program: &'a Program,
+    /// The names of all tests, in the order in which the runner indexes them.
+    all_tests: &'a [String],
+    search: &'a Mutex<Search>,
+    deadline: Option<Instant>,
+}
+
+impl Worker<'_> {
+    /// Runs schedules until none remain or the deadline passes.
+    fn run(&self, mut runner: Option<Runner>, on_result: impl Fn(&RunResult, u64)) -> Result<()> {
+        let Self {
+            options, search, ..
+        } = self;
+        loop {
+            let Some(schedule) = lock_ignoring_poison(search).next_run() else {
+                return Ok(());
+            };
+            let mut current = match runner.take() {
+                Some(runner) => runner,
+                None => Runner::start(&options.runner, &options.program)?,
+            };
+            let name = &self.program.tests[usize::from(schedule.test)];
+            let test = self.all_tests.iter().position(|other| other == name);
+            let mut request = lock_ignoring_poison(search).request(schedule, false);
+            request.schedule.test = u16::try_from(test.unwrap_or(0))?;
+            let is_shrinking = request.shrink;
+            request.shrink &= !options.no_shrink;
+            let start = Instant::now();
+            let result = match current.run(&request, self.deadline) {
+                Some(result) => {
+                    runner = Some(current);
+                    RunResult { schedule, ..result }
+                }
+                None if is_expired(self.deadline) => return Ok(()),
+                None => RunResult::hung(schedule, 0),
+            };
+            let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
+            if !is_shrinking {
+                on_result(&result, elapsed_ms);
             }
-            None => RunResult::hung(schedule, 0),
-        };
-        let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
-        if !is_shrinking {
-            on_result(&result, elapsed_ms);
+            let mut search = lock_ignoring_poison(search);
+            let bugs = &search.progress().bugs;
+            let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
+            let cause = result.cause.as_ref();
+            if let Some(cause) = cause.filter(|it| !is_shrinking && is_new(it)) {
+                let title = options.locale().translate(&cause.title());
+                let line = cause.code().map(format_location).unwrap_or_default();
+                // A search takes minutes, so report new bugs immediately.
+                eprintln!("{name} #{}: {title}  {line}", schedule.number);
+            }
+            search.record(result, elapsed_ms);
         }
-        let mut search = lock_ignoring_poison(search);
-        let bugs = &search.progress().bugs;
-        let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
-        if let Some(cause) = result
-            .cause
-            .as_ref()
-            .filter(|it| !is_shrinking && is_new(it))
-        {
-            let (number, title) = (schedule.number, options.locale().translate(&cause.title()));
-            let line = cause.code().map(format_location).unwrap_or_default();
-            // A search takes minutes, so report new bugs immediately.
-            eprintln!("{name} #{number}: {title}  {line}");
-        }
-        search.record(result, elapsed_ms);
     }
+}
+
+fn is_expired(deadline: Option<Instant>) -> bool {
+    deadline.is_some_and(|deadline| Instant::now() >= deadline)
 }
 
 /// Locks a mutex, ignoring poisoning so that the results of the other threads are kept.

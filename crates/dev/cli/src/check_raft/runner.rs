@@ -3,9 +3,9 @@
 use std::io::{Read, Write};
 use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
-use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
+use std::sync::mpsc::{Receiver, channel};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use lab::{FromRunner, Program, Refusal, RunResult, ToRunner, limit_memory};
@@ -65,15 +65,21 @@ impl Runner {
         })
     }
 
-    /// Runs one test under one schedule. Returns `None` if the process timed out or exited, which
-    /// counts as a hang.
-    pub(super) fn run(&mut self, request: &ToRunner) -> Option<RunResult> {
+    /// Runs one test under one schedule. Returns `None` if the process hung or exited, or if
+    /// `deadline` has passed.
+    pub(super) fn run(
+        &mut self,
+        request: &ToRunner,
+        deadline: Option<Instant>,
+    ) -> Option<RunResult> {
         send_request(&mut self.stdin, &codec::encode(request)).ok()?;
         loop {
-            match self.responses.recv_timeout(RESPONSE_TIMEOUT) {
-                Ok(FromRunner::Done(result)) => return Some(*result),
-                Ok(_) => {}
-                Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return None,
+            let left = deadline.map_or(Some(Duration::MAX), |deadline| {
+                deadline.checked_duration_since(Instant::now())
+            });
+            let response = self.responses.recv_timeout(left?.min(RESPONSE_TIMEOUT));
+            if let FromRunner::Done(result) = response.ok()? {
+                return Some(*result);
             }
         }
     }
