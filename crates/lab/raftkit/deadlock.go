@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"cmp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -25,13 +26,41 @@ type stall struct {
 }
 
 // BeforeLock is called before a goroutine tries to lock a mutex.
-func (m *MutexHook) BeforeLock() { m.stall.lastAttempt = m.stall.duration }
+func (m *MutexHook) BeforeLock() {
+	m.stall.lastAttempt = m.stall.duration
+	if m.IsHeld && goroutineID != nil && m.holder.goroutine == goroutineID() {
+		relocked = cmp.Or(relocked, &relock{mutex: m})
+	}
+}
+
+// A relock is a goroutine's attempt to lock a mutex that it already holds. This is a deadlock
+// unless the goroutine has left the unlocking to another one, which Go allows.
+type relock struct {
+	mutex    *MutexHook
+	duration time.Duration
+}
+
+// relocked is the oldest relock that is still blocked, or nil. It covers any mutex, such as a
+// key/value server's.
+var relocked *relock
+
+func reportDeadlock(h holder, server int) {
+	kitLock.Lock()
+	h.trace(server)
+	debug.SetTraceback("all")
+	panic(deadlockMessage)
+}
 
 // checkDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
 // each step of virtual time, so it needs neither a timer nor the clock.
 func checkDeadlocks(elapsed time.Duration) {
 	if session != nil && !isGenerated || goroutineID == nil {
 		return
+	}
+	if relocked == nil || !relocked.mutex.IsHeld {
+		relocked = nil
+	} else if relocked.duration += elapsed; relocked.duration >= deadlockTimeout {
+		reportDeadlock(relocked.mutex.holder, 0)
 	}
 	for _, s := range running {
 		m := s.main
@@ -42,10 +71,7 @@ func checkDeadlocks(elapsed time.Duration) {
 			m.stall = stall{delivered: s.delivered}
 		} else if m.stall.duration += elapsed; m.stall.duration >= deadlockTimeout {
 			if s.isDeadlocked(goroutineStacks()) {
-				kitLock.Lock()
-				m.holder.trace(s.id)
-				debug.SetTraceback("all")
-				panic(deadlockMessage)
+				reportDeadlock(m.holder, s.id)
 			}
 			m.stall = stall{delivered: s.delivered}
 		}

@@ -68,3 +68,18 @@ func TestDeadlockRequiresBlockedServiceAndRunningServer(t *testing.T) {
 		}
 	}
 }
+
+func TestRelockEndsWhenAnotherGoroutineUnlocks(t *testing.T) {
+	stalledServer(t)
+	running = nil
+	defer func() { relocked = nil }()
+	var mutex MutexHook
+	mutex.Locked()
+	mutex.BeforeLock()
+	checkDeadlocks(deadlockTimeout / 2)
+	if relocked == nil || relocked.duration != deadlockTimeout/2 {
+		t.Fatalf("the relock is not tracked: %v", relocked)
+	}
+	mutex.Locked()
+	checkDeadlocks(deadlockTimeout) // panics if the relock is still considered blocked
+}

@@ -24,9 +24,11 @@ const (
 	lateReplyDelay = 2_000_000
 	// firstFinalCommand is greater than all commands of a plan.
 	firstFinalCommand = 1_000
-	// minPeers is the smallest region that a plan creates. A region with two peers can become
-	// unavailable forever if it removes its leader and loses one message.
-	minPeers = 2
+	// transferLifetime is how long the scheduler resends a leadership transfer. Like TinyKV's real
+	// scheduler, it then gives up, so the leader must abort a failed transfer by itself.
+	transferLifetime = 300 * time.Millisecond
+	// commitKind stands for any message that would advance the receiver's commit index.
+	commitKind = 100
 )
 
 var (
@@ -35,6 +37,10 @@ var (
 	// lostReplyPermille is the fraction of lost replies. The courses' networks never duplicate a
 	// request, but a lost reply makes the sender repeat a request that was already handled.
 	lostReplyPermille int
+	// droppedKind is the type of the TinyKV messages that are all lost, or 0 for none.
+	droppedKind int
+	// isExcused is true if the plan may have done damage that no solution can prevent.
+	isExcused bool
 	// snapshotInterval is the number of entries between the service's snapshots, or 0 for none.
 	snapshotInterval int
 	// shouldStop is the set of TinyKV stores that the plan has stopped.
@@ -60,6 +66,9 @@ func AwaitVerdict(t Test) {
 	if !isGenerated {
 		select {}
 	}
+	if failure != "" && isExcused {
+		t.SkipNow()
+	}
 	if failure != "" {
 		t.Fatal(failure)
 	}
@@ -80,12 +89,14 @@ func executePlanCommand(name, rest string) bool {
 	switch h := activeStoreSession; {
 	case name == "lose-replies":
 		lostReplyPermille = number
+	case name == "drop-kind":
+		droppedKind = number
 	case name == "late-replies":
 		setLateReplies(number > 0)
 	case name == "snapshots":
 		snapshotInterval = number
 	case name == "take-over":
-		isGenerated, lostReplyPermille = false, 0
+		isGenerated, lostReplyPermille, droppedKind = false, 0, 0
 		setLateReplies(false)
 	case name == "finish" && h != nil:
 		endRun(func() string { return h.awaitService(strings.Fields(rest)) })
@@ -111,6 +122,16 @@ func setLateReplies(isOn bool) {
 }
 
 func isReplyLost() bool { return lostReplyPermille > 0 && randomBelow(1_000) < lostReplyPermille }
+
+// isKindDropped reports whether the plan currently drops all messages like m.
+func (m Message) isKindDropped() bool {
+	if droppedKind != commitKind {
+		return droppedKind != 0 && m.Kind == droppedKind
+	}
+	to := replicas[m.To]
+	return (m.Kind == appendKind || m.Kind == heartbeatKind) && to != nil && to.peer != nil &&
+		m.Commit > to.peer.traced.Commit
+}
 
 // poll reports whether isDone returns true before the timeout. It gives up if the user takes over.
 func poll(timeout time.Duration, isDone func() bool) bool {
@@ -225,6 +246,30 @@ func (h *storeSession) stopOrStart(store int) {
 // has. The course's scheduler panics if two changes happen between two heartbeats.
 func (h *storeSession) awaitTurn() bool {
 	return poll(operationTimeout, func() bool { return h.isChangeDone == nil || h.isChangeDone() })
+}
+
+// expireTransfer cancels the region's latest operator soon, unless another one has replaced it.
+func (o *operation) expireTransfer() {
+	time.AfterFunc(transferLifetime, func() {
+		if o.latestOperators[o.region] == o {
+			// The course's scheduler cannot cancel an operator, but this one is already finished.
+			o.cluster.Schedule("remove", o.region, 0, 0)
+		}
+	})
+}
+
+// watchLastRemoval excuses the run if one of two peers is elected while its removal is pending. It
+// may then commit its own removal unnoticed by the other peer, whichever peer proposed the change.
+func watchLastRemoval(removed *replica) {
+	if removed == nil || removed.peer == nil {
+		return
+	}
+	term := removed.peer.traced.Term
+	go poll(time.Hour, func() bool {
+		now := removed.peer
+		isExcused = isExcused || now != nil && now.traced.IsLeader && now.traced.Term > term
+		return removed.isRemoved
+	})
 }
 
 // awaitService waits until each key can be read and written.

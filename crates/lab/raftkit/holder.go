@@ -28,6 +28,9 @@ var lastLockedMutex *MutexHook
 // Locked is called after a mutex is locked.
 func (m *MutexHook) Locked() {
 	m.IsHeld, m.stall = true, stall{}
+	if relocked != nil && relocked.mutex == m {
+		relocked = nil
+	}
 	if goroutineID != nil {
 		m.holder, lastLockedMutex = holder{goroutine: goroutineID()}, m
 	}

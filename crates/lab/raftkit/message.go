@@ -104,7 +104,8 @@ func Deliver(m Message, termOf func(nth int) uint64, send func() error) error {
 			return nil
 		}
 		err := errNoPower
-		isLost := activeStoreSession.consumeDropRequest(sent.call) || m.isResponse() && isReplyLost()
+		isLost := activeStoreSession.consumeDropRequest(sent.call) || m.isKindDropped() ||
+			m.isResponse() && isReplyLost()
 		if hasPower(m.From) && hasPower(m.To) && !isLost {
 			err = send()
 		}

@@ -49,6 +49,8 @@ type storeSession struct {
 	operations   int // the number of operations started
 	// isChangeDone reports whether the latest membership change has taken effect. It may be nil.
 	isChangeDone func() bool
+	// latestOperators holds the latest operation on the scheduler for each region.
+	latestOperators map[uint64]*operation
 	messageControls
 }
 
@@ -78,7 +80,8 @@ func RunStoresInteractive(cluster any) {
 // loss stops.
 func takeOverStores(isAfterTest bool) {
 	h := &storeSession{cluster: WrapCluster(testCluster), isCut: map[[2]int]bool{},
-		messageControls: newMessageControls(), isAfterTest: isAfterTest}
+		messageControls: newMessageControls(), isAfterTest: isAfterTest,
+		latestOperators: map[uint64]*operation{}}
 	for _, link := range cutLinks {
 		h.isCut[link] = true
 	}

@@ -294,7 +294,7 @@ func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 	if region == nil {
 		return StoreReply{Outcome: noLeader}
 	}
-	if isGenerated && verb == "remove" && len(region.Peers) <= minPeers {
+	if isGenerated && verb == "remove" && len(region.Peers) == 1 {
 		return StoreReply{Outcome: Refused, Error: "the region has too few peers"}
 	}
 	peer := region.Peers[store]
@@ -305,6 +305,12 @@ func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 		peer = o.cluster.AllocID()
 	}
 	o.cluster.Schedule(verb, o.region, store, peer)
+	switch o.latestOperators[o.region] = o; {
+	case isGenerated && verb == "transfer":
+		o.expireTransfer()
+	case isGenerated && verb == "remove" && len(region.Peers) == 2:
+		watchLastRemoval(replicas[peer])
+	}
 	hasEffect := func() bool {
 		region, leader, r := o.cluster.RegionByID(o.region), findLeader(o.region), replicas[peer]
 		switch verb {

@@ -31,6 +31,9 @@ pub enum Cause {
     /// The program's output overflowed the buffer.
     #[serde(rename = "OutputFull")]
     OutputLimit,
+    /// A TinyKV peer modifies `storeMeta` without holding its lock. This does no damage in
+    /// WebAssembly, so it never causes another failure.
+    DataRace(Code),
 }
 
 impl Cause {
@@ -55,6 +58,7 @@ impl Cause {
             Self::Hang => "failure-infinite-loop",
             Self::Failed => "failure-test",
             Self::OutputLimit => "failure-output",
+            Self::DataRace(_) => "failure-race",
         };
         Message::new(key)
     }
@@ -122,6 +126,7 @@ impl Cause {
             }
             Self::Flood(call) => Message::new("failure-flood-detail").with("call", call.as_str()),
             Self::OutputLimit => Message::new("failure-output-detail"),
+            Self::DataRace(_) => Message::new("failure-race-detail"),
             Self::Failed => verbatim(""),
         }
     }
@@ -134,7 +139,7 @@ impl Cause {
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
-            Self::Crash(Crash::Fatal(code)) => Some(code),
+            Self::Crash(Crash::Fatal(code)) | Self::DataRace(code) => Some(code),
             Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
             _ => None,
         }
@@ -170,6 +175,7 @@ impl Cause {
             Self::Standstill(_) => 6,
             Self::Failed => 7,
             Self::OutputLimit => 8,
+            Self::DataRace(_) => 9,
         }
     }
 
@@ -239,6 +245,7 @@ mod tests {
             Cause::StackOverflow(Some(code.clone())),
             Cause::Crash(Crash::EpochRejected),
             Cause::Crash(Crash::Fatal(code.clone())),
+            Cause::DataRace(code.clone()),
             Cause::Hang,
             Cause::OutputLimit,
             Cause::Failed,

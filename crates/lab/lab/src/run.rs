@@ -2,7 +2,7 @@
 
 use log_check::trace::{TestActions, TraceChecker, TraceViolation};
 use serde::{Deserialize, Serialize};
-use trace::{Line, Timed};
+use trace::{Code, Line, Timed};
 use types::codec;
 use wasi_host::End;
 
@@ -55,6 +55,8 @@ pub struct Observer<'a> {
     go: GoOutput,
     flood: FloodDetector,
     actions: TestActions,
+    /// The line of the first data race.
+    race: Option<Code>,
     /// When a client last received a response, in virtual milliseconds.
     last_response_ms: Option<u64>,
     hash: u64,
@@ -74,6 +76,7 @@ impl<'a> Observer<'a> {
             go: GoOutput::default(),
             flood: FloodDetector::default(),
             actions: TestActions::default(),
+            race: None,
             last_response_ms: None,
             hash: 0,
             lines: include_lines.then(Vec::new),
@@ -96,8 +99,10 @@ impl<'a> Observer<'a> {
                 self.go.holders.apply(&timed);
                 self.go.ending.apply(&timed);
                 self.actions.record(&timed);
-                if matches!(timed.line, Line::Completion(_)) {
-                    self.last_response_ms = Some(timed.us / 1_000);
+                match &timed.line {
+                    Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
+                    Line::DataRace(causes) => self.race = causes.location(),
+                    _ => {}
                 }
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
@@ -189,7 +194,7 @@ impl<'a> Observer<'a> {
             .flatten();
         // Injected delays can exceed the lab's time limits, which is not a bug.
         let mut all = all.filter(|cause| cause.is_certain() || !has_delays);
-        let cause = all.next();
+        let cause = all.next().or(self.race.map(Cause::DataRace));
         let context = cause.as_ref().map_or(FailureContext::EMPTY, |cause| {
             let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
             let fallback = Fallback::hint(cause, self.program).or(sender);
@@ -315,6 +320,15 @@ mod tests {
         let reason = |end| result_from_output(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
         assert_eq!(reason(End::MemoryLimit), None);
+    }
+
+    #[test]
+    fn data_race_is_reported_only_without_another_failure() {
+        let race = "{\"us\":1,\"race\":1,\"at\":\"raft.go:7\",\"in\":\"split\"}\n";
+        let cause = |rest, code| result_from_output(1, &format!("{race}{rest}"), &End::Exit(code));
+        let alone = cause("--- PASS: TestA\n", 0).cause;
+        assert!(matches!(alone, Some(Cause::DataRace(code)) if code.line == 7));
+        assert_eq!(cause("--- FAIL: TestA\n", 1).cause, Some(Cause::Failed));
     }
 
     #[test]

@@ -10,6 +10,11 @@ import (
 const lockMistakes = `switch os.Getenv("MISTAKE") {
 	case "twice":
 		rf.GetState()
+	case "other":
+		var other sync.Mutex
+		rf.mu.Unlock()
+		other.Lock()
+		other.Lock()
 	case "apply":
 		for i := 1; i <= 2*snapshotInterval; i++ {
 			rf.applyCh <- ApplyMsg{CommandValid: true, Command: i, CommandIndex: i}
@@ -33,7 +38,7 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 		returnTextUnchanged)
 	file := buildWasmCached(t, filepath.Join(root, "mutex"))
 	const message = "panic: test timed out early"
-	for _, mistake := range []string{"twice", "apply"} {
+	for _, mistake := range []string{"twice", "other", "apply"} {
 		trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE="+mistake)
 		holders := trace.linesWith("holds")
 		if !strings.Contains(trace.output, message) || len(holders) != 1 ||

@@ -112,6 +112,7 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 		f.disableLogging()
 	case "kv/raftstore", "kv/raftstore/message":
 		f.hookNewPeer()
+		f.hookStoreMetaWrites()
 		if !h.disabledHooks.callbacks {
 			f.hookCallbacks()
 		}

@@ -43,6 +43,7 @@ func (m *RWMutex) Unlock()       { unlock(&m.hook, &m.mutex) }
 
 func (m *RWMutex) RLock() {
 	if !m.hook.ShouldSkip() {
+		m.hook.BeforeLock()
 		m.mutex.RLock()
 	}
 }

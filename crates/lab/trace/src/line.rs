@@ -191,6 +191,8 @@ pub enum Line<'a> {
     },
     /// The program is about to call `log.Fatal`, `t.Fatal` or `os.Exit` at this location.
     Fatal(Causes<'a>),
+    /// A TinyKV peer modifies `storeMeta` at this location without holding its lock.
+    DataRace(Causes<'a>),
     /// An event of an unknown kind, or one that lacks a required field.
     Unknown,
 }
@@ -205,6 +207,7 @@ impl Line<'_> {
             Self::Undeliverable { .. }
                 | Self::LockHeld { .. }
                 | Self::Fatal(_)
+                | Self::DataRace(_)
                 | Self::StoreStatus { .. }
                 | Self::DiskWrite { .. }
                 | Self::Operation { .. }

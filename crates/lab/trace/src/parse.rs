@@ -173,6 +173,7 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
             error: fields.text("error"),
         }),
         "served" => Line::Served,
+        "race" => Line::DataRace(parse_causes(fields)),
         "shared" => Line::SharedId,
         "store" => Line::StoreStatus {
             store: tag.scalar()?,

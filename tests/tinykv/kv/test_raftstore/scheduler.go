@@ -75,6 +75,9 @@ func (m *MockSchedulerClient) RemovePeer(region uint64, peer *metapb.Peer) {
 // changeMembers proposes to replace the peer on store with peers. An empty list removes the peer.
 func (m *MockSchedulerClient) changeMembers(id, store uint64, peers ...*metapb.Peer) {
 	old, _, _ := m.GetRegionByID(context.TODO(), id)
+	if len(peers) == 0 && old.PeerOn(store) == nil {
+		return
+	}
 	region, epoch := *old, *old.RegionEpoch
 	epoch.ConfVer++
 	region.Peers, region.RegionEpoch = peers, &epoch

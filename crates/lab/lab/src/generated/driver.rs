@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trace::{Line, Timed, store_of};
+use trace::{Line, Saved, Timed, store_of};
 use types::{
     action::Action,
     id::{RegionId, StoreId},
@@ -11,7 +11,7 @@ use types::{
 };
 use wasi_host::Settings;
 
-use super::plan::{BASE_LATENCY_MS, KEYS, LEADER, SNAPSHOT_INTERVAL};
+use super::plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, SNAPSHOT_INTERVAL};
 use super::{Part, Plan, Story};
 use crate::{Machine, Order, SLICE_US, schedule::generated_settings};
 
@@ -22,10 +22,11 @@ const MIN_PAUSE_US: u32 = 1_000;
 /// A story dates each step this much later than it was sent, so that seeking shows its effect.
 const EFFECT_US: u64 = 200;
 /// The planner's settings that only a generated run supports, and the kit's commands for them.
-const PLAN_COMMANDS: [(&str, &str); 3] = [
+const PLAN_COMMANDS: [(&str, &str); 4] = [
     ("duplicate_permille", "lose-replies"),
     ("reorder_permille", "late-replies"),
     (SNAPSHOT_INTERVAL, "snapshots"),
+    (DROPPED_KIND, "drop-kind"),
 ];
 
 /// Sends the steps of a plan when they are due, and records what they did as a [`Story`].
@@ -42,6 +43,8 @@ pub(crate) struct Driver {
     leaders: BTreeMap<(u32, u32), u64>,
     /// The Raft groups in order of creation.
     groups: Vec<u32>,
+    /// The newest configuration version of each region, and the stores of its peers.
+    members: BTreeMap<RegionId, (u64, Vec<u64>)>,
     /// The crashed servers, in the order in which they crashed.
     down: Vec<StoreId>,
     is_cut: bool,
@@ -60,6 +63,7 @@ impl Driver {
             last_us: None,
             leaders: BTreeMap::new(),
             groups: Vec::new(),
+            members: BTreeMap::new(),
             down: Vec::new(),
             is_cut: false,
         }
@@ -93,6 +97,14 @@ impl Driver {
             }
             Line::State(state) => drop(self.leaders.remove(&(group, state.server))),
             Line::Crash { server, .. } => drop(self.leaders.remove(&(group, *server))),
+            Line::Store(line) => {
+                if let Saved::Region { conf, stores, .. } = &line.saved {
+                    let known = self.members.entry(RegionId::new(group.into())).or_default();
+                    if let Some(stores) = stores.as_ref().filter(|_| *conf > known.0) {
+                        *known = (*conf, stores.clone());
+                    }
+                }
+            }
             _ => {}
         }
     }
@@ -163,6 +175,14 @@ impl Driver {
         Some(RegionId::new((*group).into()))
     }
 
+    /// The planned server if it has a peer of `region`, or else the next one that does. With
+    /// `has_peer` unset, it looks for a server without a peer instead.
+    fn nearest(&self, planned: StoreId, region: RegionId, has_peer: bool) -> Option<StoreId> {
+        let (planned, (_, stores)) = (self.server(planned)?, self.members.get(&region)?);
+        let servers = self.servers().filter(|it| stores.contains(&it.get()) == has_peer);
+        servers.min_by_key(|it| (*it < planned, *it))
+    }
+
     /// Replaces the placeholders in a step. Returns `None` if the step would have no effect.
     fn resolve(&mut self, mut action: Action) -> Option<Action> {
         match &mut action {
@@ -198,12 +218,16 @@ impl Driver {
             }
             Action::Submit { via, .. } => *via = via.and_then(|_| self.stale_leader()),
             Action::Admin { request, .. } => request.region = self.region(request.region)?,
-            Action::Operator {
-                request:
-                    OperatorRequest::AddPeer { region, store }
-                    | OperatorRequest::RemovePeer { region, store }
-                    | OperatorRequest::TransferLeader { region, to: store },
-            } => (*region, *store) = (self.region(*region)?, self.server(*store)?),
+            Action::Operator { request } => {
+                let has_peer = !matches!(request, OperatorRequest::AddPeer { .. });
+                if let OperatorRequest::AddPeer { region, store }
+                | OperatorRequest::RemovePeer { region, store }
+                | OperatorRequest::TransferLeader { region, to: store } = request
+                {
+                    *region = self.region(*region)?;
+                    *store = self.nearest(*store, *region, has_peer)?;
+                }
+            }
             _ => {}
         }
         Some(action)
@@ -232,7 +256,7 @@ impl Driver {
             _ => "log".to_owned(),
         };
         lines.push(format!(
-            "unreliable 0\nlose-replies 0\nlate-replies 0\ndelay {delay}\nfinish {goal}"
+            "unreliable 0\nlose-replies 0\nlate-replies 0\ndrop-kind 0\ndelay {delay}\nfinish {goal}"
         ));
         lines.join("\n")
     }

@@ -25,6 +25,18 @@ pub(super) const LEADER: StoreId = StoreId::ZERO;
 pub(super) const KEYS: [&str; 4] = ["a", "b", "c", "d"];
 /// The setting for the number of entries between the snapshots of a 6.824 service.
 pub(super) const SNAPSHOT_INTERVAL: &str = "snapshot_interval";
+/// The setting that drops all TinyKV messages of one of the [`MESSAGE_KINDS`], or none if it is 0.
+pub(super) const DROPPED_KIND: &str = "dropped_kind";
+/// TinyKV's number and name for each type of message that a plan can drop.
+pub(super) const MESSAGE_KINDS: [(u64, &str); 4] = [
+    (3, "MsgAppend"),
+    (4, "MsgAppendResponse"),
+    (7, "MsgSnapshot"),
+    (TIMEOUT_NOW, "MsgTimeoutNow"),
+];
+const TIMEOUT_NOW: u64 = 12;
+/// As a [`DROPPED_KIND`], any message that would advance the receiver's commit index.
+pub(super) const COMMITS: u64 = 100;
 /// The maximum message delay outside latency faults.
 pub(super) const BASE_LATENCY_MS: u64 = 2;
 
@@ -53,12 +65,13 @@ impl Plan {
     pub(crate) fn generate(part: Part, number: u32) -> Self {
         let mut rng = Rng::new(&("generated", part, number));
         let servers = match part {
-            Part::TinykvRegions => rng.between(3, 5),
+            Part::TinykvRegions if rng.chance(200) => 4,
             _ if rng.chance(300) => 5,
             _ => 3,
         };
         let mut script = random_faults(part, servers, &mut rng);
-        script.extend(random_requests(part, servers, &mut rng));
+        script.extend(random_requests(part, &mut rng));
+        script.extend(random_operations(part, servers, &mut rng));
         let (steps, _) = list_steps(&script, &[], VirtualTime::new(END_MS * US_PER_MS));
         let run = Reproduction {
             seed: number.into(),
@@ -131,7 +144,11 @@ fn random_faults(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, S
     };
     let timing = FaultTiming {
         start_ms: START_MS,
-        interval_ms: (100, 1_200),
+        // Region operations take several rounds, so half of their plans have few other faults.
+        interval_ms: match part == Part::TinykvRegions && rng.chance(500) {
+            true => (1_500, 4_000),
+            false => (100, 1_200),
+        },
         duration_ms: (100, 2_500),
         // The limits of the delay profiles in `schedule.rs`.
         extra_latency_ms: if part.is_tinykv() { 10 } else { 98 },
@@ -154,33 +171,33 @@ fn random_faults(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, S
     script
 }
 
-/// Plans the requests of clients and of TinyKV's scheduler. Many follow the previous request within
-/// milliseconds, so that they are proposed before it is applied.
-fn random_requests(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
+/// Plans the requests of clients. Many follow the previous request within milliseconds, so that
+/// they are proposed before it is applied.
+fn random_requests(part: Part, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
     let mut script = Vec::new();
     if part == Part::Snapshots {
-        let (name, value) = (SNAPSHOT_INTERVAL.to_owned(), rng.between(2, 5));
-        script.push((VirtualTime::ZERO, Action::Set { name, value }.into()));
+        script.push(at(0, set(SNAPSHOT_INTERVAL, rng.between(2, 5))));
     }
-    let mut removed = Vec::new();
     let mut ms = START_MS;
     while part != Part::Election && ms < END_MS {
-        let value = (script.len() + 1).to_string();
-        let action = match part {
-            Part::TinykvSnapshots if rng.chance(250) => compaction(RegionId::new(0)),
-            Part::TinykvRegions if rng.chance(400) => random_operation(servers, &mut removed, rng),
-            _ => Action::Submit {
-                command: random_command(part, value, rng),
-                via: rng.chance(300).then_some(LEADER),
-            },
-        };
-        script.push((VirtualTime::new(ms * US_PER_MS), action.into()));
+        let command = random_command(part, (script.len() + 1).to_string(), rng);
+        let via = rng.chance(300).then_some(LEADER);
+        script.push(at(ms, Action::Submit { command, via }));
         ms += match rng.chance(400) {
             true => rng.between(1, 20),
             false => rng.between(50, 500),
         };
     }
     script
+}
+
+fn at(ms: u64, action: Action) -> (VirtualTime, ScriptStep) {
+    (VirtualTime::new(ms * US_PER_MS), action.into())
+}
+
+fn set(name: &str, value: u64) -> Action {
+    let name = name.to_owned();
+    Action::Set { name, value }
 }
 
 /// A 6.824 command is represented as a put without a value, as in manual control.
@@ -195,32 +212,55 @@ fn random_command(part: Part, value: String, rng: &mut Rng) -> Command {
     }
 }
 
-const fn compaction(region: RegionId) -> Action {
-    let (store, command) = (LEADER, AdminCommand::CompactLog { keep: 0 });
-    let request = AdminRequest { region, command };
-    Action::Admin { store, request }
+/// Plans TinyKV's region operations. Bugs hide in the moment while an operation is in progress, so
+/// an operation may be repeated, lose one type of message, or race with a burst of requests.
+fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
+    let mut script = Vec::new();
+    let mut ms = START_MS + rng.below(500);
+    while matches!(part, Part::TinykvSnapshots | Part::TinykvRegions) && ms < END_MS {
+        let (action, critical_kind) = random_operation(part, servers, rng);
+        let next_ms = ms + rng.between(300, 1_200);
+        if rng.chance(400) {
+            let (any_kind, _) = MESSAGE_KINDS[rng.index(MESSAGE_KINDS.len())];
+            let kind = critical_kind.filter(|_| rng.chance(600));
+            script.push(at(ms - 1, set(DROPPED_KIND, kind.unwrap_or(any_kind))));
+            script.push(at((next_ms - 2).min(END_MS), set(DROPPED_KIND, 0)));
+        }
+        let copies = 1 + u64::from(rng.chance(250));
+        script.extend((0..copies).map(|nth| at(ms + 2 * nth, action.clone())));
+        // The scheduler sends an operator with its next heartbeat response, within 100 ms.
+        for nth in 0..u64::from(rng.chance(400)) * 8 {
+            let command = random_command(part, format!("{ms}.{nth}"), rng);
+            script.push(at(ms + 3 + 15 * nth, Action::Submit { command, via: None }));
+        }
+        ms = next_ms;
+    }
+    script
 }
 
-/// Picks a region operation. `removed` lists the peers that earlier steps have removed, which are
-/// the only ones that can be added.
-fn random_operation(servers: u64, removed: &mut Vec<(RegionId, StoreId)>, rng: &mut Rng) -> Action {
-    let region = RegionId::new(if rng.chance(600) { 0 } else { rng.below(3) });
+/// Picks a region operation, and the [`DROPPED_KIND`] that is most likely to break it.
+fn random_operation(part: Part, servers: u64, rng: &mut Rng) -> (Action, Option<u64>) {
+    let region = RegionId::new(if rng.chance(700) { 0 } else { rng.below(3) });
     let store = StoreId::new(rng.between(1, servers));
-    let request = match rng.below(10) {
-        0..2 => return compaction(region),
-        2..4 => OperatorRequest::Split {
-            region,
-            key: Some(KEYS[1 + rng.index(KEYS.len() - 1)].into()),
-        },
-        4..6 => OperatorRequest::TransferLeader { region, to: store },
-        _ if !removed.is_empty() && rng.chance(600) => {
-            let (region, store) = removed.remove(0);
-            OperatorRequest::AddPeer { region, store }
+    let (request, critical_kind) = match rng.below(11) {
+        choice if choice < 2 || part != Part::TinykvRegions => {
+            let (store, command) = (LEADER, AdminCommand::CompactLog { keep: 0 });
+            let request = AdminRequest { region, command };
+            return (Action::Admin { store, request }, None);
         }
+        2..4 => {
+            let key = Some(KEYS[1 + rng.index(KEYS.len() - 1)].into());
+            (OperatorRequest::Split { region, key }, Some(COMMITS))
+        }
+        4..6 => {
+            let request = OperatorRequest::TransferLeader { region, to: store };
+            (request, Some(TIMEOUT_NOW))
+        }
+        6..8 => (OperatorRequest::AddPeer { region, store }, None),
         _ => {
-            removed.push((region, store));
-            OperatorRequest::RemovePeer { region, store }
+            let store = if rng.chance(500) { LEADER } else { store };
+            (OperatorRequest::RemovePeer { region, store }, Some(COMMITS))
         }
     };
-    Action::Operator { request }
+    (Action::Operator { request }, critical_kind)
 }

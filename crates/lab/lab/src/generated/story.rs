@@ -4,7 +4,8 @@ use i18n::{Arg, Message, format::format_seconds};
 use serde::{Deserialize, Serialize};
 use types::{action::Action, id::StoreId, scheduler::OperatorRequest, store::Command};
 
-use super::{Plan, plan::SNAPSHOT_INTERVAL};
+use super::Plan;
+use super::plan::{COMMITS, DROPPED_KIND, MESSAGE_KINDS, SNAPSHOT_INTERVAL};
 
 /// What a generated run did, up to its failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -117,6 +118,12 @@ fn describe_setting(name: &str, value: u64) -> Option<Message> {
         ("reorder_permille", 0) => Message::new("story-late-replies-end"),
         ("reorder_permille", _) => Message::new("story-late-replies"),
         ("latency_ms_max", _) => counted("story-latency", value),
+        (DROPPED_KIND, 0) => Message::new("story-drop-ends"),
+        (DROPPED_KIND, COMMITS) => Message::new("story-drop-commits"),
+        (DROPPED_KIND, _) => {
+            let (_, kind) = MESSAGE_KINDS.iter().find(|(it, _)| *it == value)?;
+            Message::new("story-drop").with("kind", *kind)
+        }
         (SNAPSHOT_INTERVAL, _) => counted("story-snapshots", value),
         _ => return None,
     })

@@ -1,5 +1,7 @@
 use i18n::Lang;
 use types::action::Action;
+use types::id::{RegionId, StoreId};
+use types::scheduler::OperatorRequest;
 use wasi_host::{End, Settings};
 
 use super::*;
@@ -37,6 +39,7 @@ fn plans_stay_within_their_part() {
     let kind = |(_, action): (u64, Action)| match action {
         Action::Set { name, .. } if name == "reorder_permille" => Some("reorder"),
         Action::Set { name, .. } if name == plan::SNAPSHOT_INTERVAL => Some("snapshot"),
+        Action::Set { name, .. } if name == plan::DROPPED_KIND => Some("drop"),
         Action::Admin { .. } => Some("snapshot"),
         Action::Crash { .. } => Some("crash"),
         Action::Submit { .. } => Some("request"),
@@ -49,8 +52,8 @@ fn plans_stay_within_their_part() {
         (Part::Persistence, "crash reorder request"),
         (Part::Snapshots, "crash reorder request snapshot"),
         (Part::TinykvStore, "crash request"),
-        (Part::TinykvSnapshots, "crash request snapshot"),
-        (Part::TinykvRegions, "crash operator request snapshot"),
+        (Part::TinykvSnapshots, "crash drop request snapshot"),
+        (Part::TinykvRegions, "crash drop operator request snapshot"),
     ] {
         let steps = (1..50).flat_map(|number| Plan::generate(part, number).steps);
         let kinds: std::collections::BTreeSet<&str> = steps.filter_map(kind).collect();
@@ -217,4 +220,43 @@ fn every_step_of_a_plan_is_described() {
         };
         assert_eq!(story.steps().count(), story.steps.len());
     }
+}
+
+#[test]
+fn membership_change_targets_server_on_which_it_has_effect() {
+    let (region, store) = (RegionId::new(0), StoreId::new(2));
+    let requests = [
+        OperatorRequest::AddPeer { region, store },
+        OperatorRequest::RemovePeer { region, store },
+        OperatorRequest::RemovePeer {
+            region,
+            store: StoreId::new(3),
+        },
+    ];
+    let mut driver = Driver::new(Plan {
+        servers: 3,
+        steps: Vec::from(requests.map(|request| (0, Action::Operator { request }))),
+        ..Plan::generate(Part::TinykvRegions, 1)
+    });
+    let saved = |conf, stores| {
+        let epoch = format!(r#""version":1,"conf":{conf},"removed":false"#);
+        format!(r#"{{"us":0,"group":7,"region":1,{epoch},"stores":{stores}}}"#)
+    };
+    let start = r#"{"us":0,"group":7,"start":1,"life":1,"of":3}"#.to_owned();
+    let is_up = |store| format!(r#"{{"us":0,"store":{store},"up":true}}"#);
+    // A lagging store saves an older configuration last.
+    let lines = [start, saved(2, "[1,2]"), saved(1, "[1,2,3]")];
+    for line in lines.into_iter().chain([1, 2, 3].map(is_up)) {
+        driver.observe(&trace::Timed::parse(line.as_bytes()).expect("line should parse"));
+    }
+    let mut machine = FakeCluster::default();
+    for _ in 0..3 {
+        driver.act(&mut machine);
+    }
+    let orders = machine.orders.iter();
+    let orders = orders.filter_map(|(_, it)| Some(it.split_once(" 0 default")?.0));
+    assert_eq!(
+        Vec::from_iter(orders),
+        ["operation add 7 3", "operation remove 7 2", "operation remove 7 1"]
+    );
 }
