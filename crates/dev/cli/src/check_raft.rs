@@ -13,7 +13,7 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use i18n::{Lang, Locale};
 use lab::{
@@ -46,6 +46,9 @@ pub(crate) struct CheckRaft {
     /// Run only tests whose name contains this text, such as 3B.
     #[arg(long, value_name = "TEXT")]
     test: Option<String>,
+    /// Skip the parts of the lab that are still the course's skeleton, as the page does.
+    #[arg(long)]
+    skip_unstarted: bool,
     /// The number of parallel runs. Defaults to the number of cores.
     #[arg(long)]
     jobs: Option<usize>,
@@ -235,19 +238,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let (first, mut program) = open_program(options)?;
     let limit = options.time_limit.map(|it| Duration::from_secs(it.into()));
     let deadline = limit.map(|limit| Instant::now() + limit);
-    if let Some(filter) = &options.test {
-        program.tests.retain(|name| name.contains(filter));
-        if program.tests.is_empty() {
-            bail!("no test has `{filter}` in its name");
-        }
-    }
-    if options.generated.is_some() {
-        let tests = &mut program.tests;
-        tests.retain(|name| name.starts_with(GENERATED_TEST_PREFIX));
-        if tests.is_empty() {
-            bail!("generated faults need a started part of the Raft lab or of TinyKV's store.wasm");
-        }
-    }
+    options.select_tests(&mut program)?;
     let planned = options.generated.unwrap_or(options.schedules);
     let all_tests = first
         .opened
@@ -255,8 +246,12 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         .map_or(&program, |program| program)
         .tests
         .clone();
-    let search = Mutex::new(Search::new(&program, None));
-    lock_ignoring_poison(&search).set_planned_runs(planned);
+    let mut search = Search::new(&program, None);
+    if options.skip_unstarted {
+        search.skip_tests(program.unstarted_tests());
+    }
+    search.set_planned_runs(planned);
+    let search = Mutex::new(search);
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let jobs = options.jobs.unwrap_or(cores).max(1);
     let bar = indicatif::ProgressBar::new(planned.into());
@@ -450,6 +445,23 @@ fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 impl CheckRaft {
+    /// Removes the tests that `--test` and `--generated` exclude.
+    fn select_tests(&self, program: &mut Program) -> Result<()> {
+        let tests = &mut program.tests;
+        if let Some(filter) = &self.test {
+            tests.retain(|name| name.contains(filter));
+            ensure!(!tests.is_empty(), "no test has `{filter}` in its name");
+        }
+        if self.generated.is_some() {
+            tests.retain(|name| name.starts_with(GENERATED_TEST_PREFIX));
+            ensure!(
+                !tests.is_empty(),
+                "generated faults need a started part of the Raft lab or of TinyKV's store.wasm"
+            );
+        }
+        Ok(())
+    }
+
     fn locale(&self) -> Locale {
         log_check::locale(if self.zh { Lang::Zh } else { Lang::En })
     }

@@ -6,6 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
 
+/// Part of the message with which TinyKV's skeleton rejects its disk after a restart. The
+/// assertion is far from the code that wrote the disk.
+const SHORT_LOG_PANIC: &str = "unexpected raft log index";
+
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cause {
@@ -97,6 +101,9 @@ impl Cause {
             Self::Standstill(standstill) => standstill.detail(),
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
+            }
+            Self::Crash(Crash::Panic { message, .. }) if message.contains(SHORT_LOG_PANIC) => {
+                Message::new("failure-short-log-detail").with("panic", message.as_str())
             }
             Self::Crash(Crash::Panic { message, .. }) => verbatim(message),
             Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
@@ -291,6 +298,15 @@ mod tests {
                 .contains("Sleep")
         };
         assert!(mentions_sleep("AppendEntries") && !mentions_sleep("MsgAppend"));
+    }
+
+    #[test]
+    fn short_log_panic_names_the_functions_that_save_the_log() {
+        let message = "[region 1] 2 unexpected raft log index: lastIndex 5 < appliedIndex 16";
+        let (message, code) = (message.to_owned(), None);
+        let cause = Cause::Crash(Crash::Panic { message, code });
+        let detail = locale(Lang::En).translate(&cause.detail());
+        assert!(detail.contains("appliedIndex 16") && detail.contains("SaveReadyState"));
     }
 
     #[test]

@@ -11,7 +11,7 @@ pub use self::story::Story;
 
 use serde::{Deserialize, Serialize};
 
-use crate::Program;
+use crate::{Program, part_name};
 
 /// The name of a generated test, without the name of its part.
 pub const GENERATED_TEST_PREFIX: &str = "TestGeneratedFaults";
@@ -61,11 +61,7 @@ impl Program {
     pub(crate) fn add_generated_tests(&mut self) {
         let test_name = |(_, suffix): &(Part, &str)| {
             let is_missing = |part: &String| part == suffix || *suffix == "3B" && part == "3A";
-            let mut names = self.tests.iter().filter_map(|test| {
-                let name = test.get(test.len().checked_sub(2)?..)?;
-                name.starts_with(|ch: char| ch.is_ascii_digit())
-                    .then_some(name)
-            });
+            let mut names = self.tests.iter().map(|test| part_name(test));
             let name = names.find(|name| name.ends_with(suffix))?;
             let is_started = self.can_generate && !self.skeleton.iter().any(is_missing);
             is_started.then(|| format!("{GENERATED_TEST_PREFIX}{name}"))

@@ -22,6 +22,7 @@ mod message;
 mod module;
 #[cfg(target_arch = "wasm32")]
 mod open;
+mod part;
 mod program;
 mod ranking;
 mod run;
@@ -43,6 +44,7 @@ pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::open::open;
+pub use self::part::{part_name, part_suffix};
 pub use self::program::{Program, SECTION_NAME};
 pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};

@@ -1,8 +1,10 @@
 //! Orders the bugs of a search so that causes come before their consequences.
 
+use std::cmp::Reverse;
+
 use i18n::Message;
 
-use crate::{Bug, Cause};
+use crate::{Bug, BugTest, Cause};
 
 impl Bug {
     /// Describes the failures that follow this bug, and names the bug among `all` that it follows.
@@ -19,31 +21,45 @@ impl Bug {
         self.context.leads_to(&other.cause) && !other.context.leads_to(&self.cause)
     }
 
-    /// Sort key for bugs that never occur in the same run.
-    fn sort_key(&self) -> (u8, u8) {
+    /// Whether the bug may do no damage at all.
+    fn is_minor(&self) -> bool {
         match &self.cause {
+            Cause::Rule(violation) => {
+                violation.is_minor()
+                    || violation.is_often_harmless() && self.context.consequences.is_empty()
+            }
+            cause => matches!(cause, Cause::DataRace(_)),
+        }
+    }
+
+    /// Sort key for bugs that never occur in the same run. Students solve a lab part by part, and
+    /// want to know why a test fails. Bugs in later parts are often just missing code.
+    fn sort_key(&self, part_order: &[usize]) -> (usize, (u8, u8), Reverse<usize>) {
+        let part = |test: &BugTest| part_order.get(usize::from(test.test)).copied();
+        let failed = self.tests.iter().filter(|test| test.passed < test.runs);
+        let exposed = self.tests.iter().filter(|_| !self.is_minor());
+        let first = failed.clone().filter_map(part).min();
+        let first = first.or_else(|| exposed.filter_map(part).min());
+        let kind = match &self.cause {
             // A violation that does no damage must not displace a crash, but it can explain a
             // stall.
-            Cause::Rule(violation)
-                if violation.is_minor()
-                    || violation.is_often_harmless() && self.context.consequences.is_empty() =>
-            {
-                (Cause::Hang.rank(), 1)
-            }
+            Cause::Rule(_) if self.is_minor() => (Cause::Hang.rank(), 1),
             Cause::Rule(violation) => (self.cause.rank(), violation.distance()),
             cause => (cause.rank(), 0),
-        }
+        };
+        (first.unwrap_or(usize::MAX), kind, Reverse(failed.count()))
     }
 }
 
-/// Sorts `bugs` so that each comes after the bugs that precede it in a run, and otherwise by how
-/// informative it is. Equal bugs keep their order.
-pub(crate) fn rank_bugs(bugs: &mut [Bug]) {
+/// Sorts `bugs` so that each comes after the bugs that precede it in a run, and otherwise by the
+/// first part that it fails and by how informative it is. Equal bugs keep their order.
+pub(crate) fn rank_bugs(bugs: &mut [Bug], part_order: &[usize]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
-            (rest.iter().any(|it| it.precedes(bug)), bug.sort_key())
+            let is_consequence = rest.iter().any(|it| it.precedes(bug));
+            (is_consequence, bug.sort_key(part_order))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
         rest[..=next].rotate_right(1);

@@ -141,6 +141,8 @@ pub struct Search {
     shrinking: BTreeMap<Schedule, Cause>,
     /// The shrunk plans of this build and of earlier ones.
     plans: BTreeMap<Schedule, Plan>,
+    /// See [`Program::part_order`].
+    part_order: Vec<usize>,
     progress: Progress,
 }
 
@@ -195,6 +197,7 @@ impl Search {
             shortened: BTreeSet::new(),
             shrinking: BTreeMap::new(),
             plans: earlier.map_or_else(BTreeMap::new, |(before, it)| it.plans_for(before, program)),
+            part_order: program.part_order(),
             queue,
             progress,
         }
@@ -364,7 +367,7 @@ impl Search {
             (Some(_), true) => count.broken += 1,
             (Some(_), false) => count.failed += 1,
         }
-        progress.record_failure(result);
+        progress.record_failure(result, &self.part_order);
     }
 }
 
@@ -402,7 +405,7 @@ impl Progress {
     }
 
     /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
-    fn record_failure(&mut self, result: RunResult) {
+    fn record_failure(&mut self, result: RunResult, part_order: &[usize]) {
         let (Some(cause), schedule) = (result.cause, result.schedule) else {
             return;
         };
@@ -443,13 +446,15 @@ impl Progress {
                 bug.tests.last_mut().expect("just pushed")
             }
         };
+        // The ranking depends on the tests that expose a bug, and on those that fail.
+        let is_new = test.runs == 0 || test.runs == test.passed && !result.has_passed;
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {
             test.schedules.push(schedule.number);
         }
-        if known.is_none() || has_new_links {
-            rank_bugs(&mut self.bugs);
+        if is_new || has_new_links {
+            rank_bugs(&mut self.bugs, part_order);
         }
     }
 }

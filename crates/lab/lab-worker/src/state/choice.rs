@@ -33,13 +33,11 @@ impl Choice {
 
     /// The indexes of the tests that do not run.
     pub(crate) fn skipped_tests(&self, program: &Program) -> BTreeSet<u16> {
-        let has_skeleton = !skeleton_parts(program).is_empty();
+        let unstarted = program.unstarted_tests();
         let mut skipped = BTreeSet::new();
         for part in group_tests_by_part(program) {
             let is_skipped = |test: &u16| match self {
-                // The kit's own test needs all parts.
-                Self::Started if program.kit_test_index() == Some(*test) => has_skeleton,
-                Self::Started => is_skeleton(program, &part),
+                Self::Started => unstarted.contains(test),
                 Self::All => false,
                 Self::Part(name) => part.name != *name,
                 Self::Test(name) => program.tests[usize::from(*test)] != *name,
@@ -60,14 +58,10 @@ impl Choice {
     }
 }
 
-fn is_skeleton(program: &Program, part: &Part) -> bool {
-    program.skeleton.iter().any(|it| part.name.ends_with(it))
-}
-
 /// The names of the parts that the student has not started.
 pub(crate) fn skeleton_parts(program: &Program) -> Vec<String> {
     let parts = group_tests_by_part(program).into_iter();
-    let parts = parts.filter(|part| is_skeleton(program, part));
+    let parts = parts.filter(|part| program.is_skeleton(&part.name));
     parts.map(|part| part.name).collect()
 }
 

@@ -1,6 +1,6 @@
 //! Groups tests into lab parts by name.
 
-use lab::Program;
+use lab::{Program, part_name, part_suffix};
 
 /// The tests of one part of the lab.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,23 +19,6 @@ const FIRST_RAFT_TEST: &str = "TestInitialElection";
 
 /// Name prefix of the test that identifies the snapshot part of a key/value service lab.
 const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
-
-/// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
-fn part_suffix(test: &str) -> &str {
-    let ends = |length: usize| {
-        let at = test.len().checked_sub(length)?;
-        let mut bytes = test.as_bytes()[at..].iter();
-        let is_digit = matches!(bytes.next(), Some(b'1'..=b'9'));
-        (is_digit && bytes.all(u8::is_ascii_uppercase)).then(|| &test[at..])
-    };
-    ends(2).or_else(|| ends(3)).unwrap_or_default()
-}
-
-/// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if the name has no suffix.
-fn part_name(test: &str) -> &str {
-    let suffix = part_suffix(test);
-    &suffix[..suffix.len().min(2)]
-}
 
 /// The name of a test without its part: `ReElection` for `TestReElection3A`.
 pub(crate) fn short_test_name(test: &str) -> &str {

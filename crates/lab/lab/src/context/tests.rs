@@ -257,3 +257,30 @@ fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
     ];
     assert_eq!(kinds(&bugs), expected);
 }
+
+#[test]
+fn bug_that_fails_earliest_part_is_ranked_first() {
+    let program = Program {
+        tests: ["TestOwn", "TestC2C", "TestB2AB", "TestA2AA"]
+            .map(str::to_owned)
+            .into(),
+        ..program()
+    };
+    let mut search = Search::new(&program, None);
+    let mut record = |test, output: &str, has_passed| {
+        let (schedule, run) = (Schedule { test, number: 1 }, run(1, output));
+        let result = RunResult {
+            schedule,
+            has_passed,
+            ..run
+        };
+        search.record(result, 1);
+        kinds(&search.progress().bugs).swap_remove(0)
+    };
+    record(0, EARLY_APPLY, false);
+    assert_eq!(record(1, TERM_DECREASES, false), "A term decreases");
+    assert_eq!(record(2, &student_panic(), false), "A server panics");
+    assert_eq!(record(3, SECOND_RESPONSE, true), "A server panics");
+    assert_eq!(record(3, TERM_DECREASES, true), "A server panics");
+    assert_eq!(record(3, TERM_DECREASES, false), "A term decreases");
+}

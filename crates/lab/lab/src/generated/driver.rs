@@ -179,7 +179,9 @@ impl Driver {
     /// `has_peer` unset, it looks for a server without a peer instead.
     fn nearest(&self, planned: StoreId, region: RegionId, has_peer: bool) -> Option<StoreId> {
         let (planned, (_, stores)) = (self.server(planned)?, self.members.get(&region)?);
-        let servers = self.servers().filter(|it| stores.contains(&it.get()) == has_peer);
+        let servers = self
+            .servers()
+            .filter(|it| stores.contains(&it.get()) == has_peer);
         servers.min_by_key(|it| (*it < planned, *it))
     }
 

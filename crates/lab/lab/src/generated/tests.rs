@@ -257,6 +257,10 @@ fn membership_change_targets_server_on_which_it_has_effect() {
     let orders = orders.filter_map(|(_, it)| Some(it.split_once(" 0 default")?.0));
     assert_eq!(
         Vec::from_iter(orders),
-        ["operation add 7 3", "operation remove 7 2", "operation remove 7 1"]
+        [
+            "operation add 7 3",
+            "operation remove 7 2",
+            "operation remove 7 1"
+        ]
     );
 }

@@ -213,13 +213,14 @@ impl TraceChecker {
         }
     }
 
-    /// Whether a violation has been found. Cheap enough to call after every line.
+    /// Whether a violation has been found that no later one can replace as the root cause. Cheap
+    /// enough to call after every line.
     #[must_use]
     pub fn has_violation(&self) -> bool {
-        let mut groups = self.groups.values();
+        let mut roots = self.groups.values().filter_map(Cluster::root_violation);
         self.violation.is_some()
             || self.shards.violation.is_some()
-            || groups.any(|group| group.root_violation().is_some())
+            || roots.any(|root| root.anomaly.severity_rank() == 0)
     }
 
     fn first_violation(&self) -> Option<TraceViolation> {

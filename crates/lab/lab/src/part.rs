@@ -1,0 +1,56 @@
+//! The parts of a lab, which the courses encode in the names of their tests.
+
+use std::collections::BTreeSet;
+
+use crate::Program;
+
+/// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
+#[must_use]
+pub fn part_suffix(test: &str) -> &str {
+    let ends = |length: usize| {
+        let at = test.len().checked_sub(length)?;
+        let mut bytes = test.as_bytes()[at..].iter();
+        let is_digit = matches!(bytes.next(), Some(b'1'..=b'9'));
+        (is_digit && bytes.all(u8::is_ascii_uppercase)).then(|| &test[at..])
+    };
+    ends(2).or_else(|| ends(3)).unwrap_or_default()
+}
+
+/// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if the name has no suffix.
+#[must_use]
+pub fn part_name(test: &str) -> &str {
+    let suffix = part_suffix(test);
+    &suffix[..suffix.len().min(2)]
+}
+
+impl Program {
+    /// Whether the part with this name is still the course's skeleton.
+    #[must_use]
+    pub fn is_skeleton(&self, part: &str) -> bool {
+        self.skeleton.iter().any(|it| part.ends_with(it))
+    }
+
+    /// The indexes of the tests that need a part that the student has not started.
+    #[must_use]
+    pub fn unstarted_tests(&self) -> BTreeSet<u16> {
+        let tests = (0..).zip(&self.tests);
+        let tests = tests.filter(|(_, name)| self.is_skeleton(part_name(name)));
+        let mut tests: BTreeSet<u16> = tests.map(|(nth, _)| nth).collect();
+        // The kit's own test needs all parts.
+        tests.extend(self.kit_test_index().filter(|_| !tests.is_empty()));
+        tests
+    }
+
+    /// For each test, a number that increases with the order in which students solve the parts.
+    /// Tests without a part come last.
+    pub(crate) fn part_order(&self) -> Vec<usize> {
+        let suffixes = || self.tests.iter().map(|test| part_suffix(test));
+        let position = |suffix: &str| match suffix {
+            "" => self.tests.len(),
+            _ => suffixes()
+                .filter(|it| !it.is_empty() && *it < suffix)
+                .count(),
+        };
+        suffixes().map(position).collect()
+    }
+}
