@@ -652,6 +652,7 @@ story-shrunk = { $count ->
 } on { $servers } servers, shrunk from { $before }
 story-line = { $number }. At { $time } s: { $step }
 story-crash = { $server } crashes.
+story-lost = { $server } crashes and never restarts.
 story-restart = { $server } restarts.
 story-partition = The network is partitioned into { $groups }.
 story-block = Only these links are down: { $links }.
@@ -663,7 +664,7 @@ story-lost-replies-end = Replies are no longer lost.
 story-late-replies = Some requests and replies start arriving late.
 story-late-replies-end = Requests and replies no longer arrive late.
 story-drop = All { $kind } messages are lost.
-story-drop-commits = All messages that would advance a follower's commit index are lost.
+story-drop-commits = All messages that only announce a new commit index are lost.
 story-drop-ends = These messages are no longer lost.
 story-latency = The typical message delay is now up to { $count } ms.
 story-snapshots = Each service takes a snapshot every { $count } entries.
@@ -674,7 +675,7 @@ story-split = The region that contains the key { $key } is asked to split there.
 story-add-peer = The scheduler is asked to add a peer of region { $region } on { $server }.
 story-remove-peer = The scheduler is asked to remove the peer of region { $region } on { $server }.
 story-transfer = The scheduler is asked to transfer the leadership of region { $region } to { $server }.
-story-recovery = All faults end and any crashed servers restart. The cluster must now make progress.
+story-recovery = All temporary faults end, including crashes. The cluster must now make progress.
 
 ## `cargo xtask check-raft`
 

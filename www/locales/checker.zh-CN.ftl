@@ -556,6 +556,7 @@ story-full = { $servers } 台服务器，{ $count } 步
 story-shrunk = { $servers } 台服务器，{ $count } 步（由 { $before } 步缩减而来）
 story-line = { $number }. 第 { $time } 秒：{ $step }
 story-crash = { $server } 崩溃。
+story-lost = { $server } 崩溃，并且不再重启。
 story-restart = { $server } 重启。
 story-partition = 网络分区为 { $groups }。
 story-block = 只有这些链路断开：{ $links }。
@@ -567,7 +568,7 @@ story-lost-replies-end = 回复不再丢失。
 story-late-replies = 部分请求和回复开始延迟到达。
 story-late-replies-end = 请求和回复不再延迟到达。
 story-drop = 所有 { $kind } 消息都会丢失。
-story-drop-commits = 所有会推进 Follower 提交索引的消息都会丢失。
+story-drop-commits = 所有只通告新提交索引的消息都会丢失。
 story-drop-ends = 这些消息不再丢失。
 story-latency = 消息的通常延迟变为最多 { $count } 毫秒。
 story-snapshots = 每个服务每 { $count } 个条目创建一次快照。
@@ -578,7 +579,7 @@ story-split = 请求包含键 { $key } 的 Region 在该键处分裂。
 story-add-peer = 请求调度器在 { $server } 上添加 Region { $region } 的 Peer。
 story-remove-peer = 请求调度器移除 Region { $region } 在 { $server } 上的 Peer。
 story-transfer = 请求调度器把 Region { $region } 的 Leader 转移到 { $server }。
-story-recovery = 所有故障结束，崩溃的服务器重启。集群此时必须能继续工作。
+story-recovery = 所有临时故障（包括崩溃）结束。集群此时必须能继续工作。
 
 ## `cargo xtask check-raft`
 

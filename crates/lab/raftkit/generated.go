@@ -27,7 +27,7 @@ const (
 	// transferLifetime is how long the scheduler resends a leadership transfer. Like TinyKV's real
 	// scheduler, it then gives up, so the leader must abort a failed transfer by itself.
 	transferLifetime = 300 * time.Millisecond
-	// commitKind stands for any message that would advance the receiver's commit index.
+	// commitKind stands for any message without entries that would advance a commit index.
 	commitKind = 100
 )
 
@@ -129,8 +129,7 @@ func (m Message) isKindDropped() bool {
 		return droppedKind != 0 && m.Kind == droppedKind
 	}
 	to := replicas[m.To]
-	return (m.Kind == appendKind || m.Kind == heartbeatKind) && to != nil && to.peer != nil &&
-		m.Commit > to.peer.traced.Commit
+	return m.isHeartbeatLike() && to != nil && to.peer != nil && m.Commit > to.peer.traced.Commit
 }
 
 // poll reports whether isDone returns true before the timeout. It gives up if the user takes over.
@@ -272,6 +271,14 @@ func watchLastRemoval(removed *replica) {
 	})
 }
 
+// isRemovedLeader reports whether a peer was removed while it was a partitioned leader. TinyKV's
+// skeleton notifies a removed peer only if it campaigns, so this one keeps its key range forever.
+func (h *storeSession) isRemovedLeader(r *replica) bool {
+	region := h.cluster.RegionByID(uint64(r.region))
+	return r.isAlive && !r.isRemoved && r.peer != nil && r.peer.traced.IsLeader &&
+		region != nil && replicas[region.Peers[uint64(r.store)]] != r
+}
+
 // awaitService waits until each key can be read and written.
 func (h *storeSession) awaitService(keys []string) (failure string) {
 	for _, key := range keys {
@@ -281,11 +288,12 @@ func (h *storeSession) awaitService(keys []string) (failure string) {
 				checkStalledWorkers()
 				o := operation{storeSession: h, verb: verb, family: defaultColumnFamily,
 					key: []byte(key), value: []byte("final"),
-					deadline: time.Now().Add(operationTimeout)}
+					deadline: time.Now().Add(operationTimeout), isFinal: true}
 				reply = o.execute()
 				return reply.Outcome == Done
 			}
 			if !poll(recoveryTimeout, succeeds) {
+				isExcused = isExcused || slices.ContainsFunc(allReplicas, h.isRemovedLeader)
 				return fmt.Sprintf("%s %q still fails %v after the last fault: %s %s", verb, key,
 					recoveryTimeout, reply.Outcome, reply.Error)
 			}

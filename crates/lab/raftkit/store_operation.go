@@ -72,6 +72,7 @@ type operation struct {
 	*storeSession
 	number   int
 	deadline time.Time
+	isFinal  bool // whether it checks that a generated run has recovered
 
 	verb, family string
 	region       uint64
@@ -195,6 +196,9 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		r.Verb, r.Value, r.Limit = "scan", append(bytes.Clone(r.Key), 0), 1
 	}
 	reply := o.cluster.Send(r)
+	if name, _, _ := strings.Cut(reply.Error, ":"); o.isFinal {
+		trackOutage(r.Store, r.Region.ID, reply.Outcome == Done || name != "", name)
+	}
 	switch {
 	case reply.Outcome != Done:
 	case call != "Get":

@@ -234,6 +234,9 @@ func (r *Raft) raftkitEnter() {
 		}
 		p.Members = func() []uint64 { return nodes(r) }
 		p.QueuedMessage = func(nth int) raftkit.Message { return MESSAGE }
+		// Trace the restored state before the first message changes it.
+		p.Enter()
+		p.Leave()
 	}
 	p.Enter()
 }

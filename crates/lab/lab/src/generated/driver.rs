@@ -11,7 +11,7 @@ use types::{
 };
 use wasi_host::Settings;
 
-use super::plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, SNAPSHOT_INTERVAL};
+use super::plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, LOST_SERVER, SNAPSHOT_INTERVAL};
 use super::{Part, Plan, Story};
 use crate::{Machine, Order, SLICE_US, schedule::generated_settings};
 
@@ -22,11 +22,12 @@ const MIN_PAUSE_US: u32 = 1_000;
 /// A story dates each step this much later than it was sent, so that seeking shows its effect.
 const EFFECT_US: u64 = 200;
 /// The planner's settings that only a generated run supports, and the kit's commands for them.
-const PLAN_COMMANDS: [(&str, &str); 4] = [
+const PLAN_COMMANDS: [(&str, &str); 5] = [
     ("duplicate_permille", "lose-replies"),
     ("reorder_permille", "late-replies"),
     (SNAPSHOT_INTERVAL, "snapshots"),
     (DROPPED_KIND, "drop-kind"),
+    (LOST_SERVER, "crash"),
 ];
 
 /// Sends the steps of a plan when they are due, and records what they did as a [`Story`].
@@ -47,6 +48,8 @@ pub(crate) struct Driver {
     members: BTreeMap<RegionId, (u64, Vec<u64>)>,
     /// The crashed servers, in the order in which they crashed.
     down: Vec<StoreId>,
+    /// The server that has crashed for the rest of the run.
+    lost: Option<StoreId>,
     is_cut: bool,
 }
 
@@ -65,6 +68,7 @@ impl Driver {
             groups: Vec::new(),
             members: BTreeMap::new(),
             down: Vec::new(),
+            lost: None,
             is_cut: false,
         }
     }
@@ -189,7 +193,8 @@ impl Driver {
     fn resolve(&mut self, mut action: Action) -> Option<Action> {
         match &mut action {
             Action::Crash { store } => {
-                *store = self.server(*store).filter(|it| !self.down.contains(it))?;
+                let is_up = |it: &StoreId| !self.down.contains(it) && self.lost != Some(*it);
+                *store = self.server(*store).filter(is_up)?;
                 self.down.push(*store);
             }
             Action::Start { store } => {
@@ -218,6 +223,15 @@ impl Driver {
             Action::Heal | Action::Block { .. } => {
                 return std::mem::take(&mut self.is_cut).then_some(Action::Heal);
             }
+            Action::Set { name, value } if name == LOST_SERVER => {
+                // The shrinker must not remove servers until the lost one is needed for a quorum.
+                let has_quorum = self.story.plan.servers > 2;
+                self.lost = Some(self.server(StoreId::new(*value)).filter(|_| has_quorum)?);
+                self.down.retain(|it| Some(*it) != self.lost);
+            }
+            Action::Operator {
+                request: OperatorRequest::AddPeer { .. } | OperatorRequest::RemovePeer { .. },
+            } if self.lost.is_some() => return None,
             Action::Submit { via, .. } => *via = via.and_then(|_| self.stale_leader()),
             Action::Admin { request, .. } => request.region = self.region(request.region)?,
             Action::Operator { request } => {

@@ -35,8 +35,10 @@ pub(super) const MESSAGE_KINDS: [(u64, &str); 4] = [
     (TIMEOUT_NOW, "MsgTimeoutNow"),
 ];
 const TIMEOUT_NOW: u64 = 12;
-/// As a [`DROPPED_KIND`], any message that would advance the receiver's commit index.
+/// As a [`DROPPED_KIND`], any message without entries that would advance a commit index.
 pub(super) const COMMITS: u64 = 100;
+/// The setting that crashes a TinyKV store for the rest of the run. The value is the store.
+pub(super) const LOST_SERVER: &str = "lost_server";
 /// The maximum message delay outside latency faults.
 pub(super) const BASE_LATENCY_MS: u64 = 2;
 
@@ -217,12 +219,17 @@ fn random_command(part: Part, value: String, rng: &mut Rng) -> Command {
 fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
     let mut script = Vec::new();
     let mut ms = START_MS + rng.below(500);
+    // A majority must make progress on its own. Membership changes could leave a region without
+    // one, so the driver ignores them once a server is lost.
+    if part == Part::TinykvRegions && rng.chance(200) {
+        script.push(at(START_MS, set(LOST_SERVER, rng.between(1, servers))));
+    }
     while matches!(part, Part::TinykvSnapshots | Part::TinykvRegions) && ms < END_MS {
         let (action, critical_kind) = random_operation(part, servers, rng);
         let next_ms = ms + rng.between(300, 1_200);
-        if rng.chance(400) {
+        if rng.chance(500) {
             let (any_kind, _) = MESSAGE_KINDS[rng.index(MESSAGE_KINDS.len())];
-            let kind = critical_kind.filter(|_| rng.chance(600));
+            let kind = critical_kind.filter(|_| rng.chance(750));
             script.push(at(ms - 1, set(DROPPED_KIND, kind.unwrap_or(any_kind))));
             script.push(at((next_ms - 2).min(END_MS), set(DROPPED_KIND, 0)));
         }

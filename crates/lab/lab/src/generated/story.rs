@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use types::{action::Action, id::StoreId, scheduler::OperatorRequest, store::Command};
 
 use super::Plan;
-use super::plan::{COMMITS, DROPPED_KIND, MESSAGE_KINDS, SNAPSHOT_INTERVAL};
+use super::plan::{COMMITS, DROPPED_KIND, LOST_SERVER, MESSAGE_KINDS, SNAPSHOT_INTERVAL};
 
 /// What a generated run did, up to its failure.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,6 +118,9 @@ fn describe_setting(name: &str, value: u64) -> Option<Message> {
         ("reorder_permille", 0) => Message::new("story-late-replies-end"),
         ("reorder_permille", _) => Message::new("story-late-replies"),
         ("latency_ms_max", _) => counted("story-latency", value),
+        (LOST_SERVER, _) => {
+            Message::new("story-lost").with("server", self::name(StoreId::new(value)))
+        }
         (DROPPED_KIND, 0) => Message::new("story-drop-ends"),
         (DROPPED_KIND, COMMITS) => Message::new("story-drop-commits"),
         (DROPPED_KIND, _) => {
