@@ -34,6 +34,7 @@ type StoreRequest struct {
 type StoreReply struct {
 	Outcome string
 	Error   string // the store's error message
+	Details any    // a pointer to the store's error, or nil
 	Rows    []Row  // the rows that were read
 	End     []byte // the end key of the scanned region
 }
@@ -196,8 +197,9 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 		r.Verb, r.Value, r.Limit = "scan", append(bytes.Clone(r.Key), 0), 1
 	}
 	reply := o.cluster.Send(r)
-	if name, _, _ := strings.Cut(reply.Error, ":"); o.isFinal {
-		trackOutage(r.Store, r.Region.ID, reply.Outcome == Done || name != "", name)
+	if o.isFinal {
+		hasResponse := reply.Outcome == Done || reply.Outcome == Refused
+		trackOutage(r.Store, r.Region.ID, hasResponse, errorName(reply.Details))
 	}
 	switch {
 	case reply.Outcome != Done:

@@ -117,7 +117,8 @@ func (c raftkitCluster) Send(r raftkit.StoreRequest) raftkit.StoreReply {
 	case response == nil:
 		return raftkit.StoreReply{Outcome: raftkit.Unknown}
 	case response.Header != nil && response.Header.Error != nil:
-		return raftkit.StoreReply{Outcome: raftkit.Refused, Error: fmt.Sprint(response.Header.Error)}
+		return raftkit.StoreReply{Outcome: raftkit.Refused, Error: fmt.Sprint(response.Header.Error),
+			Details: response.Header.Error}
 	case request.AdminRequest != nil:
 		return raftkit.StoreReply{Outcome: raftkit.Done}
 	case len(response.Responses) != 1 || response.Responses[0] == nil:

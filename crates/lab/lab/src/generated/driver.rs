@@ -224,9 +224,7 @@ impl Driver {
                 return std::mem::take(&mut self.is_cut).then_some(Action::Heal);
             }
             Action::Set { name, value } if name == LOST_SERVER => {
-                // The shrinker must not remove servers until the lost one is needed for a quorum.
-                let has_quorum = self.story.plan.servers > 2;
-                self.lost = Some(self.server(StoreId::new(*value)).filter(|_| has_quorum)?);
+                self.lost = Some(self.server(StoreId::new(*value))?);
                 self.down.retain(|it| Some(*it) != self.lost);
             }
             Action::Operator {
