@@ -62,7 +62,10 @@ impl Program {
         let test_name = |(_, suffix): &(Part, &str)| {
             let is_missing = |part: &String| part == suffix || *suffix == "3B" && part == "3A";
             let mut names = self.tests.iter().map(|test| part_name(test));
-            let name = names.find(|name| name.ends_with(suffix))?;
+            // Until 2017, the Raft lab had no snapshots, and its test names had no part.
+            let is_old = *suffix != "D" && self.tests.iter().any(|it| it == "TestInitialElection");
+            let name = names.find(|name| name.ends_with(suffix));
+            let name = name.or(is_old.then_some(suffix))?;
             let is_started = self.can_generate && !self.skeleton.iter().any(is_missing);
             is_started.then(|| format!("{GENERATED_TEST_PREFIX}{name}"))
         };

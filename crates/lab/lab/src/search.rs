@@ -26,6 +26,9 @@ const MAX_EXTRA_WORKERS: usize = 3;
 /// not all choose a test that has not finished yet because it is slow.
 const FIRST_RUN_MS: u64 = 60_000;
 
+/// The generated tests together get at least the total run time divided by this number.
+const GENERATED_TIME_DIVISOR: u64 = 3;
+
 /// The results of one test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct TestCount {
@@ -115,6 +118,7 @@ pub struct Progress {
 struct Test {
     /// Tiebreaker among tests with equal run time. The lowest value runs first.
     priority: usize,
+    is_generated: bool,
     /// Number of schedules generated for this test so far.
     count: u32,
     /// Number of runs in progress.
@@ -177,6 +181,7 @@ impl Search {
         let tests: Vec<Test> = (0..count)
             .map(|nth| Test {
                 priority: initial_priority(program, nth),
+                is_generated: program.tests[nth].starts_with(GENERATED_TEST_PREFIX),
                 ..Test::default()
             })
             .collect();
@@ -298,6 +303,12 @@ impl Search {
     /// The next schedule of the test with the least run time so far.
     fn next_run_by_least_time_spent(&mut self) -> Option<Schedule> {
         let counts = &self.progress.tests;
+        // Generated runs are short and find the most bugs per second, so they do not wait for the
+        // first pass over the course's tests.
+        let generated = || self.tests.iter().filter(|test| test.is_generated);
+        let generated_ms: u64 = generated().map(|test| test.spent_ms).sum();
+        let prefers_generated = generated().all(|test| test.running == 0)
+            && generated_ms * GENERATED_TIME_DIVISOR < self.progress.spent_ms;
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
             let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
@@ -307,6 +318,7 @@ impl Search {
             let is_later = test.count > 0 && !is_undecided;
             (
                 self.has_slow_run(*nth),
+                prefers_generated && !test.is_generated,
                 is_later,
                 test.spent_ms + u64::from(test.running) * average_ms,
                 test.priority,
@@ -514,6 +526,15 @@ mod tests {
                 .is_some_and(|(most, least)| most - least <= 900),
             "{spent:?}"
         );
+    }
+
+    #[test]
+    fn generated_tests_do_not_wait_for_slow_first_pass() {
+        let tests = ["A", "B", "C", "TestGeneratedFaults2B"];
+        let mut search = Search::new(&program_with_tests(&tests), None);
+        let runs = execute_runs(&mut search, 7, |run| if run.test == 3 { 100 } else { 400 });
+        let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
+        assert_eq!(order, [0, 3, 3, 1, 3, 3, 2]);
     }
 
     #[test]

@@ -28,6 +28,8 @@ fn only_started_parts_get_a_generated_test() {
     let no_persistence = format!(r#"{MIT_TESTS},"skeleton":["C"]"#);
     assert_eq!(generated_parts(&no_persistence), ["2A", "2B"]);
     assert!(generated_parts(r#""tests":["TestA2A"]"#).is_empty());
+    let old_edition = r#""tests":["TestInitialElection"],"faults":true"#;
+    assert_eq!(generated_parts(old_edition), ["A", "B", "C"]);
     let tinykv = r#""course":"tinykv","faults":true,"tests":["TestA2B","TestB2C","TestC3B"]"#;
     assert_eq!(generated_parts(tinykv), ["2B", "2C", "3B"]);
     let no_members = format!(r#"{tinykv},"skeleton":["3A"]"#);
