@@ -14,7 +14,7 @@ func stalledServer(t *testing.T) *Server {
 	t.Cleanup(func() {
 		running, calls, goroutineID, session = oldRunning, oldCalls, oldID, oldSession
 	})
-	running, calls, session = []*Server{s}, map[int]*request{}, nil
+	running, calls, session, relocked = []*Server{s}, map[int]*request{}, nil, nil
 	goroutineID = func() uint64 { return 1 }
 	return s
 }
@@ -72,7 +72,6 @@ func TestDeadlockRequiresBlockedServiceAndRunningServer(t *testing.T) {
 func TestRelockEndsWhenAnotherGoroutineUnlocks(t *testing.T) {
 	stalledServer(t)
 	running = nil
-	defer func() { relocked = nil }()
 	var mutex MutexHook
 	mutex.Locked()
 	mutex.BeforeLock()

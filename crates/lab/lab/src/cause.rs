@@ -6,9 +6,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
 
-/// Part of the message with which TinyKV's skeleton rejects its disk after a restart. The
-/// assertion is far from the code that wrote the disk.
-const SHORT_LOG_PANIC: &str = "unexpected raft log index";
+/// Panics that happen far from their cause, each with the key of its explanation. The first is
+/// TinyKV's check of its disk after a restart, and the second is `labrpc` calling a handler.
+const EXPLAINED_PANICS: [(&str, &str); 2] = [
+    ("unexpected raft log index", "failure-short-log-detail"),
+    (WRONG_RPC_ARGS_PANIC, "failure-rpc-type-detail"),
+];
+/// Precedes the type of the arguments that an RPC handler cannot accept.
+pub(crate) const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,10 +107,13 @@ impl Cause {
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
             }
-            Self::Crash(Crash::Panic { message, .. }) if message.contains(SHORT_LOG_PANIC) => {
-                Message::new("failure-short-log-detail").with("panic", message.as_str())
+            Self::Crash(Crash::Panic { message, .. }) => {
+                let explained = EXPLAINED_PANICS.iter().find(|it| message.contains(it.0));
+                let explain = |&(_, key): &(_, &'static str)| {
+                    Message::new(key).with("panic", message.as_str())
+                };
+                explained.map_or_else(|| verbatim(message), explain)
             }
-            Self::Crash(Crash::Panic { message, .. }) => verbatim(message),
             Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
                 Message::new("failure-timeout-detail")
             }
@@ -166,7 +174,15 @@ impl Cause {
     #[must_use]
     pub fn is_same_bug(&self, other: &Self) -> bool {
         let line = |cause: &Self| cause.code().map(|code| (code.file.clone(), code.line));
-        self.rank() == other.rank() && line(self) == line(other) && self.kind() == other.kind()
+        self.rank() == other.rank() && line(self) == line(other) && self.is_same_kind(other)
+    }
+
+    /// Whether both causes are the same kind of failure, or violations that have the same fix.
+    pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Rule(one), Self::Rule(other)) if one.advice() == other.advice() => true,
+            _ => self.kind() == other.kind(),
+        }
     }
 
     /// Sort key for bugs. More informative causes have lower ranks and are listed first.

@@ -5,6 +5,7 @@ use i18n::Message;
 use log_check::trace::{Code, TraceViolation, find_line};
 use serde::{Deserialize, Serialize};
 
+use crate::cause::WRONG_RPC_ARGS_PANIC;
 use crate::{Cause, Crash, Program, Schedule};
 
 /// Maximum number of consequences kept for a bug.
@@ -38,6 +39,11 @@ impl Fallback {
             Cause::Rule(violation) => violation.find_hint(files),
             Cause::Standstill(stall) => stall.find_hint(files),
             Cause::Crash(Crash::EpochRejected) => find_line(files, &[".confver +"]),
+            Cause::Crash(Crash::Panic { message, .. }) => {
+                let (_, rest) = message.split_once(WRONG_RPC_ARGS_PANIC)?;
+                let args = rest.split(' ').next()?.rsplit('.').next()?.to_lowercase();
+                find_line(files, &[&format!("= {args}{{"), &format!("= {args}")])
+            }
             _ => None,
         };
         code.map(Self::Hint)

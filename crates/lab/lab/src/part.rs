@@ -2,7 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::Program;
+use crate::{GENERATED_TEST_PREFIX, Program};
+
+/// The position of a test in its lab.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct TestOrder {
+    /// Increases with the order in which students solve the parts. Tests without a part come last.
+    pub(crate) part: usize,
+    pub(crate) is_generated: bool,
+}
 
 /// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
 #[must_use]
@@ -41,16 +49,16 @@ impl Program {
         tests
     }
 
-    /// For each test, a number that increases with the order in which students solve the parts.
-    /// Tests without a part come last.
-    pub(crate) fn part_order(&self) -> Vec<usize> {
+    /// The position of each test in the lab.
+    pub(crate) fn test_order(&self) -> Vec<TestOrder> {
         let suffixes = || self.tests.iter().map(|test| part_suffix(test));
-        let position = |suffix: &str| match suffix {
-            "" => self.tests.len(),
-            _ => suffixes()
-                .filter(|it| !it.is_empty() && *it < suffix)
-                .count(),
+        let order = |test: &String| TestOrder {
+            part: match part_suffix(test) {
+                "" => self.tests.len(),
+                own => suffixes().filter(|it| !it.is_empty() && *it < own).count(),
+            },
+            is_generated: test.starts_with(GENERATED_TEST_PREFIX),
         };
-        suffixes().map(position).collect()
+        self.tests.iter().map(order).collect()
     }
 }

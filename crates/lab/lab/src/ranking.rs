@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use i18n::Message;
 
+use crate::part::TestOrder;
 use crate::{Bug, BugTest, Cause};
 
 impl Bug {
@@ -33,13 +34,22 @@ impl Bug {
     }
 
     /// Sort key for bugs that never occur in the same run. Students solve a lab part by part, and
-    /// want to know why a test fails. Bugs in later parts are often just missing code.
-    fn sort_key(&self, part_order: &[usize]) -> (usize, (u8, u8), Reverse<usize>) {
-        let part = |test: &BugTest| part_order.get(usize::from(test.test)).copied();
-        let failed = self.tests.iter().filter(|test| test.passed < test.runs);
-        let exposed = self.tests.iter().filter(|_| !self.is_minor());
-        let first = failed.clone().filter_map(part).min();
-        let first = first.or_else(|| exposed.filter_map(part).min());
+    /// first want to know why a test of the course fails. Bugs in later parts are often just
+    /// missing code.
+    fn sort_key(&self, tests: &[TestOrder]) -> impl Ord + use<> {
+        let first_part = |counts: &dyn Fn(&BugTest, &TestOrder) -> bool| {
+            let all = self.tests.iter();
+            let all = all.filter_map(|it| Some((it, tests.get(usize::from(it.test))?)));
+            let parts = all.filter(|(it, order)| counts(it, order));
+            parts
+                .map(|(_, order)| order.part)
+                .min()
+                .unwrap_or(usize::MAX)
+        };
+        let is_specific = self.cause.rank() <= Cause::Hang.rank();
+        let explained =
+            first_part(&|it, order| is_specific && !order.is_generated && 2 * it.passed < it.runs);
+        let exposed = first_part(&|it, _| !self.is_minor() || it.passed < it.runs);
         let kind = match &self.cause {
             // A violation that does no damage must not displace a crash, but it can explain a
             // stall.
@@ -47,19 +57,19 @@ impl Bug {
             Cause::Rule(violation) => (self.cause.rank(), violation.distance()),
             cause => (cause.rank(), 0),
         };
-        (first.unwrap_or(usize::MAX), kind, Reverse(failed.count()))
+        (explained, exposed, kind, Reverse(self.tests.len()))
     }
 }
 
 /// Sorts `bugs` so that each comes after the bugs that precede it in a run, and otherwise by the
 /// first part that it fails and by how informative it is. Equal bugs keep their order.
-pub(crate) fn rank_bugs(bugs: &mut [Bug], part_order: &[usize]) {
+pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
             let is_consequence = rest.iter().any(|it| it.precedes(bug));
-            (is_consequence, bug.sort_key(part_order))
+            (is_consequence, bug.sort_key(tests))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
         rest[..=next].rotate_right(1);

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use serde::{Deserialize, Serialize};
 
 pub use self::earlier::{BugStatus, EarlierBug};
+use crate::part::TestOrder;
 use crate::ranking::rank_bugs;
 use crate::{
     Cause, FailureContext, GENERATED_TEST_PREFIX, Length, Plan, Program, RunResult, Schedule,
@@ -145,8 +146,8 @@ pub struct Search {
     shrinking: BTreeMap<Schedule, Cause>,
     /// The shrunk plans of this build and of earlier ones.
     plans: BTreeMap<Schedule, Plan>,
-    /// See [`Program::part_order`].
-    part_order: Vec<usize>,
+    /// Parallel to `tests`.
+    order: Vec<TestOrder>,
     progress: Progress,
 }
 
@@ -202,7 +203,7 @@ impl Search {
             shortened: BTreeSet::new(),
             shrinking: BTreeMap::new(),
             plans: earlier.map_or_else(BTreeMap::new, |(before, it)| it.plans_for(before, program)),
-            part_order: program.part_order(),
+            order: program.test_order(),
             queue,
             progress,
         }
@@ -379,7 +380,7 @@ impl Search {
             (Some(_), true) => count.broken += 1,
             (Some(_), false) => count.failed += 1,
         }
-        progress.record_failure(result, &self.part_order);
+        progress.record_failure(result, &self.order);
     }
 }
 
@@ -417,7 +418,7 @@ impl Progress {
     }
 
     /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
-    fn record_failure(&mut self, result: RunResult, part_order: &[usize]) {
+    fn record_failure(&mut self, result: RunResult, order: &[TestOrder]) {
         let (Some(cause), schedule) = (result.cause, result.schedule) else {
             return;
         };
@@ -458,15 +459,14 @@ impl Progress {
                 bug.tests.last_mut().expect("just pushed")
             }
         };
-        // The ranking depends on the tests that expose a bug, and on those that fail.
-        let is_new = test.runs == 0 || test.runs == test.passed && !result.has_passed;
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {
             test.schedules.push(schedule.number);
         }
-        if is_new || has_new_links {
-            rank_bugs(&mut self.bugs, part_order);
+        // The ranking depends on the counts, but the cards should settle as those grow.
+        if has_new_links || test.runs.is_power_of_two() {
+            rank_bugs(&mut self.bugs, order);
         }
     }
 }

@@ -159,3 +159,22 @@ func checkTakeoverStopsStoreTester(t *testing.T, file string) {
 		t.Errorf("%v, then %v", actual.dataOnDisk(t, 1, 2000), actual.dataOnDisk(t, 1, 4000))
 	}
 }
+
+// checkRestoredStateIsTraced restarts a lagging store many times. Its first traced state must be
+// the one from its disk, even if a message arrives before its first tick.
+func checkRestoredStateIsTraced(t *testing.T, file string) {
+	settings := []string{"RAFTKIT_SERVERS=3", "RAFTKIT_DELAY=2000"}
+	for ms := 1000; ms < 13000; ms += 1000 {
+		settings = append(settings, fmt.Sprintf("@%d=crash 3", ms),
+			operationCommand(ms+300, "put", 0, "a", "1"), fmt.Sprintf("@%d=restart 3", ms+600))
+	}
+	tr := runWasm(t, file, interactiveTestPattern, 1, append(settings, "@13000=end")...)
+	life := 0
+	for _, line := range tr.linesWith("id") {
+		if intField(t, line, "id") == 3 && intField(t, line, "life") != life {
+			if life = intField(t, line, "life"); line["by"] != nil {
+				t.Errorf("a message changed the first state: %v", line)
+			}
+		}
+	}
+}

@@ -136,15 +136,17 @@ func (l *lab) useModule(module string) error {
 		return err
 	}
 	// Copy go.sum if it exists. A module without dependencies has none.
-	if sums, err := os.ReadFile(strings.TrimSuffix(original, ".mod") + ".sum"); err == nil {
+	sums, sumsErr := os.ReadFile(strings.TrimSuffix(original, ".mod") + ".sum")
+	if sumsErr == nil {
 		if err := os.WriteFile(filepath.Join(l.temp, "go.sum"), sums, 0666); err != nil {
 			return err
 		}
 	}
 	l.mode = []string{"GO111MODULE=on"}
 	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
-	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil {
-		// Ignore the vendor directory, because it does not contain the kit.
+	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil || sumsErr != nil {
+		// Ignore the vendor directory, because it does not contain the kit. Let Go create the copy
+		// of go.sum if the student's repository omits that file.
 		l.arguments = append(l.arguments, "-mod=mod")
 	}
 	return nil

@@ -49,6 +49,9 @@ func TestBothTinyKVProgramsBuildAndPass(t *testing.T) {
 	t.Run("held messages", func(t *testing.T) {
 		checkInteractiveStoreMessages(t, filepath.Join(output, storeOutputFile))
 	})
+	t.Run("restored state", func(t *testing.T) {
+		checkRestoredStateIsTraced(t, filepath.Join(output, storeOutputFile))
+	})
 	t.Run("takeover", func(t *testing.T) {
 		checkTakeoverStopsStoreTester(t, filepath.Join(output, storeOutputFile))
 	})

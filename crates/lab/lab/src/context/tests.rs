@@ -261,9 +261,15 @@ fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
 #[test]
 fn bug_that_fails_earliest_part_is_ranked_first() {
     let program = Program {
-        tests: ["TestOwn", "TestC2C", "TestB2AB", "TestA2AA"]
-            .map(str::to_owned)
-            .into(),
+        tests: [
+            "TestOwn",
+            "TestC2C",
+            "TestB2AB",
+            "TestA2AA",
+            "TestGeneratedFaults2A",
+        ]
+        .map(str::to_owned)
+        .into(),
         ..program()
     };
     let mut search = Search::new(&program, None);
@@ -280,7 +286,25 @@ fn bug_that_fails_earliest_part_is_ranked_first() {
     record(0, EARLY_APPLY, false);
     assert_eq!(record(1, TERM_DECREASES, false), "A term decreases");
     assert_eq!(record(2, &student_panic(), false), "A server panics");
-    assert_eq!(record(3, SECOND_RESPONSE, true), "A server panics");
-    assert_eq!(record(3, TERM_DECREASES, true), "A server panics");
+    // The earliest part passes despite these violations, and a generated run stops at any.
+    assert_eq!(record(3, STALE_READ, true), "A server panics");
+    assert_eq!(record(4, TERM_DECREASES, false), "A server panics");
     assert_eq!(record(3, TERM_DECREASES, false), "A term decreases");
+}
+
+#[test]
+fn rpc_with_wrong_arguments_points_to_their_construction() {
+    let source = "type PutArgs struct{}\nfunc put() {\n\targs := PutArgs{}\n}\n";
+    let program = Program {
+        files: [("client.go".to_owned(), source.to_owned())].into(),
+        ..Program::default()
+    };
+    let message = "reflect: Call using *kv.PutArgs as type *kv.GetArgs".to_owned();
+    let cause = crate::Cause::Crash(crate::Crash::Panic {
+        message,
+        code: None,
+    });
+    let hint = super::Fallback::hint(&cause, &program);
+    assert!(matches!(hint, Some(super::Fallback::Hint(code)) if code.line == 3));
+    assert!(en(&cause.detail()).contains("method name"));
 }

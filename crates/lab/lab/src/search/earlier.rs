@@ -85,7 +85,7 @@ impl EarlierBug {
             (Some(old), Some(new)) => (&old.file, old.line) == (&new.file, new.line),
             (old, new) => old.is_none() && new.is_none(),
         };
-        is_same_place && self.cause.kind() == cause.kind()
+        is_same_place && self.cause.is_same_kind(cause)
     }
 
     fn schedules(&self, result: Rerun) -> impl Iterator<Item = Schedule> {

@@ -2,6 +2,7 @@
 //! missing or never runs, such as the line that should have restored the vote.
 
 use trace::Code;
+use types::verdict::Invariant;
 
 use crate::finding::Anomaly;
 
@@ -62,9 +63,11 @@ pub fn find_line(files: &SourceFiles, patterns: &[&str]) -> Option<Code> {
     })
 }
 
-/// Returns the declaration of the function `name`.
+/// Returns the declaration of the function `name`, preferring a method of `Raft`.
 pub(super) fn find_function(name: &str, files: &SourceFiles) -> Option<Code> {
-    let mut code = Code::from_function(name);
+    let header = format!("*Raft) {name}(");
+    let method = sources::find_student_lines(files, |text| text.contains(&header)).next();
+    let mut code = method.or_else(|| Code::from_function(name));
     sources::complete_location(code.as_mut(), files);
     code.filter(|code| code.line > 0)
 }
@@ -206,7 +209,13 @@ impl TraceViolation {
         let patterns = match self.kind {
             ViolationKind::Shard(ShardViolation::ConfigsDiffer { .. }) => REBALANCE,
             ViolationKind::Answer(_) | ViolationKind::Shard(_) => SERVICE,
-            _ => APPLY,
+            _ => match self.rule {
+                Invariant::OneVotePerTerm | Invariant::LeaderCompleteness => VOTE_HANDLER,
+                Invariant::ElectionSafety => ELECTION_WIN,
+                Invariant::LogMatching | Invariant::CommittedImmutable => APPEND_HANDLER,
+                Invariant::CommittedOnQuorum | Invariant::CurrentTermCommit => COMMIT,
+                _ => APPLY,
+            },
         };
         find_line(files, patterns)
     }

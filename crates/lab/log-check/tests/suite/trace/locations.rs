@@ -219,3 +219,26 @@ fn stall_has_a_hint_in_the_code_that_should_act() {
     trace.wait(2_000).exchange_append(0, 1);
     assert_eq!(hint(&trace).as_deref(), Some("onReply"));
 }
+
+#[test]
+fn lost_state_ignores_method_of_another_type() {
+    let source = format!("func (l *Logger) persist() {{\n}}\n{PERSISTENCE}");
+    let trace = lossy_restart(true, None, LOSSES[1].1);
+    let source = source.replace(LOSSES[1].0, "");
+    assert!(trace.blamed_line(&source).contains("*Raft) persist("));
+}
+
+#[test]
+fn unrecorded_vote_has_a_hint_in_the_vote_handler() {
+    let mut trace = new_cluster(3);
+    trace.campaign(0);
+    trace.campaign(1);
+    trace.update_server(2, ("raft.go:1", "RequestVote"), |it| it.term = 1);
+    for candidate in [0, 1] {
+        let rpc = trace.send_vote_request(candidate, 2);
+        trace.respond(rpc, r#""Term":1,"VoteGranted":true"#);
+    }
+    let files = source_files("func Make() {\n}\nfunc (rf *Raft) RequestVote() {\n}\n");
+    let hint = trace.violation().and_then(|it| it.find_hint(&files));
+    assert_eq!(hint.expect("expected a hint").function, "RequestVote");
+}
