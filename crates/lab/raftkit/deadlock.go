@@ -67,7 +67,7 @@ func checkDeadlocks(elapsed time.Duration) {
 		if m == nil || !m.IsHeld || !s.isMainKnown {
 			continue
 		}
-		if s.delivered != m.stall.delivered || s.mayReceiveReply() {
+		if s.delivered != m.stall.delivered || s.mayReceiveReply(map[*Server]bool{}) {
 			m.stall = stall{delivered: s.delivered}
 		} else if m.stall.duration += elapsed; m.stall.duration >= deadlockTimeout {
 			if s.isDeadlocked(goroutineStacks()) {
@@ -78,15 +78,32 @@ func checkDeadlocks(elapsed time.Duration) {
 	}
 }
 
-// mayReceiveReply reports whether the server has a request in flight. A server without known links
-// uses a network that the kit cannot observe.
-func (s *Server) mayReceiveReply() bool {
+// mayReceiveReply reports whether the server has a request in flight that can still be answered.
+// A handler that needs a held mutex cannot answer, unless its own server may receive a reply. A
+// server without known links uses a network that the kit cannot observe.
+func (s *Server) mayReceiveReply(visited map[*Server]bool) bool {
+	visited[s] = true
 	for _, r := range calls {
-		if r.sender == s {
+		if r.sender != s {
+			continue
+		}
+		to := r.lockedReceiver()
+		if to == nil || !visited[to] && to.mayReceiveReply(visited) {
 			return true
 		}
 	}
 	return s.hasLateRequest || len(s.links) == 0
+}
+
+// lockedReceiver returns the server that is handling the request, if its main mutex is held.
+func (r *request) lockedReceiver() *Server {
+	for _, s := range running {
+		if r.isInHandler && !isSharded && s.id == r.to && !s.isKilled &&
+			s.isMainKnown && s.main != nil && s.main.IsHeld {
+			return s
+		}
+	}
+	return nil
 }
 
 // isDeadlocked decides whether a server that has stalled for deadlockTimeout can never recover.

@@ -18,6 +18,7 @@ type request struct {
 	term, vote    int // the sender's state when it sent the request
 	isVoteRequest bool
 	match         int // the sender's match index for the receiver; see MatchSet
+	isInHandler   bool
 }
 
 // isOutdated reports whether the sender has moved to a later term and again has the role (candidate

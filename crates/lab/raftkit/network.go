@@ -140,8 +140,10 @@ func DeliverRequest(call int) bool {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	traceCallStatus(call, "there")
-	if r := calls[call]; r != nil && r.isVoteRequest {
-		pendingVoteRequests[call] = true
+	if r := calls[call]; r != nil {
+		if r.isInHandler = true; r.isVoteRequest {
+			pendingVoteRequests[call] = true
+		}
 	}
 	return true
 }
@@ -154,6 +156,9 @@ func DeliverReply(call int) bool {
 	}
 	kitLock.Lock()
 	delete(pendingVoteRequests, call)
+	if r := calls[call]; r != nil {
+		r.isInHandler = false
+	}
 	traceCallStatus(call, "answered")
 	kitLock.Unlock()
 	simulateLatency(call)
