@@ -20,7 +20,8 @@ func (f *sourceFile) hookStoreMetaWrites() {
 		ast.Inspect(function.Body, func(node ast.Node) bool {
 			for _, statement := range statementsOf(node) {
 				if found := storeMetaWrite.FindStringSubmatch(f.source(statement)); found != nil {
-					f.insert(statement.Pos(), "raftkit.BeforeStoreMetaWrite("+found[1]+found[2]+"); ")
+					meta := found[1] + found[2]
+					f.insert(statement.Pos(), "raftkit.BeforeStoreMetaWrite("+meta+"); ")
 				}
 			}
 			return true

@@ -18,7 +18,7 @@ func TestOnlyPeersWritesToStoreMetaAreHooked(t *testing.T) {
 		{"Raftstore", `m.regions[id] = region`, ""},
 	} {
 		path := filepath.Join(t.TempDir(), "peer.go")
-		text := "package raftstore\n\nfunc (d *" + test.receiver + ") f() { " + test.statement + " }\n"
+		text := "package p\nfunc (d *" + test.receiver + ") f() { " + test.statement + " }\n"
 		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
 			t.Fatal(err)
 		}

@@ -269,9 +269,8 @@ impl Driver {
             _ if part.is_tinykv() => KEYS.join(" "),
             _ => "log".to_owned(),
         };
-        lines.push(format!(
-            "unreliable 0\nlose-replies 0\nlate-replies 0\ndrop-kind 0\ndelay {delay}\nfinish {goal}"
-        ));
+        lines.push("unreliable 0\nlose-replies 0\nlate-replies 0\ndrop-kind 0".to_owned());
+        lines.push(format!("delay {delay}\nfinish {goal}"));
         lines.join("\n")
     }
 }
