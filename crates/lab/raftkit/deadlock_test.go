@@ -82,3 +82,25 @@ func TestRelockEndsWhenAnotherGoroutineUnlocks(t *testing.T) {
 	mutex.Locked()
 	checkDeadlocks(deadlockTimeout) // panics if the relock is still considered blocked
 }
+
+func TestServersThatCallEachOtherUnderLockAreStalled(t *testing.T) {
+	for name, c := range map[string]struct {
+		change    func(other *Server)
+		isStalled bool
+	}{
+		"cycle":             {func(*Server) {}, true},
+		"request in flight": {func(*Server) { calls[1].isInHandler = false }, false},
+		"receiver is free":  {func(other *Server) { other.main.IsHeld = false }, false},
+		"receiver may resume": {
+			func(other *Server) { calls[3] = &request{sender: other, to: 2} }, false},
+	} {
+		other, s := stalledServer(t), stalledServer(t)
+		other.id, running = 1, append(running, other)
+		calls[1] = &request{sender: s, to: 1, isInHandler: true}
+		calls[2] = &request{sender: other, to: 0, isInHandler: true}
+		c.change(other)
+		if checkDeadlocks(time.Second); (s.main.stall.duration > 0) != c.isStalled {
+			t.Errorf("%s: stalled should be %t", name, c.isStalled)
+		}
+	}
+}

@@ -15,8 +15,6 @@ const lockMistakes = `switch os.Getenv("MISTAKE") {
 		rf.mu.Unlock()
 		other.Lock()
 		other.Lock()
-	case "cycle":
-		rf.peers[rf.me].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
 	case "apply":
 		for i := 1; i <= 2*snapshotInterval; i++ {
 			rf.applyCh <- ApplyMsg{CommandValid: true, Command: i, CommandIndex: i}
@@ -40,7 +38,7 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 		returnTextUnchanged)
 	file := buildWasmCached(t, filepath.Join(root, "mutex"))
 	const message = "panic: test timed out early"
-	for _, mistake := range []string{"twice", "other", "cycle", "apply"} {
+	for _, mistake := range []string{"twice", "other", "apply"} {
 		trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE="+mistake)
 		holders := trace.linesWith("holds")
 		if !strings.Contains(trace.output, message) || len(holders) != 1 ||

@@ -222,7 +222,11 @@ fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTim
     // A majority must make progress on its own. Membership changes could leave a region without
     // one, so the driver ignores them once a server is lost.
     if part == Part::TinykvRegions && rng.chance(200) {
-        script.push(at(START_MS, set(LOST_SERVER, rng.between(1, servers))));
+        let (region, to) = (RegionId::new(0), StoreId::new(rng.between(1, servers)));
+        script.push(at(START_MS, set(LOST_SERVER, to.get())));
+        // The scheduler does not notice at once, so its last operator may target that server.
+        let request = OperatorRequest::TransferLeader { region, to };
+        script.push(at(END_MS, Action::Operator { request }));
     }
     while matches!(part, Part::TinykvSnapshots | Part::TinykvRegions) && ms < END_MS {
         let (action, critical_kind) = random_operation(part, servers, rng);

@@ -233,7 +233,7 @@ impl Stall {
             StallKind::LeaderRefused { .. } | StallKind::NoResponses { .. } => APPEND_HANDLER,
             StallKind::NothingCommitted { .. } => COMMIT,
             StallKind::Lagging(_) => &["func sendappend(", "func step("],
-            StallKind::NeedsRemoved { .. } => &["func ) proposeraftcommand(", "func step("],
+            StallKind::NeedsRemoved { .. } => &[".proposeconfchange(", "func step("],
             StallKind::NotApplied { .. }
             | StallKind::WorkerWaits { .. }
             | StallKind::Unserved(_) => APPLY,
