@@ -188,7 +188,8 @@ func TestLogEndingBeforeSnapshotIsTraced(t *testing.T) {
 	for last, lines := range map[uint64]int{8: 1, 9: 0} {
 		hostLines = nil
 		r := &replica{disk: savedPeer{hasRaft: true, last: last, applied: 9}}
-		(&Peer{replica: r, awaitsSnapshot: true}).OnAdvance()
+		(&Peer{Applied: func() uint64 { return 0 },
+			replica: r, awaitsSnapshot: true}).OnAdvance()
 		if len(hostLines) != lines {
 			t.Errorf("last index %d: unexpected trace %v", last, hostLines)
 		}

@@ -15,6 +15,7 @@ type Peer struct {
 	Read          func() PeerState
 	First         func() uint64 // calls the student's storage, which may block or read from disk
 	Commit        func() uint64 // runs no student code
+	Applied       func() uint64 // runs no student code
 	TermOf        func(index uint64) (uint64, error)
 	Members       func() []uint64 // the peer IDs in its configuration
 	QueuedMessage func(nth int) Message
@@ -28,7 +29,8 @@ type Peer struct {
 	// awaitsSnapshot is true until a received snapshot is persisted. Until then, the log may
 	// contain stale entries.
 	awaitsSnapshot bool
-	changes        int // the number of membership changes
+	readyCommit    uint64 // the commit index when the latest Ready was built
+	changes        int    // the number of membership changes
 	changed        peerChanges
 	// senders holds the stack that queued the latest message of each kind to each peer.
 	senders map[[2]uint64]*callStack
@@ -116,12 +118,25 @@ func (p *Peer) OnTick() {
 	}
 }
 
-// OnAdvance is called after a Ready has been persisted and its messages sent.
-func (p *Peer) OnAdvance() {
-	if p.awaitsSnapshot && p.replica != nil {
+// OnReady is called before a peer builds a Ready.
+func (p *Peer) OnReady() { p.readyCommit = p.Commit() }
+
+// OnAdvance is called after a Ready has been persisted and its messages sent. The returned function
+// must be called once Advance has updated the applied index.
+func (p *Peer) OnAdvance() (advanced func()) {
+	hadSnapshot, before := p.awaitsSnapshot, p.Applied()
+	if hadSnapshot && p.replica != nil {
 		p.replica.traceIfLogIsBehindApplied()
 	}
 	p.awaitsSnapshot = false
+	return func() {
+		// Applying a membership change can commit entries that the Ready did not contain.
+		if last := max(before, p.readyCommit); !hadSnapshot && p.replica != nil && p.Applied() > last {
+			kitLock.Lock()
+			defer kitLock.Unlock()
+			p.replica.newTraceLine("skips").addInt("index", int(last+1)).write()
+		}
+	}
 }
 
 func (p *Peer) traceState(now PeerState) {

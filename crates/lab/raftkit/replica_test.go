@@ -24,3 +24,22 @@ func TestSplitPeerIDsAreNotTracedAsShared(t *testing.T) {
 		t.Error(traced)
 	}
 }
+
+func TestAdvanceBeyondReadyIsTraced(t *testing.T) {
+	for name, c := range map[string]struct {
+		applied                uint64
+		hadSnapshot, isSkipped bool
+	}{"ready": {7, false, false}, "beyond": {8, false, true}, "snapshot": {8, true, false}} {
+		applied := uint64(5)
+		p := &Peer{replica: &replica{}, awaitsSnapshot: c.hadSnapshot,
+			Commit: func() uint64 { return 7 }, Applied: func() uint64 { return applied }}
+		p.OnReady()
+		advanced := p.OnAdvance()
+		applied = c.applied
+		hostLines = nil
+		advanced()
+		if output := strings.Join(hostLines, ""); strings.Contains(output, `"index":8`) != c.isSkipped {
+			t.Errorf("%s: %q", name, output)
+		}
+	}
+}

@@ -151,8 +151,10 @@ func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 			text += raft + ".raftkitPeer.OnConfChange(); "
 		case "Raft.tick":
 			text += raft + ".raftkitPeer.OnTick(); "
+		case "RawNode.Ready":
+			text += raft + ".raftkitPeer.OnReady(); "
 		case "RawNode.Advance":
-			text += raft + ".raftkitPeer.OnAdvance(); "
+			text += "defer " + raft + ".raftkitPeer.OnAdvance()(); "
 		}
 		f.insert(function.Body.Lbrace+1, text)
 	}
@@ -223,6 +225,7 @@ func (r *Raft) raftkitEnter() {
 			return first
 		}
 		p.Commit = func() uint64 { return r.RaftLog.committed }
+		p.Applied = func() uint64 { return r.RaftLog.applied }
 		p.Read = func() raftkit.PeerState {
 			return raftkit.PeerState{ID: r.id, Term: r.Term, Vote: r.Vote,
 				IsLeader: r.State == StateLeader, Commit: r.RaftLog.committed,

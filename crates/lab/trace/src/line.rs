@@ -191,6 +191,13 @@ pub enum Line<'a> {
     },
     /// The program is about to call `log.Fatal`, `t.Fatal` or `os.Exit` at this location.
     Fatal(Causes<'a>),
+    /// A TinyKV peer's `Advance` marks an entry as applied that no `Ready` contained.
+    Skipped {
+        /// The peer number; see [`crate::store_of`].
+        server: u32,
+        /// The first such entry.
+        index: u64,
+    },
     /// A TinyKV peer modifies `storeMeta` at this location without holding its lock.
     DataRace(Causes<'a>),
     /// An event of an unknown kind, or one that lacks a required field.

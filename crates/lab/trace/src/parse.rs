@@ -172,6 +172,10 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
             times: fields.get("times")?,
             error: fields.text("error"),
         }),
+        "skips" => Line::Skipped {
+            server: tag.scalar()?,
+            index: fields.get("index")?,
+        },
         "served" => Line::Served,
         "race" => Line::DataRace(parse_causes(fields)),
         "shared" => Line::SharedId,

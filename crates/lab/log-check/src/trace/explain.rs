@@ -443,6 +443,7 @@ impl ExplanationBuilder<'_> {
         // blame that function instead of the line that exposed the problem.
         if let StoreViolation::MembersDiffer { .. }
         | StoreViolation::LogBeforeSnapshot { .. }
+        | StoreViolation::Skipped { .. }
         | StoreViolation::OldSnapshot { .. } = violation
             && let Some((_, moment)) = self.moments.last_mut()
         {

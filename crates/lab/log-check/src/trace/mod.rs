@@ -177,6 +177,13 @@ impl TraceChecker {
             Line::Store(saved) => self.stores.on_write((number, timed.us), saved, line, group),
             Line::State(state) => self.stores.on_state((number, timed.us), state, line, group),
             Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
+            Line::Skipped { server, index } => {
+                let (violation, at) = (
+                    StoreViolation::Skipped { index: *index },
+                    (line, timed.us, *server),
+                );
+                group.report_store_violation(violation, at, at);
+            }
             // This line is also passed to the group below, because an idle region has no other
             // lines that advance its clock.
             Line::Unserved(failure) => self.outages.record(number, timed.us, failure),

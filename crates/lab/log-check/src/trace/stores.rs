@@ -460,7 +460,7 @@ impl Cluster {
     }
 
     /// Records a store violation proved by two lines.
-    fn report_store_violation(
+    pub(super) fn report_store_violation(
         &mut self,
         violation: StoreViolation,
         (first, first_us, one): (&[u8], u64, u32),

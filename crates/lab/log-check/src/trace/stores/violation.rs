@@ -53,6 +53,8 @@ pub(crate) enum StoreViolation {
     LogBeforeSnapshot { index: u64, last: u64 },
     /// A snapshot lowers the persisted applied index.
     OldSnapshot { from: u64, to: u64 },
+    /// `Advance` marks an entry as applied that no `Ready` contained.
+    Skipped { index: u64 },
 }
 
 /// The kind of event that most recently required an update of the Raft membership.
@@ -76,6 +78,7 @@ impl StoreViolation {
             },
             Self::LogBeforeSnapshot { .. } => "ApplySnapshot",
             Self::OldSnapshot { .. } => "handleSnapshot",
+            Self::Skipped { .. } => "Advance",
             _ => "",
         }
     }
@@ -93,7 +96,9 @@ impl StoreViolation {
             Self::EpochDecreased { .. }
             | Self::IndexDecreased { .. }
             | Self::OldSnapshot { .. } => Invariant::Monotonic,
-            Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
+            Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } | Self::Skipped { .. } => {
+                Invariant::Order
+            }
             Self::RemovedApplies => Invariant::RemovalPermanent,
             Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
                 Invariant::StateMachineSafety
@@ -124,6 +129,7 @@ impl StoreViolation {
                 message!("rule-store-stale-snapshot", index = from, to)
             }
             Self::DataAfterIndex { index } => message!("rule-store-late-data", index),
+            Self::Skipped { index } => message!("rule-store-skipped", index),
             Self::RemovedApplies => message!("rule-store-removed"),
             Self::DataDiffer { index, keys } => message!(
                 "rule-store-other-data",
@@ -174,6 +180,7 @@ impl StoreViolation {
             Self::DataAfterIndex { .. } => {
                 ("summary-store-late-data", "advice-store-save-together")
             }
+            Self::Skipped { .. } => ("summary-applied-gap", "advice-store-advance"),
             Self::RemovedApplies => ("summary-store-removed", "advice-store-stop-removed"),
             Self::DataDiffer { .. } => ("summary-store-other-data", "advice-store-same-data"),
             Self::AppliedAgain { .. } => ("summary-store-again", "advice-store-start-at-applied"),
@@ -247,6 +254,7 @@ impl StoreViolation {
             (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, false) => {
                 "event-store-saves-data"
             }
+            (Self::Skipped { .. }, _) => "rule-store-skipped",
             (Self::RemovedApplies, true) => "event-store-is-removed",
             (Self::RemovedApplies, false) => "event-store-still-saves",
             (Self::DataDiffer { .. }, true) => "event-store-holds",

@@ -635,3 +635,12 @@ fn duplicate_peer_id_disables_region_checks() {
     assert!(find_store_violation(&[&early, shared]).is_some());
     assert_eq!(find_store_violation(&[shared, &early]), None);
 }
+
+#[test]
+fn entry_skipped_by_advance_blames_advance() {
+    let mut trace = new_region(3);
+    trace.emit_event("\"skips\":1,\"index\":9");
+    let (title, line, _) = trace.explanation();
+    assert_eq!(title, "S1 marks entry 9 as applied without applying it");
+    assert!(line.ends_with("Advance"), "{line}");
+}
