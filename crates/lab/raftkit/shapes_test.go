@@ -289,3 +289,10 @@ func TestReadsLastIndexRelativeToSnapshot(t *testing.T) {
 	raft.log, raft.lastLogIndex, raft.snapshotIndex, s.snapshot = raft.log[5:], 2, 5, 5
 	expectStateContains(t, s, `"last":7,"log":[[6,0]]`)
 }
+
+func TestVoteFlagWithoutVoteField(t *testing.T) {
+	s := newTestServer(0, &struct{ hasVoted bool }{})
+	if vote := s.readNumericParts(1 << votePart)[votePart]; vote != -1 {
+		t.Errorf("vote %d", vote)
+	}
+}

@@ -108,6 +108,9 @@ func (l *layout) voteInTerm(term int, server unsafe.Pointer) int {
 		}
 		return l.readVote(server)
 	}
+	if l.votes == nil {
+		return -1
+	}
 	votes := l.votes.readValue(server)
 	if !votes.IsValid() {
 		return -1

@@ -98,6 +98,11 @@ impl FailureContext {
         Some((code, label))
     }
 
+    /// Whether the fallback location is in the student's code.
+    pub(crate) const fn has_hint(&self) -> bool {
+        matches!(self.fallback, Some(Fallback::Hint(_)))
+    }
+
     /// Describes each consequence in one sentence.
     pub fn describe_consequences(&self) -> impl Iterator<Item = Message> {
         self.consequences.iter().map(|cause| {

@@ -17,6 +17,8 @@ pub(crate) struct Ending {
     fatal: Option<Code>,
     /// The stack of the goroutine that panicked, innermost first.
     panic: Vec<Code>,
+    /// Whether the innermost frame of the panic is raftkit's, or `None` before that frame.
+    pub(crate) is_kit_panic: Option<bool>,
 }
 
 impl Ending {
@@ -29,6 +31,11 @@ impl Ending {
 
     /// Records a frame of the goroutine that panicked. `package` is the package of its function.
     pub(crate) fn record_panic_frame(&mut self, package: &str, frame: Code) {
+        if package == "raftkit" || !RUNTIME_PACKAGES.contains(&package) {
+            // A lock's hook is the first to dereference a student's nil pointer.
+            let is_kit = package == "raftkit" && frame.function != "ShouldSkip";
+            self.is_kit_panic.get_or_insert(is_kit);
+        }
         if self.panic.len() < MAX_FRAMES && !RUNTIME_PACKAGES.contains(&package) {
             self.panic.push(frame);
         }

@@ -177,9 +177,13 @@ impl GoOutput {
             return;
         }
         let text = line.trim();
-        let message = ["panic: ", "fatal error: "];
+        let message = ["panic:", "fatal error:"];
         if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
-            let message = message.split(RECOVERED_MARKER).next().unwrap_or_default();
+            let message = message
+                .split(RECOVERED_MARKER)
+                .next()
+                .unwrap_or_default()
+                .trim();
             self.is_deadlocked = message == DEADLOCK_MESSAGE;
             self.crash = Some(match message {
                 _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
@@ -371,6 +375,12 @@ impl GoOutput {
     /// Whether the test passed.
     pub(crate) const fn has_passed(&self) -> bool {
         self.has_passed && !self.has_failed && self.crash.is_none()
+    }
+
+    /// Whether raftkit itself panicked, which says nothing about the student's code. Running out of
+    /// memory does, whichever code made the last allocation.
+    pub(crate) fn is_kit_panic(&self) -> bool {
+        matches!(self.crash, Some(Crash::Panic { .. })) && self.ending.is_kit_panic == Some(true)
     }
 
     /// Whether the test called `t.Skip` without failing first.

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use i18n::Message;
 
 use crate::part::TestOrder;
-use crate::{Bug, BugTest, Cause};
+use crate::{Bug, BugTest, Cause, Crash, Waiting};
 
 impl Bug {
     /// Describes the failures that follow this bug, and names the bug among `all` that it follows.
@@ -46,7 +46,11 @@ impl Bug {
                 .min()
                 .unwrap_or(usize::MAX)
         };
-        let is_specific = self.cause.rank() <= Cause::Hang.rank();
+        let is_specific = match &self.cause {
+            Cause::Crash(Crash::Timeout(all)) => all.iter().any(Waiting::waits_for_lock),
+            Cause::Crash(_) => self.cause.code().is_some() || self.context.has_hint(),
+            cause => cause.rank() <= Cause::Hang.rank(),
+        };
         let explained =
             first_part(&|it, order| is_specific && !order.is_generated && 2 * it.passed < it.runs);
         let exposed = first_part(&|it, _| !self.is_minor() || it.passed < it.runs);

@@ -146,7 +146,9 @@ impl<'a> Observer<'a> {
             self.go.on_exit(self.program);
         }
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
-        let is_undecided = self.is_stopped || *end == End::Exit(0) && self.go.is_skipped();
+        let is_kit_panic = self.go.is_kit_panic();
+        let is_undecided =
+            is_kit_panic || self.is_stopped || *end == End::Exit(0) && self.go.is_skipped();
         let (has_failed, has_delays) = (!has_passed && !is_undecided, self.has_delays());
         let has_exited = matches!(end, End::Exit(_)) && !self.should_abort() && !self.is_stopped;
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
@@ -156,7 +158,7 @@ impl<'a> Observer<'a> {
         let by_end = cause_of_end(end, self.program);
         // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
         // printed, which is more informative than the trap.
-        let is_aborted = self.go.is_aborted();
+        let is_aborted = self.go.is_aborted() || is_kit_panic;
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
         let is_only_slow = has_delays

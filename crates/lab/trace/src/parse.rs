@@ -271,10 +271,12 @@ fn parse_apply_msg(message: &Object<'_>) -> Applied {
         return Applied::Snapshot { index: None };
     }
     let index = message.get("CommandIndex").or_else(|| message.get("Index"));
-    let Some(index) = index.filter(|_| message.get("CommandValid") != Some(false)) else {
+    let command = message.raw("Command").map_or("", Raw::source);
+    // A solution that replaced `CommandValid` may send other kinds of messages with an index.
+    let is_command = message.get("CommandValid").unwrap_or(command != "null");
+    let Some(index) = index.filter(|_| is_command) else {
         return Applied::Other;
     };
-    let command = message.raw("Command").map_or("", Raw::source);
     let hash = crate::hash(command.as_bytes());
     Applied::Command { index, hash }
 }

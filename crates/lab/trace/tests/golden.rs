@@ -139,3 +139,17 @@ fn invalid_lines_are_not_parsed_as_known_events() {
     ];
     assert!(invalid.into_iter().all(|text| Timed::parse(text).is_none()));
 }
+
+#[test]
+fn apply_message_without_flag_or_command_is_not_an_entry() {
+    let is_entry = |fields: &str| {
+        let text = format!(r#"{{"us":1,"apply":0,"life":1,"is":{{"CommandIndex":7,{fields}}}}}"#);
+        let Line::Applied { message, .. } = parse_line(&text) else {
+            panic!("expected an apply message");
+        };
+        matches!(message, Applied::Command { .. })
+    };
+    assert!(!is_entry(r#""Type":2,"Command":null"#));
+    assert!(is_entry(r#""Type":0,"Command":1"#));
+    assert!(is_entry(r#""CommandValid":true,"Command":null"#));
+}

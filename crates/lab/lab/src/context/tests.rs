@@ -308,3 +308,18 @@ fn rpc_with_wrong_arguments_points_to_their_construction() {
     assert!(matches!(hint, Some(super::Fallback::Hint(code)) if code.line == 3));
     assert!(en(&cause.detail()).contains("method name"));
 }
+
+#[test]
+fn panic_inside_the_kit_is_inconclusive() {
+    let kit = ("raftkit.(*field).readValue", "field.go:72");
+    let student = ("raft.(*Raft).entry", "raft.go:9");
+    let verdict = |frames: &[_]| run(1, &panic_at(frames)).verdict();
+    assert_eq!(verdict(&[kit, student]), crate::Verdict::Inconclusive);
+    assert_eq!(verdict(&[student, kit]), crate::Verdict::Failed);
+}
+
+#[test]
+fn panic_without_a_message_has_a_location() {
+    let output = student_panic().replace("panic: oh", "panic: ");
+    assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:9)");
+}
