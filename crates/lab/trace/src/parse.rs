@@ -270,13 +270,16 @@ fn parse_apply_msg(message: &Object<'_>) -> Applied {
     if message.get("UseSnapshot") == Some(true) {
         return Applied::Snapshot { index: None };
     }
-    let index = message.get("CommandIndex").or_else(|| message.get("Index"));
-    let command = message.raw("Command").map_or("", Raw::source);
     // A solution that replaced `CommandValid` may send other kinds of messages with an index.
-    let is_command = message.get("CommandValid").unwrap_or(command != "null");
-    let Some(index) = index.filter(|_| is_command) else {
+    let index = match message.get("CommandValid") {
+        Some(true) => message.get("CommandIndex").or_else(|| message.get("Index")),
+        Some(false) => None,
+        None => message.get("Index"),
+    };
+    let Some(index) = index else {
         return Applied::Other;
     };
+    let command = message.raw("Command").map_or("", Raw::source);
     let hash = crate::hash(command.as_bytes());
     Applied::Command { index, hash }
 }

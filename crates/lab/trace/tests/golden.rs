@@ -141,7 +141,7 @@ fn invalid_lines_are_not_parsed_as_known_events() {
 }
 
 #[test]
-fn apply_message_without_flag_or_command_is_not_an_entry() {
+fn apply_message_with_custom_type_is_not_an_entry() {
     let is_entry = |fields: &str| {
         let text = format!(r#"{{"us":1,"apply":0,"life":1,"is":{{"CommandIndex":7,{fields}}}}}"#);
         let Line::Applied { message, .. } = parse_line(&text) else {
@@ -149,7 +149,6 @@ fn apply_message_without_flag_or_command_is_not_an_entry() {
         };
         matches!(message, Applied::Command { .. })
     };
-    assert!(!is_entry(r#""Type":2,"Command":null"#));
-    assert!(is_entry(r#""Type":0,"Command":1"#));
+    assert!(!is_entry(r#""Type":2,"Command":1"#));
     assert!(is_entry(r#""CommandValid":true,"Command":null"#));
 }
