@@ -122,7 +122,8 @@ const ENTRY_APPLIED_TWICE: Mistake = Mistake {
 const SENT_ENTRIES_MUTATED: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestFigure8Unreliable3C",
-    runs: 4,
+    // Only about one schedule in four overwrites entries while they are being sent.
+    runs: 20,
     changes: &[
         (
             "append([]Entry{}, rf.log[previous+1-rf.lastIncludedIndex:]...)",
