@@ -41,12 +41,16 @@ struct ReportedBug {
 }
 
 async fn run_generated(program: &Path, part: &str, runs: u32) -> Result<Report> {
+    check_raft(program, &["--test", part, &format!("--generated={runs}")]).await
+}
+
+async fn check_raft(program: &Path, options: &[&str]) -> Result<Report> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(program);
-    command.args(["--json", "--runner", &page, "--jobs", "1", "--test", part]);
-    let output = command.arg(format!("--generated={runs}")).output().await?;
+    command.args(["--json", "--runner", &page, "--jobs", "1"]);
+    let output = command.kill_on_drop(true).args(options).output().await?;
     let report = serde_json::from_slice(&output.stdout);
     report.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())
 }
@@ -70,6 +74,19 @@ async fn correct_fixtures_pass_generated_faults() -> Result<()> {
             let report = run_generated(&program, "", runs).await?;
             ensure!(report.verdict == "passed", "{report:?}");
         }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn time_limit_ends_search_without_reporting_a_hang() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), None).await?;
+        let options = ["--generated=1000000", "--time-limit=1"];
+        let report = tokio::time::timeout(SHRINK_TIMEOUT, check_raft(&program, &options)).await??;
+        ensure!(report.bugs.is_empty(), "{report:?}");
         Ok(())
     })
     .await

@@ -323,3 +323,13 @@ fn panic_without_a_message_has_a_location() {
     let output = student_panic().replace("panic: oh", "panic: ");
     assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:9)");
 }
+
+#[test]
+fn generated_run_continues_after_harmless_violation() {
+    let (program, schedule) = (program(), Schedule::default());
+    let mut observer = Observer::new(&program, schedule, false);
+    observer.read(SECOND_RESPONSE.as_bytes());
+    assert!(!observer.has_violation());
+    observer.read(EARLY_APPLY.as_bytes());
+    assert!(observer.has_violation());
+}

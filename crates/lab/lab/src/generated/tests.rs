@@ -224,20 +224,11 @@ fn every_step_of_a_plan_is_described() {
     }
 }
 
-#[test]
-fn membership_change_targets_server_on_which_it_has_effect() {
-    let (region, store) = (RegionId::new(0), StoreId::new(2));
-    let requests = [
-        OperatorRequest::AddPeer { region, store },
-        OperatorRequest::RemovePeer { region, store },
-        OperatorRequest::RemovePeer {
-            region,
-            store: StoreId::new(3),
-        },
-    ];
+/// Returns the commands for `steps`, in a cluster whose region 7 is on two of three stores.
+fn orders_for_region(steps: Vec<(u64, Action)>) -> String {
     let mut driver = Driver::new(Plan {
         servers: 3,
-        steps: Vec::from(requests.map(|request| (0, Action::Operator { request }))),
+        steps,
         ..Plan::generate(Part::TinykvRegions, 1)
     });
     let saved = |conf, stores| {
@@ -252,11 +243,29 @@ fn membership_change_targets_server_on_which_it_has_effect() {
         driver.observe(&trace::Timed::parse(line.as_bytes()).expect("line should parse"));
     }
     let mut machine = FakeCluster::default();
-    for _ in 0..3 {
-        driver.act(&mut machine);
+    for _ in 0..50 {
+        let us = driver.act(&mut machine);
+        machine.step(us);
     }
-    let orders = machine.orders.iter();
-    let orders = orders.filter_map(|(_, it)| Some(it.split_once(" 0 default")?.0));
+    Vec::from_iter(machine.orders.into_iter().map(|(_, it)| it)).join("\n")
+}
+
+#[test]
+fn membership_change_targets_server_on_which_it_has_effect() {
+    let (region, store) = (RegionId::new(0), StoreId::new(2));
+    let requests = [
+        OperatorRequest::AddPeer { region, store },
+        OperatorRequest::RemovePeer { region, store },
+        OperatorRequest::RemovePeer {
+            region,
+            store: StoreId::new(3),
+        },
+    ];
+    let steps = requests.map(|request| (0, Action::Operator { request }));
+    let orders = orders_for_region(steps.into());
+    let orders = orders
+        .lines()
+        .filter_map(|it| Some(it.split_once(" 0 default")?.0));
     assert_eq!(
         Vec::from_iter(orders),
         [
@@ -265,4 +274,20 @@ fn membership_change_targets_server_on_which_it_has_effect() {
             "operation remove 7 1"
         ]
     );
+}
+
+#[test]
+fn lost_server_never_restarts_and_blocks_membership_changes() {
+    let (region, store) = (RegionId::new(0), StoreId::new(2));
+    let (name, value) = (plan::LOST_SERVER.to_owned(), store.get());
+    let request = OperatorRequest::RemovePeer { region, store };
+    let steps = [
+        Action::Crash { store },
+        Action::Set { name, value },
+        Action::Start { store },
+        Action::Operator { request },
+    ];
+    let orders = orders_for_region(Vec::from(steps.map(|it| (0, it))));
+    let verbs = ["crash 2", "restart", "operation", "finish"].map(|it| orders.contains(it));
+    assert_eq!(verbs, [true, false, false, true], "{orders}");
 }
