@@ -31,7 +31,7 @@ pub(crate) struct CheckRaft {
     /// The file built by `go run raftkit.go ./raft`.
     program: PathBuf,
     /// The total number of runs. Each test runs once, and then the remaining runs are divided so
-    /// that all tests get equal CPU time.
+    /// that all tests get equal CPU time. Generated tests get at least a third of it.
     #[arg(long, default_value_t = 600, value_name = "RUNS")]
     schedules: u32,
     /// Run only generated fault schedules, this many in total.

@@ -178,9 +178,14 @@ impl Cause {
     }
 
     /// Whether both causes are the same kind of failure, or violations that have the same fix.
+    /// Without a line, the same advice does not show that the fix is the same.
     pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Rule(one), Self::Rule(other)) if one.advice() == other.advice() => true,
+            (Self::Rule(one), Self::Rule(other))
+                if one.location().is_some() && one.advice() == other.advice() =>
+            {
+                true
+            }
             _ => self.kind() == other.kind(),
         }
     }

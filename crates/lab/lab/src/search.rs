@@ -119,7 +119,6 @@ pub struct Progress {
 struct Test {
     /// Tiebreaker among tests with equal run time. The lowest value runs first.
     priority: usize,
-    is_generated: bool,
     /// Number of schedules generated for this test so far.
     count: u32,
     /// Number of runs in progress.
@@ -129,7 +128,8 @@ struct Test {
 }
 
 /// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
-/// so frequent bugs are found within seconds and rare ones later.
+/// so frequent bugs are found within seconds and rare ones later. Generated tests get a minimum
+/// share of the time from the start.
 #[derive(Debug)]
 pub struct Search {
     tests: Vec<Test>,
@@ -182,7 +182,6 @@ impl Search {
         let tests: Vec<Test> = (0..count)
             .map(|nth| Test {
                 priority: initial_priority(program, nth),
-                is_generated: program.tests[nth].starts_with(GENERATED_TEST_PREFIX),
                 ..Test::default()
             })
             .collect();
@@ -306,9 +305,10 @@ impl Search {
         let counts = &self.progress.tests;
         // Generated runs are short and find the most bugs per second, so they do not wait for the
         // first pass over the course's tests.
-        let generated = || self.tests.iter().filter(|test| test.is_generated);
-        let generated_ms: u64 = generated().map(|test| test.spent_ms).sum();
-        let prefers_generated = generated().all(|test| test.running == 0)
+        let all = self.tests.iter().zip(&self.order);
+        let mut generated = all.filter_map(|(test, order)| order.is_generated.then_some(test));
+        let generated_ms: u64 = generated.clone().map(|test| test.spent_ms).sum();
+        let prefers_generated = generated.all(|test| test.running == 0)
             && generated_ms * GENERATED_TIME_DIVISOR < self.progress.spent_ms;
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
@@ -319,7 +319,7 @@ impl Search {
             let is_later = test.count > 0 && !is_undecided;
             (
                 self.has_slow_run(*nth),
-                prefers_generated && !test.is_generated,
+                prefers_generated && !self.order[*nth].is_generated,
                 is_later,
                 test.spent_ms + u64::from(test.running) * average_ms,
                 test.priority,

@@ -20,18 +20,24 @@ func TestFatalCallsAreHooked(t *testing.T) {
 		{"raft_test.go", "raft", `os.Exit(m.Run())`, false},
 		{"log.go", "log", `os.Exit(-1)`, false},
 	} {
-		path := filepath.Join(t.TempDir(), test.file)
 		text := "package " + test.pkg + "\n\nfunc f() { " + test.statement + " }\n"
-		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
-			t.Fatal(err)
-		}
-		file, err := parseFile(token.NewFileSet(), path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		file := parseSource(t, test.file, text)
 		hookFatalCalls(file)
 		if edited := file.editedText(); strings.Contains(edited, "BeforeFatal") != test.isHooked {
 			t.Errorf("hooked should be %t in %s: %s", test.isHooked, test.file, edited)
 		}
 	}
+}
+
+func parseSource(t *testing.T, name, text string) *sourceFile {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0666); err != nil {
+		t.Fatal(err)
+	}
+	file, err := parseFile(token.NewFileSet(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
 }

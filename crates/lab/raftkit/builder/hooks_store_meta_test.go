@@ -1,9 +1,6 @@
 package main
 
 import (
-	"go/token"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -17,15 +14,8 @@ func TestOnlyPeersWritesToStoreMetaAreHooked(t *testing.T) {
 		{"peerMsgHandler", `region = m.regions[id]`, ""},
 		{"Raftstore", `m.regions[id] = region`, ""},
 	} {
-		path := filepath.Join(t.TempDir(), "peer.go")
 		text := "package p\nfunc (d *" + test.receiver + ") f() { " + test.statement + " }\n"
-		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
-			t.Fatal(err)
-		}
-		file, err := parseFile(token.NewFileSet(), path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		file := parseSource(t, "peer.go", text)
 		file.hookStoreMetaWrites()
 		_, rest, _ := strings.Cut(file.editedText(), "BeforeStoreMetaWrite(")
 		if meta, _, _ := strings.Cut(rest, ")"); meta != test.meta {

@@ -144,7 +144,8 @@ func (l *lab) useModule(module string) error {
 	}
 	l.mode = []string{"GO111MODULE=on"}
 	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
-	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil || sumsErr != nil {
+	lacksSums := sumsErr != nil && strings.Contains(string(text), "require")
+	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil || lacksSums {
 		// Ignore the vendor directory, because it does not contain the kit. Let Go create the copy
 		// of go.sum if the student's repository omits that file.
 		l.arguments = append(l.arguments, "-mod=mod")

@@ -333,3 +333,16 @@ fn generated_run_continues_after_harmless_violation() {
     observer.read(EARLY_APPLY.as_bytes());
     assert!(observer.has_violation());
 }
+
+#[test]
+fn violations_with_same_advice_are_one_bug_only_on_a_known_line() {
+    // Both violations advise skipping a repeated membership change.
+    let bug_count = |at: &str| {
+        let saved = |conf, stores| {
+            let region = format!(r#""version":1,"conf":{conf},"stores":{stores},"removed":false"#);
+            format!(r#"{{"us":{conf},"group":1,"region":1,{region}{at}}}"#) + "\n"
+        };
+        search(&[&saved(1, "[1,1]"), &(saved(1, "[1]") + &saved(2, "[1]"))]).len()
+    };
+    assert_eq!((bug_count(r#","at":"raft.go:3""#), bug_count("")), (1, 2));
+}

@@ -214,7 +214,7 @@ fn random_command(part: Part, value: String, rng: &mut Rng) -> Command {
     }
 }
 
-/// Plans TinyKV's region operations. Bugs hide in the moment while an operation is in progress, so
+/// Plans TinyKV's region operations. Most bugs need a fault during an operation, so
 /// an operation may be repeated, lose one type of message, or race with a burst of requests.
 fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
     let mut script = Vec::new();
