@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -51,5 +52,28 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 	last := trace.lines[len(trace.lines)-1]
 	if strings.Contains(trace.output, message) || intField(t, last, "us") < 25e6 {
 		t.Errorf("slow: ended at %v\n%.600s", last, trace.output)
+	}
+}
+
+func TestServiceDeadlockReportsHolder(t *testing.T) {
+	root := t.TempDir()
+	copyLab(t, "mutex", root, returnTextUnchanged)
+	if err := os.Mkdir(filepath.Join(root, "kvraft"), 0777); err != nil {
+		t.Fatal(err)
+	}
+	lockTwice := func(_, text string) string {
+		const start = "index, _, isLeader := kv.rf.Start(*args)"
+		return strings.Replace(text, start, "kv.mu.Lock(); "+start, 1)
+	}
+	paths, _ := filepath.Glob(filepath.Join(testLabDir, "kvraft", "*.go"))
+	for _, path := range paths {
+		copyFile(t, path, filepath.Join(root, "kvraft", filepath.Base(path)), lockTwice)
+	}
+	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
+		returnTextUnchanged)
+	file := buildWasmCached(t, filepath.Join(root, "kvraft"))
+	trace := runWasm(t, file, "TestUnreliable3A", 1)
+	if holders := trace.linesWith("holds"); len(holders) != 1 || holders[0]["in"] != "Execute" {
+		t.Errorf("%v\n%.600s", holders, trace.output)
 	}
 }

@@ -135,18 +135,13 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 		h.notes = append(h.notes, "a third-party package uses your mutexes, "+
 			"so the state is shown only at messages, commands and applied entries.")
 	}
-	functions := map[string]*ast.FuncDecl{}
-	for _, file := range files {
-		for _, function := range file.functions() {
-			functions[function.Name.Name] = function
-		}
-	}
+	functions := functionsByName(files)
 	h.lockFunctions = findLockFunctions(functions)
 	for _, file := range files {
 		h.hookImports(file)
 		hookApplyChannels(file)
 		hookLoopsAndGoroutines(file)
-		h.hookLocks(file)
+		h.hookLocks(file, h.lockFunctions)
 		hookPersister(file)
 		h.hookFunctions(file, server, functions)
 		h.hookServerProgram(file)
@@ -156,6 +151,16 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 		return err
 	}
 	return h.writeEditedFiles(files)
+}
+
+func functionsByName(files []*sourceFile) map[string]*ast.FuncDecl {
+	functions := map[string]*ast.FuncDecl{}
+	for _, file := range files {
+		for _, function := range file.functions() {
+			functions[function.Name.Name] = function
+		}
+	}
+	return functions
 }
 
 // parsePackage parses the files of a package that the go command builds.

@@ -15,8 +15,10 @@ func (h *hooks) hookService(own goPackage) error {
 	if err != nil {
 		return err
 	}
+	locks := findLockFunctions(functionsByName(files))
 	for _, file := range files {
 		h.hookHelperFile(file)
+		h.hookLocks(file, locks)
 		h.hookServerProgram(file)
 		if !h.disabledHooks.clients {
 			file.hookClerk()

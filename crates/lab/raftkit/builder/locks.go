@@ -77,14 +77,14 @@ func (l lockFunctions) generateSource() string {
 
 // hookLocks inserts a call that records the source location after each statement that locks a
 // mutex. The bodies of lock helpers are skipped, because their call sites are more informative.
-func (h *hooks) hookLocks(f *sourceFile) {
+func (h *hooks) hookLocks(f *sourceFile, locks lockFunctions) {
 	for _, function := range f.functions() {
-		if f.isTest() || h.lockFunctions.has(function.Name.Name) {
+		if f.isTest() || locks.has(function.Name.Name) {
 			continue
 		}
 		ast.Inspect(function.Body, func(node ast.Node) bool {
 			for _, statement := range statementsOf(node) {
-				if h.lockFunctions[calledMethod(statement)] {
+				if locks[calledMethod(statement)] {
 					line := fmt.Sprintf("%s:%d", h.displayName(f.path), f.line(statement.Pos()))
 					call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
 					f.insert(statement.End(), call)
