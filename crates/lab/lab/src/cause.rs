@@ -4,6 +4,7 @@ use i18n::{Arg, Message};
 use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
+use crate::Topic;
 use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
@@ -43,6 +44,10 @@ pub enum Cause {
     /// A TinyKV peer modifies `storeMeta` without holding its lock. This does no damage in
     /// WebAssembly, so it never causes another failure.
     DataRace(Code),
+    /// The run failed after `labgob` had omitted the lowercase field that is declared here.
+    UnexportedField(Code),
+    /// An assertion failed in one of TinyKV's unit tests.
+    UnitTest(Topic),
 }
 
 impl Cause {
@@ -52,6 +57,7 @@ impl Cause {
         let key = match self {
             Self::Rule(broken) => return broken.summary(),
             Self::Standstill(standstill) => return standstill.summary(),
+            Self::UnitTest(topic) => return topic.title(),
             Self::Crash(crash) if crash.is_network_error() => "failure-network",
             Self::Crash(Crash::Panic { code: None, .. }) => "failure-panic",
             Self::Crash(Crash::Panic { .. }) => "failure-server-panic",
@@ -68,6 +74,7 @@ impl Cause {
             Self::Failed => "failure-test",
             Self::OutputLimit => "failure-output",
             Self::DataRace(_) => "failure-race",
+            Self::UnexportedField(_) => "failure-unexported",
         };
         Message::new(key)
     }
@@ -104,6 +111,7 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
+            Self::UnitTest(topic) => topic.advice(),
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
             }
@@ -142,6 +150,7 @@ impl Cause {
             Self::Flood(call) => Message::new("failure-flood-detail").with("call", call.as_str()),
             Self::OutputLimit => Message::new("failure-output-detail"),
             Self::DataRace(_) => Message::new("failure-race-detail"),
+            Self::UnexportedField(_) => Message::new("failure-unexported-detail"),
             Self::Failed => verbatim(""),
         }
     }
@@ -154,7 +163,9 @@ impl Cause {
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
-            Self::Crash(Crash::Fatal(code)) | Self::DataRace(code) => Some(code),
+            Self::Crash(Crash::Fatal(code))
+            | Self::DataRace(code)
+            | Self::UnexportedField(code) => Some(code),
             Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
             _ => None,
         }
@@ -194,12 +205,12 @@ impl Cause {
     #[must_use]
     pub const fn rank(&self) -> u8 {
         match self {
-            Self::Rule(_) => 0,
+            Self::Rule(_) | Self::UnexportedField(_) => 0,
             Self::Flood(_) => 1,
             Self::Crash(_) => 2,
             Self::StackOverflow(_) => 3,
             Self::MemoryLimit => 4,
-            Self::Hang => 5,
+            Self::Hang | Self::UnitTest(_) => 5,
             Self::Standstill(_) => 6,
             Self::Failed => 7,
             Self::OutputLimit => 8,
@@ -274,6 +285,8 @@ mod tests {
             Cause::Crash(Crash::EpochRejected),
             Cause::Crash(Crash::Fatal(code.clone())),
             Cause::DataRace(code.clone()),
+            Cause::UnexportedField(code.clone()),
+            Cause::UnitTest(Topic::Votes),
             Cause::Hang,
             Cause::OutputLimit,
             Cause::Failed,

@@ -38,6 +38,7 @@ impl Fallback {
         let code = match cause {
             Cause::Rule(violation) => violation.find_hint(files),
             Cause::Standstill(stall) => stall.find_hint(files),
+            Cause::UnitTest(topic) => topic.find_hint(program),
             Cause::Crash(Crash::EpochRejected) => find_line(files, &[".confver +"]),
             Cause::Crash(Crash::Panic { message, .. }) => {
                 let (_, rest) = message.split_once(WRONG_RPC_ARGS_PANIC)?;

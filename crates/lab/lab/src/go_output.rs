@@ -1,6 +1,6 @@
 //! Parses Go's output: test results, panics and goroutine dumps.
 
-use log_check::trace::Code;
+use log_check::trace::{Code, find_field};
 use serde::{Deserialize, Serialize};
 
 use crate::Program;
@@ -133,6 +133,8 @@ const DEADLOCK_MESSAGE: &str = "test timed out early because a server is deadloc
 /// Part of the message with which the tester's service exits after a wrong apply. Since 2025, that
 /// service is in a file that looks like the student's.
 const APPLY_ERROR_MARKER: &str = "apply error";
+/// Precedes `term of LogEntry` in the warning that `labgob` prints once per lowercase field.
+const UNEXPORTED_FIELD_MARKER: &str = "labgob error: lower-case field ";
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED_MARKER: &str = " [recovered";
 
@@ -163,6 +165,8 @@ pub(crate) struct GoOutput {
     id: u64,
     pub(crate) holders: Holders,
     pub(crate) ending: Ending,
+    /// The first field that `labgob` could not encode.
+    pub(crate) unexported_field: Option<Code>,
     /// Number of goroutines seen in the dump so far. The first one is the one that panicked.
     goroutines: u32,
     /// Whether the panic came from the test harness rather than the student's code. `None` until a
@@ -203,6 +207,11 @@ impl GoOutput {
             self.is_skipped = true;
         } else if text.contains("--- FAIL: Test") {
             self.has_failed = true;
+        } else if let Some((_, rest)) = text.split_once(UNEXPORTED_FIELD_MARKER)
+            && let [field, "of", owner, ..] = rest.split(' ').collect::<Vec<_>>()[..]
+        {
+            let earlier = self.unexported_field.take();
+            self.unexported_field = earlier.or_else(|| find_field(&program.files, owner, field));
         } else if !self.has_failed && is_test_log_line(text) {
             self.reason = Some(truncate_message(text));
         } else if let Some(error) = text.strip_prefix("Error:")

@@ -30,6 +30,7 @@ mod saved;
 mod schedule;
 mod search;
 mod stores;
+mod topic;
 mod verdict;
 
 pub use self::cause::Cause;
@@ -51,5 +52,6 @@ pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;
 pub use self::search::{Bug, BugStatus, BugTest, EarlierBug, Progress, Search, TestCount};
 pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};
+pub use self::topic::Topic;
 pub use self::verdict::Verdict;
 pub use trace::Outcome;

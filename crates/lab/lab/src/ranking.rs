@@ -59,6 +59,7 @@ impl Bug {
             // stall.
             Cause::Rule(_) if self.is_minor() => (Cause::Hang.rank(), 1),
             Cause::Rule(violation) => (self.cause.rank(), violation.distance()),
+            Cause::UnitTest(topic) => (self.cause.rank(), *topic as u8),
             cause => (cause.rank(), 0),
         };
         (explained, exposed, kind, Reverse(self.tests.len()))

@@ -1,6 +1,6 @@
 //! Derives the result of a run from its output.
 
-use log_check::trace::{TestActions, TraceChecker, TraceViolation};
+use log_check::trace::{Outcome, Stall, TestActions, TraceChecker, TraceViolation};
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
 use types::codec;
@@ -10,7 +10,7 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
-use crate::{Length, Program, Schedule, Story};
+use crate::{Length, Program, Schedule, Story, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -154,49 +154,33 @@ impl<'a> Observer<'a> {
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let tester_line = self.go.ending.tester_line(self.program, reason.as_deref());
         let mut verdict = self.checker.finish();
-        verdict.standstill = verdict.standstill.filter(|_| has_failed);
         let by_end = cause_of_end(end, self.program);
         // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
         // printed, which is more informative than the trap.
         let is_aborted = self.go.is_aborted() || is_kit_panic;
+        let unexported = self.go.unexported_field.take();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
         let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
         let is_only_slow = has_delays
             && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
         let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout_without_deadlock(cause)));
-        let crash = match &fatal {
-            Some(Cause::Crash(Crash::Panic { message, code })) => {
-                code.as_ref().zip(Some(&**message))
-            }
-            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
-            _ => None,
-        };
-        verdict.diagnose(&self.program.files, crash);
-        let flood = self
-            .flood
-            .flooding_rpc()
-            .map(|call| Cause::Flood(call.to_owned()));
-        let is_mild = verdict
-            .broken
-            .as_ref()
-            .is_some_and(TraceViolation::is_minor);
-        let rule = verdict.broken.map(|broken| Cause::Rule(Box::new(broken)));
-        let (mild, rule) = if is_mild { (rule, None) } else { (None, rule) };
-        let stuck = verdict
-            .standstill
-            .map(|still| Cause::Standstill(Box::new(still)));
-        // The harness may panic when it aborts a test. Prefer the underlying cause.
-        let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
-        let fatal = fatal.filter(|crash| !is_known || !is_harness_failure(crash));
-        let mild = mild.filter(|_| !is_known);
-        let failed = has_failed.then_some(Cause::Failed);
+        let flood = self.flood.flooding_rpc();
         // A flood aborts the run, which looks like a timeout.
-        let all = [rule, flood.or(fatal), mild, stuck, failed]
-            .into_iter()
-            .flatten();
-        // Injected delays can exceed the lab's time limits, which is not a bug.
-        let mut all = all.filter(|cause| cause.is_certain() || !has_delays);
-        let cause = all.next().or(self.race.map(Cause::DataRace));
+        let fatal = flood.map(|call| Cause::Flood(call.to_owned())).or(fatal);
+        let failure = Failure {
+            fatal,
+            has_failed,
+            topic: Topic::of_test(self.program, self.schedule.test),
+            has_delays,
+            end_us: virtual_ms.saturating_mul(1_000),
+        };
+        let mut all = failure.rank_causes(&mut verdict, self.program).peekable();
+        // Lost values break almost every rule, but an unused lowercase field is harmless.
+        let unexported = unexported.filter(|_| has_failed && all.peek().is_some());
+        let cause = unexported
+            .map(Cause::UnexportedField)
+            .or_else(|| all.next());
+        let cause = cause.or(self.race.map(Cause::DataRace));
         let context = cause.as_ref().map_or(FailureContext::EMPTY, |cause| {
             let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
             let fallback = Fallback::hint(cause, self.program).or(sender);
@@ -215,6 +199,62 @@ impl<'a> Observer<'a> {
             context,
             story: None,
         }
+    }
+}
+
+/// How a run ended.
+struct Failure {
+    /// The crash, timeout or flood that ended the run.
+    fatal: Option<Cause>,
+    has_failed: bool,
+    /// The topic of the test, if it is a unit test.
+    topic: Option<Topic>,
+    has_delays: bool,
+    end_us: u64,
+}
+
+impl Failure {
+    /// Returns the possible causes, starting with the root cause.
+    fn rank_causes(
+        self,
+        outcome: &mut Outcome,
+        program: &Program,
+    ) -> impl Iterator<Item = Cause> + use<> {
+        let crash = match &self.fatal {
+            Some(Cause::Crash(Crash::Panic { message, code })) => {
+                code.as_ref().zip(Some(&**message))
+            }
+            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
+            _ => None,
+        };
+        outcome.diagnose(&program.files, crash);
+        let stall = outcome.standstill.take().filter(|_| self.has_failed);
+        let is_known = stall.as_ref().is_some_and(Stall::is_certain);
+        let is_stalled = match &self.fatal {
+            Some(cause) => matches!(cause, Cause::Flood(_)) || is_timeout_without_deadlock(cause),
+            None => self.has_failed && !is_known && !self.has_delays,
+        };
+        let deviation = outcome.deviation.take().filter(|_| is_stalled);
+        let deviation_us = deviation.as_ref().map(TraceViolation::end_us);
+        if let Some(us) = deviation_us.or(crash.map(|_| self.end_us)) {
+            outcome.drop_unrelated_violations(us);
+        }
+        let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
+        let minor = outcome.broken.take_if(|it| it.is_minor());
+        let all = [
+            to_cause(outcome.broken.take()),
+            to_cause(deviation),
+            // The harness may panic when it aborts a test. Prefer the underlying cause.
+            self.fatal
+                .filter(|crash| !is_known || !is_harness_failure(crash)),
+            to_cause(minor.filter(|_| !is_known)),
+            stall.map(|it| Cause::Standstill(Box::new(it))),
+            self.has_failed
+                .then(|| self.topic.map_or(Cause::Failed, Cause::UnitTest)),
+        ];
+        // Injected delays can exceed the lab's time limits, which is not a bug.
+        let all = all.into_iter().flatten();
+        all.filter(move |cause| cause.is_certain() || !self.has_delays)
     }
 }
 

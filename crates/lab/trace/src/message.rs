@@ -145,13 +145,30 @@ impl<'a> Fields<'a> {
     /// exactly one field matches.
     #[must_use]
     pub fn prev_log_index(&self) -> Option<i64> {
-        self.find_unique_index("prev")
+        // `PreLogIndex` is a common spelling.
+        self.find_unique_index("pre")
     }
 
     /// The candidate's last log index, or `None` unless exactly one field matches.
     #[must_use]
     pub fn last_log_index(&self) -> Option<u64> {
         u64::try_from(self.find_unique_index("last")?).ok()
+    }
+
+    /// The request's `prevLogTerm` or `lastLogTerm`, or `None` unless exactly one field matches.
+    #[must_use]
+    pub fn log_term(&self) -> Option<u64> {
+        let term = self.find_unique_number(|leaf| {
+            let has = |word| contains_ignore_case(leaf.name, word);
+            (has("pre") || has("last")) && has("term")
+        });
+        term?.try_into().ok()
+    }
+
+    /// The leader's commit index, or `None` unless exactly one field matches.
+    #[must_use]
+    pub fn leader_commit(&self) -> Option<u64> {
+        self.find_unique_index("commit")?.try_into().ok()
     }
 
     /// The value of the only integer field whose name contains `word` but not "term", or `None`

@@ -346,3 +346,89 @@ fn violations_with_same_advice_are_one_bug_only_on_a_known_line() {
     };
     assert_eq!((bug_count(r#","at":"raft.go:3""#), bug_count("")), (1, 2));
 }
+
+/// A trace in which the leader S0 starts three elections.
+fn leader_campaigns() -> String {
+    let state = |nth: u64| {
+        let (us, term, leads) = (nth * 1_000, 1 + nth / 2, nth % 2 == 1);
+        format!(r#"{{"us":{us},"id":0,"life":1,"term":{term},"vote":0,"leads":{leads}}}"#) + "\n"
+    };
+    (0..7).map(state).collect()
+}
+
+#[test]
+fn deviation_is_reported_only_if_test_fails_without_delays() {
+    let trace = leader_campaigns();
+    let failed = format!("{trace}--- FAIL: TestA\n");
+    let cause = run(1, &failed).cause.expect("run should fail");
+    assert_eq!(en(&cause.kind()), "A leader starts an election");
+    assert_eq!(run(2, &failed).cause, None);
+    let panic = run(1, &format!("{trace}{}", student_panic())).cause;
+    assert!(matches!(panic, Some(crate::Cause::Crash(_))));
+    let program = program();
+    let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
+    observer.read(format!("{trace}--- PASS: TestA\n").as_bytes());
+    assert_eq!(observer.finish(&End::Exit(0), 10).cause, None);
+}
+
+#[test]
+fn lowercase_field_is_blamed_only_if_test_fails() {
+    let source = "type Args struct {\n\tterm int\n}\ntype Entry struct {\n\tIndex, term int\n}\n";
+    let files = [("raft.go".to_owned(), source.to_owned())].into();
+    let program = Program { files, ..program() };
+    let cause = |end: &str, code| {
+        let mut observer = Observer::new(&program, Schedule { test: 0, number: 1 }, false);
+        let warning = "labgob error: lower-case field term of Entry in RPC will break your Raft";
+        observer.read(format!("{warning}\n--- {end}: TestA\n").as_bytes());
+        let cause = observer.finish(&End::Exit(code), 10).cause;
+        cause.map(|it| en(&it.summary_with_line()))
+    };
+    let expected = "A message or the persisted state has a lowercase field (raft.go:5)";
+    assert_eq!(cause("FAIL", 1).as_deref(), Some(expected));
+    assert_eq!(cause("PASS", 0), None);
+}
+
+#[test]
+fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
+    let tests = [
+        "TestVoter2AB",
+        "TestLeaderCycle2AA",
+        "TestAllServerStepdown2AA",
+        "TestSplitVote2AA",
+    ];
+    let source = "func (r *Raft) becomeCandidate() {\n}\nfunc (r *Raft) Step(m pb.Message) {\n}\n";
+    let program = Program {
+        course: "tinykv".to_owned(),
+        tests: tests.map(str::to_owned).into(),
+        files: [("raft.go", source), ("raft_test.go", "")]
+            .map(|(name, text)| (name.to_owned(), text.to_owned()))
+            .into(),
+        ..Program::default()
+    };
+    let mut search = Search::new(&program, None);
+    for schedule in [(); 4].map(|()| search.next_run().expect("a run should be planned")) {
+        let mut observer = Observer::new(&program, schedule, false);
+        observer.read(b"    raft_test.go:9: state = 1, want 0\n--- FAIL: TestA\n");
+        search.record(observer.finish(&End::Exit(1), 0), 1);
+    }
+    let describe = |bug: &Bug| {
+        let location = bug
+            .context
+            .fallback_location(&bug.cause, &program, bug.first);
+        let function = location.map(|(code, _)| code.function).unwrap_or_default();
+        format!(
+            "{} ({function}, {})",
+            en(&bug.cause.kind()),
+            bug.tests.len()
+        )
+    };
+    let bugs: Vec<_> = search.progress().bugs.iter().map(describe).collect();
+    assert_eq!(
+        bugs,
+        [
+            "A unit test of term handling fails (Step, 1)",
+            "A unit test of elections fails (becomeCandidate, 2)",
+            "A unit test of voting fails (Step, 1)",
+        ]
+    );
+}

@@ -13,6 +13,7 @@ use crate::claim::{Claim, Source};
 use crate::finding::Anomaly;
 use crate::place::Place;
 
+use super::conformance::Conformance;
 use super::messages::Message;
 use super::server::{Observation, Server, StaleResponse};
 use super::steps::{HandledRpc, Steps};
@@ -56,13 +57,13 @@ pub(super) struct Cluster {
     /// Element 0 is for logs without a snapshot, and element 1 is for logs with one.
     pub(super) is_confirmed: [bool; 2],
     /// Whether the reported commit index is reliable.
-    has_commits: bool,
+    pub(super) has_commits: bool,
     /// Whether the implementation has a commit index field. If not, raftkit reports the index
     /// delivered to the service, which advances one entry at a time and is not set directly.
     pub(super) has_commit_field: bool,
     /// Whether a follower's log was seen to change outside a request handler, which means that
     /// state lines lag behind the actual state.
-    has_late_logs: bool,
+    pub(super) has_late_logs: bool,
     /// Whether any response has been recognized as a granted vote.
     pub(super) knows_grants: bool,
     /// Whether logs with decreasing terms are known to be real, because a server itself reported
@@ -84,6 +85,7 @@ pub(super) struct Cluster {
     /// The first command applied at each index, as `(hash, server, step)`.
     pub(super) commands: BTreeMap<u64, (u64, usize, u32)>,
     pub(super) progress: super::standstill::Progress,
+    pub(super) conformance: Conformance,
     /// The time at which each disconnected link was cut, keyed by sender and receiver.
     pub(super) cut: BTreeMap<(usize, usize), u64>,
 }
@@ -376,6 +378,10 @@ impl Cluster {
                 server.chose_vote = handled.is_none();
             }
             self.on_vote_change(id, voted, old);
+            if let Some(old) = old.filter(|_| is_new_term && voted == Some(id) && handled.is_none())
+            {
+                self.check_campaign(id, old);
+            }
         }
         // The service, not a request, calls `CondInstallSnapshot`.
         let installs = handled.is_some_and(|by| by.kind == Kind::Snapshot)
@@ -625,7 +631,7 @@ impl Cluster {
     /// wrong.
     fn discard_index_state(&mut self) {
         self.rules.reset_indexes();
-        self.is_confirmed = [false; 2];
+        (self.is_confirmed, self.conformance) = ([false; 2], Conformance::default());
         self.violations
             .retain(|violation| !violation.anomaly.depends_on_indexes());
         for server in &mut self.servers {

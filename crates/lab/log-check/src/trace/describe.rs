@@ -16,6 +16,7 @@ impl Event {
             Self::ClearsVote { by } => message!("event-clears-vote", subject = subject(by)),
             Self::LostVote { term } => message!("event-lost-vote", term),
             Self::Acknowledges { to } => message!("event-responds-unsaved", to = server_name(to)),
+            Self::Accepts { to } => message!("event-accepts", to = server_name(to)),
             Self::Leads { term } => message!("event-leads", term),
             Self::StaysLeader { term, by: None } => message!("event-still-leads", term),
             Self::StaysLeader { term, by } => {

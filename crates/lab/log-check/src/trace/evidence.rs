@@ -208,9 +208,10 @@ const fn event_source(event: &Event) -> Source {
         Event::Commits { .. } | Event::LowersCommit { .. } => Source::State(Field::Commit),
         Event::LowersApplied { .. } | Event::ResumesAt { .. } => Source::State(Field::Applied),
         Event::Sends { .. } => Source::Request,
-        Event::Acknowledges { .. } | Event::RefusesVote { .. } | Event::Refuses { .. } => {
-            Source::SentResponse
-        }
+        Event::Acknowledges { .. }
+        | Event::Accepts { .. }
+        | Event::RefusesVote { .. }
+        | Event::Refuses { .. } => Source::SentResponse,
         Event::HasAnswer { .. } => Source::ReceivedResponse,
         Event::SetsMatchIndex { .. } => Source::StaleMatch,
         Event::RestartsTimer => Source::Timer,
@@ -330,6 +331,7 @@ impl<'a> Reader<'a> {
             }
             (
                 Event::Acknowledges { to }
+                | Event::Accepts { to }
                 | Event::RefusesVote { to }
                 | Event::Refuses { from: to, .. },
                 Some(Line::Progress { rpc, .. }),

@@ -6,6 +6,7 @@ use types::verdict::Invariant;
 
 use crate::finding::Anomaly;
 
+use super::deviation::Deviation;
 use super::outcome::{Stall, StallKind, TraceViolation, ViolationKind};
 use super::shards::ShardViolation;
 use super::sources::{self, SourceFiles};
@@ -60,6 +61,22 @@ pub fn find_line(files: &SourceFiles, patterns: &[&str]) -> Option<Code> {
     patterns.iter().find_map(|pattern| {
         let is_match = |text: &str| matches_pattern(text, pattern) && !is_logging(text);
         sources::find_student_lines(files, is_match).next()
+    })
+}
+
+/// Returns the declaration of `field` in the struct named `owner`.
+#[must_use]
+pub fn find_field(files: &SourceFiles, owner: &str, field: &str) -> Option<Code> {
+    let header = format!("type {owner} struct");
+    let owner = sources::find_student_lines(files, |text| text.starts_with(&header)).next()?;
+    let mut lines = (1..)
+        .zip(files[&owner.file].lines())
+        .skip(owner.line as usize);
+    let (line, _) = lines.find(|(_, text)| text.split([' ', '\t', ',']).any(|it| it == field))?;
+    Some(Code {
+        line,
+        function: String::new(),
+        ..owner
     })
 }
 
@@ -179,7 +196,12 @@ const ELECTION_TIMER: &[&str] = &["func ticker(", "func tick(", "func election",
 const VOTE_HANDLER: &[&str] = &["func ) handle vote(", "func ) requestvote(", "func step("];
 const ELECTION_WIN: &[&str] = &["func becomeleader(", "if .votegranted", "func make("];
 const HEARTBEAT: &[&str] = &["func sendheartbeat(", "appendentriesargs{", "func make("];
-const APPEND_HANDLER: &[&str] = &["func ) appendentries(", "func step(", "func make("];
+const APPEND_HANDLER: &[&str] = &[
+    "func ) appendentries(",
+    "func ) handleappend",
+    "func step(",
+    "func make(",
+];
 const COMMIT: &[&str] = &[
     "func commit (",
     "matchindex[ >=",
@@ -218,6 +240,20 @@ impl TraceViolation {
             },
         };
         find_line(files, patterns)
+    }
+}
+
+impl Deviation {
+    /// Returns the line that needs the fix. `code` is the line or the handler that was running.
+    pub(super) fn locate(self, code: Option<Code>, files: &SourceFiles) -> Option<Code> {
+        let find = |patterns| find_line(files, patterns);
+        match self {
+            Self::SlowBackoff { .. } => find(&["nextindex[ ]--", "nextindex[ ] -= 1"]).or(code),
+            Self::SilentLeader { .. } => find(HEARTBEAT),
+            Self::RejectsVote { .. } => code.or_else(|| find(VOTE_HANDLER)),
+            Self::IgnoresTerm { .. } => code.or_else(|| find(&["func step("])),
+            _ => code.or_else(|| find(APPEND_HANDLER)),
+        }
     }
 }
 

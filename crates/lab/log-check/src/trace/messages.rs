@@ -5,6 +5,7 @@ use trace::{Code, Fields, Kind, Request, Step};
 use crate::finding::Anomaly;
 
 use super::cluster::Cluster;
+use super::conformance::Exchange;
 use super::server::{Observation, StaleResponse};
 use super::steps::HandledRpc;
 
@@ -23,17 +24,17 @@ pub(super) struct Message {
     pub(super) call: Box<str>,
     /// The term in the request, if known.
     pub(super) term: Option<u64>,
-    is_empty: bool,
+    pub(super) is_empty: bool,
     /// The request's `prevLogIndex`, if known.
     pub(super) previous: Option<i64>,
     /// The index of the last entry in the request, if known.
-    last: Option<u64>,
+    pub(super) last: Option<u64>,
     /// The source location that sent the request.
     pub(super) code: Option<Code>,
     /// Whether the request has a Boolean field. A vote request with such a field may be a pre-vote.
     pub(super) has_boolean_field: bool,
     /// The candidate's last `(term, index)`, and the step at which it entered its term.
-    candidate: (Option<(u64, u64)>, u32),
+    pub(super) candidate: (Option<(u64, u64)>, u32),
     /// The step at which the receiver voted for the sender.
     vote: u32,
     /// The receiver's term when it voted. The term may change before the response is sent.
@@ -51,6 +52,7 @@ pub(super) struct Message {
     pub(super) is_unsaved: bool,
     /// The receiver's incarnation and state when it responded.
     response: Option<ResponderState>,
+    pub(super) exchange: Exchange,
 }
 
 /// The state of a server when it sent a response.
@@ -120,12 +122,15 @@ impl Cluster {
             accepted: None,
             is_unsaved: false,
             response: None,
+            exchange: Exchange::new(fields, self.now),
         };
+        self.check_sent_request(&message);
         if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {
             self.messages.pop_first();
         }
         self.messages.insert(request.rpc, message);
-        let now = server.current().map(|now| (now.term, now.leads, now.step));
+        let now = self.servers[from].current();
+        let now = now.map(|now| (now.term, now.leads, now.step));
         let Some((own, leads, state)) = now else {
             return;
         };
@@ -178,6 +183,7 @@ impl Cluster {
     pub(super) fn on_rpc_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
             Step::Delivered => {
+                self.observe_receiver(rpc, false);
                 if let Some(message) = self.messages.get_mut(&rpc) {
                     let server = &mut self.servers[message.to];
                     server.open.push(rpc);
@@ -202,6 +208,7 @@ impl Cluster {
             Step::Returned(reply) => {
                 if let Some(message) = self.messages.remove(&rpc) {
                     self.servers[message.to].open.retain(|open| *open != rpc);
+                    self.check_exchange(&message, reply);
                     self.on_response(&message, reply, text);
                 }
             }
@@ -210,6 +217,7 @@ impl Cluster {
     }
 
     fn on_response_sent(&mut self, rpc: u64, text: &[u8]) {
+        self.observe_receiver(rpc, true);
         let Some(message) = self.messages.get(&rpc) else {
             return;
         };

@@ -6,7 +6,9 @@
 mod answers;
 mod applied;
 mod cluster;
+mod conformance;
 mod describe;
+mod deviation;
 mod evidence;
 mod explain;
 mod history;
@@ -47,7 +49,7 @@ pub use self::evidence::{
     Change, Effect, Evidence, Subject, TermRuns, TracedMessage, extract_evidence,
 };
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
-pub use self::landmarks::find_line;
+pub use self::landmarks::{find_field, find_line};
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
 pub use self::shards::group_name;
 pub use self::sources::{SourceFiles, call_stack, complete_location, locate_sender};

@@ -9,6 +9,7 @@ use crate::describe::{message, tinykv_advice};
 use crate::finding::Anomaly;
 
 use super::answers::{Exchange, InvalidResponse};
+use super::deviation::Deviation;
 use super::lagging::Lagging;
 use super::landmarks;
 use super::outages::Outage;
@@ -25,6 +26,8 @@ pub struct Outcome {
     pub standstill: Option<Stall>,
     /// The other kinds of violations that followed `broken`, oldest first.
     pub consequences: Vec<TraceViolation>,
+    /// A deviation from the paper that may explain why the test failed without a violation.
+    pub deviation: Option<TraceViolation>,
     /// A lowered applied index, which is the root cause if the program crashed while applying.
     pub(super) rollback: Option<TraceViolation>,
     /// A stale snapshot that a service received, which may explain a wrong response to a client.
@@ -59,6 +62,8 @@ pub(super) enum ViolationKind {
     /// A violation by one or two servers of this Raft group in `shardkv`.
     Group(Anomaly, (u32, u32), u32),
     Shard(ShardViolation),
+    /// A deviation of the first server in its exchange with the second.
+    Deviation(Deviation, (u32, u32)),
 }
 
 impl TraceViolation {
@@ -71,6 +76,22 @@ impl TraceViolation {
             blamed: None,
             call: String::new(),
         }
+    }
+
+    /// Creates the report of a deviation at `moment`. `call` is the RPC method if `moment` is the
+    /// sending of a faulty request, and empty otherwise.
+    pub(super) fn from_deviation(
+        deviation: Deviation,
+        other: u32,
+        moment: Moment,
+        call: &str,
+    ) -> Self {
+        let rule = match deviation.corrupts_logs() {
+            true => Invariant::LogMatching,
+            false => Invariant::Liveness,
+        };
+        let kind = ViolationKind::Deviation(deviation, (moment.server, other));
+        Self::new(rule, kind, vec![moment], Some(0), call.to_owned())
     }
 
     pub(super) fn new(
@@ -98,6 +119,10 @@ impl TraceViolation {
             | ViolationKind::Group(anomaly, servers, _) => (*anomaly, servers),
             ViolationKind::Answer(response) => return response.title(),
             ViolationKind::Shard(violation) => return violation.title(),
+            ViolationKind::Deviation(deviation, (server, other)) => {
+                let title = deviation.title().with("server", server_name(*server));
+                return title.with("other", server_name(*other));
+            }
         };
         let mut title = anomaly.title(|id| server_name(u32::try_from(id).unwrap_or(u32::MAX)));
         match anomaly {
@@ -133,7 +158,7 @@ impl TraceViolation {
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn summary(&self) -> Message {
-        Message::new(self.summary_and_advice_keys().0)
+        self.summary_and_advice().0
     }
 
     /// Whether the violation is minor, so that the test's own failure may be more informative.
@@ -159,7 +184,40 @@ impl TraceViolation {
     pub fn distance(&self) -> u8 {
         match self.anomaly() {
             Some(anomaly) => anomaly.is_disagreement().into(),
+            None if matches!(self.kind, ViolationKind::Deviation(..)) => 0,
             None => 1 + u8::from(self.is_client_visible()),
+        }
+    }
+
+    /// Whether the violation does lasting harm only by damaging the logs, which would be another
+    /// violation.
+    pub(super) const fn is_transient(&self) -> bool {
+        use Anomaly::{CommitDecreased, EntryUnsaved, OutdatedAnswer, VoteUnsaved};
+        use Invariant::{CurrentTermCommit, ElectionSafety, OneVotePerTerm};
+        matches!(
+            self.rule,
+            ElectionSafety | OneVotePerTerm | CurrentTermCommit
+        ) || matches!(
+            self.anomaly(),
+            Some(
+                CommitDecreased { .. }
+                    | OutdatedAnswer { .. }
+                    | VoteUnsaved { .. }
+                    | EntryUnsaved { .. }
+            )
+        )
+    }
+
+    /// Whether the logs, or the entries committed or applied from them, are wrong.
+    pub(super) fn is_log_damage(&self) -> bool {
+        use Invariant::{CommittedImmutable, CommittedOnQuorum, LeaderCompleteness, LogMatching};
+        match self.anomaly() {
+            Some(Anomaly::SentNewerEntry { .. } | Anomaly::OutdatedAnswer { .. }) | None => false,
+            Some(Anomaly::CommandsDiffer { .. } | Anomaly::CommitBeyondLog { .. }) => true,
+            _ => matches!(
+                self.rule,
+                LogMatching | LeaderCompleteness | CommittedImmutable | CommittedOnQuorum
+            ),
         }
     }
 
@@ -168,7 +226,8 @@ impl TraceViolation {
     }
 
     /// The time of the last event, in virtual microseconds.
-    pub(super) fn end_us(&self) -> u64 {
+    #[must_use]
+    pub fn end_us(&self) -> u64 {
         self.moments.iter().map(|it| it.us).max().unwrap_or(0)
     }
 
@@ -177,7 +236,9 @@ impl TraceViolation {
             ViolationKind::Servers(anomaly, _)
             | ViolationKind::Peers(anomaly, _)
             | ViolationKind::Group(anomaly, ..) => Some(anomaly),
-            ViolationKind::Answer(_) | ViolationKind::Shard(_) => None,
+            ViolationKind::Answer(_) | ViolationKind::Shard(_) | ViolationKind::Deviation(..) => {
+                None
+            }
         }
     }
 
@@ -188,16 +249,18 @@ impl TraceViolation {
     /// Returns advice on how to fix the bug.
     #[must_use]
     pub fn advice(&self) -> Message {
-        Message::new(self.summary_and_advice_keys().1)
+        self.summary_and_advice().1
     }
 
-    fn summary_and_advice_keys(&self) -> (&'static str, &'static str) {
+    fn summary_and_advice(&self) -> (Message, Message) {
+        let messages = |(summary, advice)| (Message::new(summary), Message::new(advice));
         let anomaly = match &self.kind {
             ViolationKind::Servers(anomaly, _)
             | ViolationKind::Peers(anomaly, _)
             | ViolationKind::Group(anomaly, ..) => *anomaly,
-            ViolationKind::Answer(response) => return response.summary_keys(),
-            ViolationKind::Shard(violation) => return violation.summary_keys(),
+            ViolationKind::Answer(response) => return messages(response.summary_keys()),
+            ViolationKind::Shard(violation) => return messages(violation.summary_keys()),
+            ViolationKind::Deviation(deviation, _) => return deviation.summary_and_advice(),
         };
         let (kind, default_advice) = anomaly.summary_keys();
         let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
@@ -217,8 +280,8 @@ impl TraceViolation {
             _ => default_advice,
         };
         match self.is_tinykv() {
-            true => (kind, tinykv_advice(advice)),
-            false => (kind, advice),
+            true => messages((kind, tinykv_advice(advice))),
+            false => messages((kind, advice)),
         }
     }
 
@@ -239,6 +302,15 @@ impl TraceViolation {
     pub fn resolve_locations(&mut self, files: &SourceFiles) {
         for moment in &mut self.moments {
             sources::complete_location(moment.code.as_mut(), files);
+        }
+        if let (ViolationKind::Deviation(deviation, _), [moment]) = (&self.kind, &mut *self.moments)
+        {
+            let code = moment.code.take();
+            let code = match self.call.as_str() {
+                "" => code.filter(|code| code.line > 0),
+                call => sources::locate_sender(code, call, files),
+            };
+            moment.code = deviation.locate(code, files);
         }
         let Some(anomaly) = self.anomaly() else {
             return;
@@ -435,6 +507,10 @@ pub(super) enum Event {
         applied: u64,
     },
     Shard(ShardStep),
+    /// A follower responds to an append with success.
+    Accepts {
+        to: u32,
+    },
 }
 
 impl Moment {

@@ -12,6 +12,8 @@ use super::sources::SourceFiles;
 
 /// Maximum number of later violations that are reported with a root cause.
 const MAX_CONSEQUENCES: usize = 4;
+/// Time after which a transient violation no longer explains a failure, in microseconds.
+const RECOVERY_US: u64 = 3_000_000;
 
 impl Cluster {
     /// Whether a violation is proved. It is not if it depends on unconfirmed log indexes.
@@ -52,11 +54,20 @@ impl TraceChecker {
         };
         outcome.rollback = explain_first(Cluster::pending_rollback);
         outcome.stale_delivery = explain_first(|group| group.stale_delivery);
+        let deviation = |is_log_damaged| {
+            groups
+                .clone()
+                .find_map(|it| it.suspect_deviation(is_log_damaged))
+                .cloned()
+        };
+        outcome.deviation = deviation(false);
         // A stored violation is either about the clients, or from servers that no longer exist.
         let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
             return;
         };
-        let all = groups.flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
+        let all = groups
+            .clone()
+            .flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
         let all = all.chain(self.shards.violation.clone());
         let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
         later.sort_by_key(TraceViolation::end_us);
@@ -72,10 +83,27 @@ impl TraceChecker {
                 outcome.consequences.push(violation);
             }
         }
+        let is_cause = |it: &TraceViolation| root.is_log_damage() && it.end_us() <= root.end_us();
+        if let Some(cause) = deviation(true).filter(is_cause) {
+            let damage = outcome.broken.replace(cause);
+            outcome.consequences.splice(..0, damage);
+        }
     }
 }
 
 impl Outcome {
+    /// Drops the violations if the servers recovered from them long before the run failed at
+    /// `failure_us`. A frequent violation would otherwise hide the bug that fails the test.
+    pub fn drop_unrelated_violations(&mut self, failure_us: u64) {
+        let is_over = |it: &TraceViolation| {
+            it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
+        };
+        let mut all = self.broken.iter().chain(&self.consequences);
+        if all.all(is_over) {
+            (self.broken, self.consequences) = (None, Vec::new());
+        }
+    }
+
     /// Completes the outcome using the student's `files`: confirms a suspected cause, and refines
     /// the source locations. `crash` is the student's line at which the program crashed, if it did,
     /// and the message of the panic.
@@ -97,7 +125,8 @@ impl Outcome {
             }
             _ => {}
         }
-        for violation in self.broken.iter_mut().chain(&mut self.consequences) {
+        let all = self.broken.iter_mut().chain(&mut self.consequences);
+        for violation in all.chain(&mut self.deviation) {
             violation.resolve_locations(files);
         }
         if let Some(stall) = &mut self.standstill {

@@ -7,6 +7,7 @@ use trace::{Disk, ServerState};
 
 use crate::finding::Anomaly;
 
+use super::conformance::NewerTerm;
 use super::rollback::Rollback;
 
 /// Maximum number of terms for which voters are kept.
@@ -227,6 +228,7 @@ pub(super) struct Server {
     /// The applied index that a TinyKV peer last persisted, or 0 if there is none.
     pub(super) saved_applied: u64,
     pub(super) rollback: Option<Rollback>,
+    pub(super) newer_term: Option<NewerTerm>,
 }
 
 impl Server {

@@ -7,11 +7,12 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 5] = [
+const SOURCE_PATHS: [&str; 6] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/lab/lab/src/context.rs",
     "crates/lab/lab/src/generated/story.rs",
+    "crates/lab/lab/src/topic.rs",
     "crates/dev/cli/src/check_raft.rs",
 ];
 
@@ -78,7 +79,16 @@ fn keys_in_the_code_match_the_fluent_file() {
             .split_once('-')
             .is_some_and(|(prefix, _)| prefixes.contains(prefix))
     };
-    let used: BTreeSet<&str> = code.split('"').filter(is_key).collect();
+    let derived_keys = |key: &str| match key.split('-').next() {
+        Some("deviation") => vec![format!("{key}-summary"), format!("{key}-advice")],
+        Some("topic") => vec![format!("{key}-advice")],
+        _ => Vec::new(),
+    };
+    let literals = || code.split('"').filter(is_key);
+    let derived: Vec<String> = literals().flat_map(derived_keys).collect();
+    let used: BTreeSet<&str> = literals()
+        .chain(derived.iter().map(String::as_str))
+        .collect();
     let unmatched: Vec<_> = used.symmetric_difference(&defined).collect();
     assert!(unmatched.is_empty(), "{unmatched:?}");
 }

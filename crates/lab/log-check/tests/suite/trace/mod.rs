@@ -1,6 +1,7 @@
 //! Tests on handwritten raftkit traces.
 
 mod clients;
+mod deviations;
 mod evidence;
 mod false_positives;
 mod locations;

@@ -277,9 +277,10 @@ impl Trace {
         let (term, commit) = (server.term, server.commit);
         let entries = server.log[previous..].iter();
         let entries: Vec<String> = entries.map(|term| format!("[1,{term}]")).collect();
+        let of = server.log[..previous].last().unwrap_or(&0);
         let args = format!(
             "\"Term\":{term},\"LeaderId\":{leader},\"PrevLogIndex\":{previous},\
-            \"PrevLogTerm\":0,\"Entries\":[{}],\"LeaderCommit\":{commit}",
+            \"PrevLogTerm\":{of},\"Entries\":[{}],\"LeaderCommit\":{commit}",
             entries.join(",")
         );
         self.send_request((leader, follower), "AppendEntries", &args)

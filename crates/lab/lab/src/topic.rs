@@ -1,0 +1,108 @@
+//! Groups TinyKV's unit tests by the part of Raft that they test. These tests call the student's
+//! code directly and produce no trace, so their names are the only evidence.
+
+use i18n::Message;
+use log_check::trace::{Code, find_line};
+use serde::{Deserialize, Serialize};
+
+use crate::Program;
+
+/// A part of TinyKV's Raft. Each part depends on the earlier ones.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Topic {
+    /// Reacting to the term of a message.
+    Terms,
+    /// The election timeout.
+    Timer,
+    /// Starting, winning and losing elections.
+    Campaigns,
+    /// Answering vote requests.
+    Votes,
+    /// Sending heartbeats.
+    Heartbeats,
+    /// The follower's side of log replication.
+    Appends,
+    /// The leader's side of log replication.
+    Replication,
+    /// Advancing the commit index.
+    Commits,
+    /// The `RawNode` interface.
+    Ready,
+    /// Sending and installing snapshots.
+    Snapshots,
+    /// Adding and removing nodes.
+    Membership,
+    /// Leadership transfer.
+    Transfer,
+}
+
+/// The words in a test's name that determine its topic. The first match wins.
+const KEYWORDS: [(Topic, &str); 11] = [
+    (Topic::Transfer, "Transfer"),
+    (Topic::Membership, "AddNode RemoveNode RawNodePropose"),
+    (Topic::Ready, "RawNode"),
+    (Topic::Snapshots, "Snap Restore"),
+    (
+        Topic::Terms,
+        "UpdateTerm ResetTerm Stepdown Fallback Disruptive OldMessages",
+    ),
+    (Topic::Timer, "Timeout"),
+    (Topic::Commits, "Commit"),
+    (Topic::Heartbeats, "Beat"),
+    (Topic::Votes, "FollowerVote Voter VoteFrom MsgRequestVote"),
+    (Topic::Appends, "Append"),
+    (
+        Topic::Campaigns,
+        "Election Candidate Campaign Cycle Vote StartAs",
+    ),
+];
+
+impl Topic {
+    /// The topic of the test with this index, or `None` if it is not a TinyKV unit test.
+    pub(crate) fn of_test(program: &Program, test: u16) -> Option<Self> {
+        let is_unit_test = program.is_tinykv() && program.files.contains_key("raft_test.go");
+        let name = program
+            .tests
+            .get(usize::from(test))
+            .filter(|_| is_unit_test)?;
+        let matches = |words: &str| words.split(' ').any(|word| name.contains(word));
+        let found = KEYWORDS.iter().find(|(_, words)| matches(words));
+        Some(found.map_or(Self::Replication, |(topic, _)| *topic))
+    }
+
+    /// The key of the topic's name, and a pattern for [`find_line`] that matches its code.
+    const fn key_and_pattern(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Terms => ("topic-terms", "func *raft) step("),
+            Self::Timer => ("topic-timer", "rand.int"),
+            Self::Campaigns => ("topic-campaigns", "func becomecandidate("),
+            Self::Votes => ("topic-votes", "func ) handle vote("),
+            Self::Heartbeats => ("topic-heartbeats", "func sendheartbeat("),
+            Self::Appends => ("topic-appends", "func handleappendentries("),
+            Self::Replication => ("topic-replication", "func sendappend("),
+            Self::Commits => ("topic-commits", "func commit ("),
+            Self::Ready => ("topic-ready", "func ) ready("),
+            Self::Snapshots => ("topic-snapshots", "func handlesnapshot("),
+            Self::Membership => ("topic-membership", "func addnode("),
+            Self::Transfer => ("topic-transfer", "func transfer ("),
+        }
+    }
+
+    /// Says that a test of this topic fails.
+    pub(crate) fn title(self) -> Message {
+        Message::new("failure-unit-test").with("topic", Message::new(self.key_and_pattern().0))
+    }
+
+    /// The rules that the tests of this topic check.
+    pub(crate) fn advice(self) -> Message {
+        Message::new(format!("{}-advice", self.key_and_pattern().0))
+    }
+
+    /// The student's code for this topic.
+    pub(crate) fn find_hint(self, program: &Program) -> Option<Code> {
+        find_line(
+            &program.files,
+            &[self.key_and_pattern().1, "func *raft) step("],
+        )
+    }
+}

@@ -1,0 +1,507 @@
+//! Compares RPCs and elections with Figure 2 of the Raft paper, and records each [`Deviation`].
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
+
+use trace::{Code, Field, Fields, Kind};
+
+use super::cluster::Cluster;
+use super::deviation::Deviation;
+use super::messages::Message;
+use super::outcome::{Event, Moment, TraceViolation};
+use super::server::Observation;
+
+/// Occurrences of a deviation that are further apart, in microseconds, are unrelated. The latest
+/// one must also be this recent to explain a failed test.
+const STREAK_GAP_US: u64 = 3_000_000;
+/// Number of occurrences needed to explain a failed test. A single one can be a harmless race.
+const MIN_STREAK: u32 = 3;
+/// Number of consecutive rejections after which decreasing `nextIndex` by one counts as slow.
+const SLOW_BACKOFF_STEPS: u64 = 12;
+/// The shortest election timeout that the paper suggests, in microseconds. It is also the time that
+/// a server gets to act on a higher term.
+const MIN_TIMEOUT_US: u64 = 150_000;
+/// For this many microseconds after an append, a server may ignore vote requests (paper §6).
+const LEASE_US: u64 = 1_000_000;
+
+/// The parts of a request that only this module needs, and the states of its receiver.
+#[derive(Debug)]
+pub(super) struct Exchange {
+    sent_us: u64,
+    /// The request's `prevLogTerm` or `lastLogTerm`.
+    log_term: Option<u64>,
+    /// The term of the request's last entry.
+    entry_term: Option<u64>,
+    leader_commit: Option<u64>,
+    /// The receiver when the request arrived, and when it responded.
+    states: [Option<Receiver>; 2],
+}
+
+impl Exchange {
+    pub(super) fn new(fields: &Fields<'_>, sent_us: u64) -> Self {
+        Self {
+            sent_us,
+            log_term: fields.log_term(),
+            entry_term: fields.entries().last().map(|(_, term)| *term),
+            leader_commit: fields.leader_commit(),
+            states: [None; 2],
+        }
+    }
+}
+
+/// The state of a request's receiver, relative to that request.
+#[derive(Debug, Clone, Copy)]
+struct Receiver {
+    us: u64,
+    step: u32,
+    term: u64,
+    commit: Option<u64>,
+    last: Option<u64>,
+    log_end: Option<(u64, u64)>,
+    voted: Option<usize>,
+    /// Whether the log has the entry before the request's entries, and the last of those entries.
+    has_previous: Option<bool>,
+    has_last: Option<bool>,
+    /// Whether the receiver is the leader, or has recently received an append.
+    has_leader: bool,
+}
+
+/// The replication to one follower in one term.
+#[derive(Debug, Default)]
+struct Replication {
+    term: u64,
+    leader: usize,
+    sent_us: u64,
+    delivered_us: Option<u64>,
+    /// The `prevLogIndex` of the latest append if it was rejected, and when the rejection arrived.
+    rejected: Option<(u64, u64)>,
+    backoff_steps: u64,
+    /// The follower's commit index, if the latest append should have raised it.
+    stale_commit: Option<u64>,
+    /// The follower's last index, if the latest append was a heartbeat although it lacks entries.
+    stale_last: Option<u64>,
+}
+
+impl Replication {
+    /// Handles a success reply. `stale_last` is the new value of that field.
+    fn on_accepted(&mut self, is_heartbeat: bool, stale_last: Option<u64>) -> Option<Deviation> {
+        // Some solutions accept heartbeats without comparing logs.
+        if !is_heartbeat {
+            (self.rejected, self.backoff_steps) = (None, 0);
+        }
+        let earlier = std::mem::replace(&mut self.stale_last, stale_last);
+        let last = stale_last.filter(|_| earlier == stale_last && self.rejected.is_none())?;
+        Some(Deviation::WithholdsEntries { index: last + 1 })
+    }
+
+    /// Handles the rejection of an append that was sent at `sent_us` with `prevLogIndex = index`.
+    fn on_rejected(&mut self, index: u64, sent_us: u64, us: u64) -> Option<Deviation> {
+        // A request that was sent before the last rejection arrived cannot take it into account.
+        if self.rejected.is_some_and(|(_, us)| sent_us <= us) {
+            return None;
+        }
+        let (earlier, _) = self.rejected.replace((index, us))?;
+        match earlier.checked_sub(index) {
+            Some(0) if self.backoff_steps < SLOW_BACKOFF_STEPS => {
+                return Some(Deviation::RepeatsRejected { index });
+            }
+            Some(0) => {}
+            Some(1) => self.backoff_steps += 1,
+            _ => self.backoff_steps = 0,
+        }
+        let count = self.backoff_steps;
+        (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count })
+    }
+}
+
+/// A series of occurrences of one kind of deviation.
+#[derive(Debug)]
+struct Streak {
+    deviation: Deviation,
+    first: TraceViolation,
+    count: u32,
+    last_us: u64,
+}
+
+/// The deviations in one Raft group.
+#[derive(Debug, Default)]
+pub(super) struct Conformance {
+    streaks: Vec<Streak>,
+    /// Whether requests number entries from 1, as the trace does. `None` before the first entry.
+    has_paper_indexes: Option<bool>,
+    /// Keyed by follower.
+    replication: BTreeMap<usize, Replication>,
+}
+
+/// A higher term that a server has received but not adopted yet.
+#[derive(Debug)]
+pub(super) struct NewerTerm {
+    term: u64,
+    from: usize,
+    arrival: Moment,
+}
+
+fn moment(us: u64, server: usize, code: Option<Code>, event: Event) -> Moment {
+    Moment {
+        us,
+        server: server as u32,
+        is_proof: true,
+        code,
+        event,
+    }
+}
+
+impl Message {
+    /// An event of the receiver at the time of its response.
+    fn handler_moment(&self, event: Event) -> Moment {
+        let us = self.exchange.states[1].map_or(self.exchange.sent_us, |after| after.us);
+        moment(us, self.to, Code::from_function(&self.call), event)
+    }
+}
+
+impl Cluster {
+    fn record_deviation(&mut self, deviation: Deviation, other: usize, moment: Moment, call: &str) {
+        let streaks = &mut self.conformance.streaks;
+        let is_same = |it: &Streak| discriminant(&it.deviation) == discriminant(&deviation);
+        let is_over = |it: &Streak| self.now.saturating_sub(it.last_us) > STREAK_GAP_US;
+        streaks.retain(|it| it.deviation.corrupts_logs() || !is_over(it));
+        if let Some(streak) = streaks.iter_mut().find(|it| is_same(it)) {
+            (streak.count, streak.last_us) = (streak.count.saturating_add(1), self.now);
+        } else if self.shard_group.is_none() {
+            streaks.push(Streak {
+                deviation,
+                first: TraceViolation::from_deviation(deviation, other as u32, moment, call),
+                count: 1,
+                last_us: self.now,
+            });
+        }
+    }
+
+    /// Returns the deviation that most likely made the test fail. If `is_log_damaged` is true, only
+    /// the deviations that can cause such damage count.
+    pub(super) fn suspect_deviation(&self, is_log_damaged: bool) -> Option<&TraceViolation> {
+        let explains = |it: &&Streak| {
+            let is_recent = self.now.saturating_sub(it.last_us) <= STREAK_GAP_US;
+            it.deviation.corrupts_logs() || !is_log_damaged && is_recent && it.count >= MIN_STREAK
+        };
+        let streaks = self.conformance.streaks.iter().filter(explains);
+        // The earliest damage to a log causes the later ones.
+        let damage_us = |it: &Streak| it.deviation.corrupts_logs().then(|| it.first.end_us());
+        let first = streaks.min_by_key(|it| (damage_us(it).unwrap_or(u64::MAX), it.deviation));
+        first.filter(|_| !self.has_late_logs).map(|it| &it.first)
+    }
+
+    /// Whether `state` has an entry that a request names, or `None` if that cannot be determined.
+    fn holds(&self, state: &Observation, index: Option<u64>, term: Option<u64>) -> Option<bool> {
+        let is_comparable = self.is_confirmed[usize::from(state.log.first() > 0)]
+            && (state.members.is_some() || self.conformance.has_paper_indexes == Some(true));
+        match (index.filter(|_| is_comparable)?, state.last?) {
+            (0, _) => (state.snapshot_index() == 0).then_some(true),
+            (index, last) if index > last => Some(false),
+            (index, _) => Some(state.log.term(index)? == term?),
+        }
+    }
+
+    pub(super) fn check_sent_request(&mut self, message: &Message) {
+        let (from, to, us) = (message.from, message.to, self.now);
+        self.check_newer_term(from);
+        let now = self.servers[from].current();
+        let Some(now) = now.filter(|now| Some(now.term) == message.term) else {
+            return;
+        };
+        let (term, last, end) = (now.term, now.last, now.log_end());
+        let all = &mut self.conformance.replication;
+        if message.kind != Kind::Vote {
+            let replication = all.entry(to).or_default();
+            if replication.term < term {
+                *replication = Replication::default();
+                (replication.term, replication.leader) = (term, from);
+            }
+            replication.sent_us = if replication.term == term {
+                us
+            } else {
+                replication.sent_us
+            };
+            if let Some(previous) = message.previous.filter(|_| !message.is_empty) {
+                self.conformance
+                    .has_paper_indexes
+                    .get_or_insert(previous == 0);
+            }
+            return;
+        }
+        // The log can change once the election is over, while the request is still waiting.
+        let is_over = now.is_leader() || all.get(&from).is_some_and(|it| it.term >= term);
+        if let (Some(sent), Some(index @ 1..), false) = (message.exchange.log_term, last, is_over)
+            && end.map_or(sent == 0, |(actual, _)| sent != actual)
+            && self.is_confirmed[0]
+        {
+            let event = Event::LogEndsAt { last: index };
+            let moment = moment(us, from, message.code.clone(), event);
+            self.record_deviation(
+                Deviation::WrongLastTerm { term: sent },
+                to,
+                moment,
+                &message.call,
+            );
+        }
+    }
+
+    /// Records the receiver's state when request `rpc` arrives, or when it is answered.
+    pub(super) fn observe_receiver(&mut self, rpc: u64, is_response: bool) -> Option<()> {
+        let message = self.messages.get(&rpc)?;
+        let (to, now) = (message.to, self.servers[message.to].current()?);
+        let replication = self.conformance.replication.get(&to);
+        let delivered_us = replication.and_then(|it| it.delivered_us);
+        let previous = message.previous.and_then(|it| it.try_into().ok());
+        let state = Receiver {
+            us: self.now,
+            step: now.step,
+            term: now.term,
+            commit: now
+                .commit
+                .filter(|_| self.has_commits && self.has_commit_field),
+            last: now.last,
+            log_end: now.log_end(),
+            voted: self.current_vote(to),
+            has_previous: self.holds(now, previous, message.exchange.log_term),
+            has_last: self.holds(now, message.last, message.exchange.entry_term),
+            has_leader: now.is_leader() || delivered_us.is_some_and(|us| self.now - us < LEASE_US),
+        };
+        let is_from_leader = matches!(message.kind, Kind::Append | Kind::Snapshot);
+        let is_vote = message.kind == Kind::Vote && !message.has_boolean_field;
+        let replication = self.conformance.replication.get_mut(&to);
+        if let Some(replication) = replication.filter(|it| Some(it.term) == message.term) {
+            replication.delivered_us = is_from_leader.then_some(self.now).or(delivered_us);
+        }
+        let message = self.messages.get_mut(&rpc)?;
+        message.exchange.states[usize::from(is_response)] = Some(state);
+        let must_adopt = is_response && (is_from_leader || is_vote && !state.has_leader);
+        let term = message
+            .term
+            .filter(|term| must_adopt && *term > state.term)?;
+        let arrival = message.handler_moment(Event::HasOwnTerm { term: state.term });
+        let from = message.from;
+        self.check_newer_term(to);
+        self.servers[to].newer_term.get_or_insert(NewerTerm {
+            term,
+            from,
+            arrival,
+        });
+        Some(())
+    }
+
+    /// Checks that server `id`, which is sending a message, has adopted every term it received.
+    fn check_newer_term(&mut self, id: usize) {
+        let server = &mut self.servers[id];
+        let own = server.current().map_or(u64::MAX, |now| now.term);
+        let is_due = |it: &mut NewerTerm| self.now - it.arrival.us > MIN_TIMEOUT_US;
+        let newer = server.newer_term.take_if(is_due);
+        if let Some(NewerTerm {
+            term,
+            from,
+            arrival,
+        }) = newer.filter(|it| it.term > own)
+        {
+            self.record_deviation(Deviation::IgnoresTerm { term, own }, from, arrival, "");
+        }
+    }
+
+    /// Checks a request and its `reply`, which has just arrived.
+    pub(super) fn check_exchange(&mut self, message: &Message, reply: &Fields<'_>) -> Option<()> {
+        let (from, to, term) = (message.from, message.to, message.term?);
+        let (before, after) = message.exchange.states[0].zip(message.exchange.states[1])?;
+        let is_current = self.servers[from].current()?.term == term;
+        if let Some(newer) = reply.term().filter(|it| *it > term && is_current) {
+            let event = Event::HasAnswer {
+                from: to as u32,
+                term: Some(term),
+            };
+            let arrival = moment(
+                self.now,
+                from,
+                message.code.clone().map(Code::into_caller),
+                event,
+            );
+            let newer = NewerTerm {
+                term: newer,
+                from: to,
+                arrival,
+            };
+            self.servers[from].newer_term.get_or_insert(newer);
+        }
+        let is_success = reply.is_success(message.kind)?;
+        let (deviation, event) = match message.kind {
+            Kind::Vote if !is_success && !message.has_boolean_field && !before.has_leader => {
+                // Another candidate's request, or its own campaign, may have come in between.
+                let is_contested =
+                    after.voted.is_some_and(|it| it != from) && after.voted != before.voted;
+                let is_free = before.term < term && after.term <= term && !is_contested;
+                (is_free && message.candidate.0? >= after.log_end?).then_some(())?;
+                (
+                    Deviation::RejectsVote { term },
+                    Event::RefusesVote { to: from as u32 },
+                )
+            }
+            Kind::Append => {
+                if is_current && after.term == term {
+                    self.check_leader(message, is_success, after);
+                }
+                let (from, previous) = (from as u32, message.previous);
+                let event = match is_success {
+                    true => Event::Accepts { to: from },
+                    false => Event::Refuses { from, previous },
+                };
+                (
+                    self.check_follower(message, is_success, (before, after))?,
+                    event,
+                )
+            }
+            _ => return None,
+        };
+        self.record_deviation(deviation, from, message.handler_moment(event), "");
+        Some(())
+    }
+
+    /// Checks the receiver of an append.
+    fn check_follower(
+        &mut self,
+        message: &Message,
+        is_success: bool,
+        (before, after): (Receiver, Receiver),
+    ) -> Option<Deviation> {
+        let (term, exchange) = (message.term?, &message.exchange);
+        // If the state changed more than once, another request may have been handled in between.
+        let has_stored =
+            message.accepted.is_some() && self.steps.get(after.step)?.before == before.step;
+        if has_stored && term < before.term {
+            return Some(Deviation::AcceptsStaleTerm {
+                term,
+                own: before.term,
+            });
+        }
+        let (index, last) = (u64::try_from(message.previous?).ok()?, message.last?);
+        // etcd answers an append below the commit index without looking at its entries.
+        if after.term != term || Some(index) < before.commit {
+            return None;
+        }
+        let is_new = !message.is_empty && after.has_last == Some(false);
+        if !is_success {
+            let is_match = [before, after]
+                .iter()
+                .all(|it| it.has_previous == Some(true));
+            return (is_new && is_match && before.term == term)
+                .then_some(Deviation::RejectsMatch { index });
+        }
+        if has_stored && before.has_previous == Some(false) {
+            return Some(Deviation::AcceptsMismatch {
+                index,
+                term: exchange.log_term?,
+            });
+        }
+        if let (Some(old), Some(new)) = (before.last, after.last)
+            && has_stored
+            && before.has_previous.is_some()
+            && new > old.max(last)
+        {
+            return Some(Deviation::MisplacesEntries {
+                index: last,
+                last: new,
+            });
+        }
+        if is_new {
+            return Some(Deviation::OmitsEntry {
+                index: last,
+                term: exchange.entry_term?,
+            });
+        }
+        let commit = exchange.leader_commit?.min(last);
+        let own = after
+            .commit
+            .filter(|own| *own < commit && after.has_previous == Some(true));
+        // Some followers commit in another goroutine, so give them until the next append.
+        let stale = &mut self
+            .conformance
+            .replication
+            .get_mut(&message.to)?
+            .stale_commit;
+        let own = std::mem::replace(stale, own).filter(|earlier| Some(*earlier) == own)?;
+        Some(Deviation::IgnoresCommit { commit, own })
+    }
+
+    /// Checks the sender of an append, whose log has only grown since it built the request.
+    fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
+        let (exchange, index) = (&message.exchange, u64::try_from(message.previous?).ok()?);
+        let leader = self.servers[message.from]
+            .current()
+            .filter(|now| now.is_leader())?;
+        let lacks = |index, term: Option<u64>| {
+            term.filter(|_| self.holds(leader, index, term) == Some(false))
+        };
+        let wrong_previous = lacks(Some(index), exchange.log_term).filter(|_| !is_success);
+        let wrong_entry = lacks(message.last, exchange.entry_term);
+        let missing = after
+            .last
+            .filter(|last| message.is_empty && Some(*last) < leader.last);
+        let event = Event::Sends { term: leader.term };
+        let replication = self.conformance.replication.get_mut(&message.to)?;
+        let deviation = if let Some(term) = wrong_previous {
+            Deviation::WrongPrevious { index, term }
+        } else if let Some((index, term)) = message.last.zip(wrong_entry) {
+            Deviation::WrongEntries { index, term }
+        } else if is_success {
+            replication.on_accepted(message.is_empty, missing)?
+        } else {
+            replication.on_rejected(index, exchange.sent_us, self.now)?
+        };
+        let moment = moment(exchange.sent_us, message.from, message.code.clone(), event);
+        self.record_deviation(deviation, message.to, moment, &message.call);
+        Some(())
+    }
+
+    /// Checks whether server `id`, whose previous state was `old`, needed to start an election.
+    /// TinyKV's traces omit heartbeats, and its tests cover the timers directly.
+    pub(super) fn check_campaign(&mut self, id: usize, old: &Observation) -> Option<()> {
+        let now = self.servers[id]
+            .current()
+            .filter(|now| now.members.is_none())?;
+        let event = Event::EntersTerm {
+            term: now.term,
+            by: None,
+        };
+        let moment = self.build_moment(now.step, event, Field::Term, true);
+        if old.is_leader() {
+            self.record_deviation(
+                Deviation::LeaderCampaigns { term: old.term },
+                id,
+                moment,
+                "",
+            );
+            return Some(());
+        }
+        let replication = self
+            .conformance
+            .replication
+            .get(&id)
+            .filter(|it| it.term == old.term)?;
+        let (leader, silence_us) = (replication.leader, self.now - replication.sent_us);
+        let server = &self.servers[leader];
+        let is_connected = [(leader, id), (id, leader)]
+            .iter()
+            .all(|it| !self.cut.contains_key(it));
+        let deviation = match replication.delivered_us.map(|us| self.now - us) {
+            Some(us @ ..MIN_TIMEOUT_US) => Deviation::EarlyElection { ms: us / 1_000 },
+            _ if server.is_up
+                && server.leads == Some(old.term)
+                && is_connected
+                && silence_us >= MIN_TIMEOUT_US =>
+            {
+                Deviation::SilentLeader {
+                    ms: silence_us / 1_000,
+                }
+            }
+            _ => return None,
+        };
+        self.record_deviation(deviation, leader, moment, "");
+        Some(())
+    }
+}

@@ -1,0 +1,93 @@
+//! Ways in which one server can deviate from Figure 2 of the Raft paper without violating an
+//! invariant right away.
+//!
+//! Many solutions that work have such a deviation, so it is never a failure in itself. It is
+//! reported only as the likely cause of a failure that follows it. `conformance.rs` detects them.
+
+use i18n::Message;
+use serde::{Deserialize, Serialize};
+
+use crate::describe::message;
+
+/// A deviation by one server. If several could explain a failure, the first variant is reported.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(super) enum Deviation {
+    /// A leader's `prevLogIndex` and `prevLogTerm` match no entry in its own log.
+    WrongPrevious { index: u64, term: u64 },
+    /// A leader sends an entry that is not at that index in its own log.
+    WrongEntries { index: u64, term: u64 },
+    /// A follower accepts entries from the leader of an earlier term.
+    AcceptsStaleTerm { term: u64, own: u64 },
+    /// A follower accepts entries although it lacks the entry that precedes them.
+    AcceptsMismatch { index: u64, term: u64 },
+    /// A follower acknowledges an entry that it has not stored.
+    OmitsEntry { index: u64, term: u64 },
+    /// A follower stores entries beyond the index of the last entry in the request.
+    MisplacesEntries { index: u64, last: u64 },
+    /// A candidate's `lastLogTerm` is not the term of its last entry.
+    WrongLastTerm { term: u64 },
+    /// A server stays in its term after it has received a higher one.
+    IgnoresTerm { term: u64, own: u64 },
+    /// A leader starts an election.
+    LeaderCampaigns { term: u64 },
+    /// A follower rejects an append whose preceding entry it has.
+    RejectsMatch { index: u64 },
+    /// A server rejects an up-to-date candidate, although it has not voted in that term.
+    RejectsVote { term: u64 },
+    /// A leader keeps sending a `prevLogIndex` that the follower has rejected.
+    RepeatsRejected { index: u64 },
+    /// A leader keeps decreasing `nextIndex` by one per rejection.
+    SlowBackoff { count: u64 },
+    /// A follower accepts an append but does not commit entries that the leader has committed.
+    IgnoresCommit { commit: u64, own: u64 },
+    /// A leader keeps sending only heartbeats to a follower that lacks its entries.
+    WithholdsEntries { index: u64 },
+    /// A follower starts an election because its leader has sent it nothing for this long.
+    SilentLeader { ms: u64 },
+    /// A follower starts an election shortly after it received an append from its leader.
+    EarlyElection { ms: u64 },
+}
+
+impl Deviation {
+    /// Whether one occurrence can make logs diverge. The other deviations only delay progress.
+    pub(super) const fn corrupts_logs(self) -> bool {
+        matches!(
+            self,
+            Self::WrongEntries { .. }
+                | Self::WrongLastTerm { .. }
+                | Self::AcceptsStaleTerm { .. }
+                | Self::AcceptsMismatch { .. }
+                | Self::OmitsEntry { .. }
+                | Self::MisplacesEntries { .. }
+        )
+    }
+
+    /// Describes this occurrence. The caller adds the two servers as `$server` and `$other`.
+    pub(super) fn title(self) -> Message {
+        match self {
+            Self::WrongPrevious { index, term } => message!("deviation-previous", index, term),
+            Self::WrongEntries { index, term } => message!("deviation-entries", index, term),
+            Self::AcceptsStaleTerm { term, own } => message!("deviation-stale-term", term, own),
+            Self::AcceptsMismatch { index, term } => message!("deviation-mismatch", index, term),
+            Self::OmitsEntry { index, term } => message!("deviation-omits-entry", index, term),
+            Self::MisplacesEntries { index, last } => message!("deviation-misplaces", index, last),
+            Self::WrongLastTerm { term } => message!("deviation-last-term", term),
+            Self::IgnoresTerm { term, own } => message!("deviation-ignores-term", term, own),
+            Self::LeaderCampaigns { term } => message!("deviation-leader-campaigns", term),
+            Self::RejectsMatch { index } => message!("deviation-rejects-match", index),
+            Self::RejectsVote { term } => message!("deviation-rejects-vote", term),
+            Self::RepeatsRejected { index } => message!("deviation-repeats", index),
+            Self::SlowBackoff { count } => message!("deviation-slow-backoff", count),
+            Self::IgnoresCommit { commit, own } => message!("deviation-no-commit", commit, own),
+            Self::WithholdsEntries { index } => message!("deviation-withholds", index),
+            Self::SilentLeader { ms } => message!("deviation-silent-leader", ms),
+            Self::EarlyElection { ms } => message!("deviation-early-election", ms),
+        }
+    }
+
+    /// Returns a summary of this kind of deviation, and advice on fixing it.
+    pub(super) fn summary_and_advice(self) -> (Message, Message) {
+        let message = |suffix| Message::new(format!("{}-{suffix}", self.title().key));
+        (message("summary"), message("advice"))
+    }
+}
