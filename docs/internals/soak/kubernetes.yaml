@@ -24,7 +24,7 @@ spec:
             - |
               first=$((JOB_COMPLETION_INDEX * 10000))
               exec target/debug/cli soak --seeds "$first..$((first + 10000))" \
-                --out "/out/soak-$JOB_COMPLETION_INDEX.json"
+                > "/out/soak-$JOB_COMPLETION_INDEX.log"
           resources:
             requests: { cpu: "4", memory: 4Gi }
             limits: { cpu: "4", memory: 4Gi }

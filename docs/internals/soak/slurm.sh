@@ -12,4 +12,4 @@ cd "$SLURM_SUBMIT_DIR"
 # Run `cargo build -p cli` before submitting the job.
 first=$((SLURM_ARRAY_TASK_ID * 10000))
 exec "${CARGO_TARGET_DIR:-target}/debug/cli" soak --seeds "$first..$((first + 10000))" \
-    --jobs "$SLURM_CPUS_PER_TASK" --out "soak-$SLURM_ARRAY_TASK_ID.json"
+    --jobs "$SLURM_CPUS_PER_TASK"

@@ -1,11 +1,9 @@
 //! The kinds of faults that the simulator can inject.
 
-use serde::Serialize;
 use strum::{Display, VariantArray};
 
 /// A kind of fault. Reordering the variants changes which faults a seed generates.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Display, VariantArray)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum FaultKind {
     /// A store crashes and restarts.

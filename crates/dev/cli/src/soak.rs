@@ -10,7 +10,6 @@ mod shrink;
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
-use std::path::PathBuf;
 
 use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
@@ -30,9 +29,6 @@ pub(crate) struct Soak {
     /// The number of threads. Defaults to the number of cores.
     #[arg(long, value_name = "COUNT")]
     jobs: Option<NonZeroUsize>,
-    /// The JSON file for the totals. Defaults to `target/soak.json`.
-    #[arg(long, value_name = "FILE")]
-    out: Option<PathBuf>,
     /// Print the events that led to each failure.
     #[arg(long)]
     trace: bool,
@@ -45,7 +41,7 @@ pub(crate) struct Soak {
     rule: Option<&'static str>,
 }
 
-/// Runs the soak and saves its totals. Fails if an invariant was violated or a coverage threshold
+/// Runs the soak and prints its totals. Fails if an invariant was violated or a coverage threshold
 /// was missed.
 pub(crate) fn run(options: &Soak) -> Result<()> {
     if let Some(name) = options.rule {
@@ -53,21 +49,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
     }
     let totals = run::run_seeds(options);
     println!("\n{}", document::format_table(&totals));
-    let out = options.out.clone().map_or_else(default_output_path, Ok)?;
-    let json = format!("{:#}\n", document::to_json(&totals, options)?);
-    std::fs::write(&out, json).with_context(|| format!("cannot write {}", out.display()))?;
-    println!("written to {}", out.display());
     check_totals(&totals)
-}
-
-fn default_output_path() -> Result<PathBuf> {
-    // Read `CARGO_MANIFEST_DIR` at run time, because clones that share a target directory also
-    // share this binary.
-    let package = std::env::var_os("CARGO_MANIFEST_DIR")
-        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
-    let dir = package.join("../../../target");
-    std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
-    Ok(dir.join("soak.json"))
 }
 
 fn parse_profile(name: &str) -> Result<Profile> {

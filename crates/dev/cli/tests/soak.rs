@@ -7,13 +7,10 @@ fn run_shell(line: &str) -> Output {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
     // Call the binary built for this test directly, because `cargo xtask` would rebuild it.
     let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
-    let out = std::env::temp_dir().join(format!("xtask-soak-{}.json", std::process::id()));
-    let line = format!("{line} --out {}", out.display());
     let output = Command::new("sh")
         .current_dir(root)
         .args(["-c", &line])
         .output();
-    std::fs::remove_file(out).expect("soak should write its output file");
     output.expect("failed to run sh")
 }
 

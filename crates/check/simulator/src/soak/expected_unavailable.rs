@@ -1,11 +1,8 @@
 //! Determines whether a healed cluster is expected to stay unavailable because it lost its quorum.
 
-use serde::Serialize;
-
 /// A reason why a cluster may stay unavailable without failing the test. It is derived from the
 /// cluster state rather than the fault plan.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::Display)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::Display)]
 #[strum(serialize_all = "kebab-case")]
 pub enum ExpectedUnavailable {
     /// Fewer than a quorum of voters are running and connected.

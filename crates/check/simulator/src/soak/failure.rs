@@ -2,7 +2,6 @@
 
 use std::fmt::{self, Display};
 
-use serde::Serialize;
 use types::{
     id::{RegionId, StoreId},
     io::Stop,
@@ -13,7 +12,7 @@ use super::Profile;
 use crate::group::trial;
 
 /// A failed run. Its `Display` output is a single line.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
     pub seed: u64,
     /// The kind of run that failed. It is [`Profile::All`] only if the simulator itself panicked.
@@ -21,7 +20,6 @@ pub struct Failure {
     /// A one-line description with the invariant, store, region, term, index, event and details.
     pub what: String,
     /// The steps leading up to the failure, oldest first.
-    #[serde(skip)]
     pub trace: Vec<String>,
 }
 

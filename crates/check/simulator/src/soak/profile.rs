@@ -1,14 +1,11 @@
 //! Soak profiles, which select the kinds of runs.
 
-use serde::Serialize;
 use strum::{Display, EnumString, VariantArray};
 
 use crate::FaultKind;
 
 /// The kind of run to perform for each seed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "lowercase")]
-#[derive(Display, EnumString, VariantArray)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, EnumString, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub enum Profile {
     /// A cluster of stores with their disks and clients.

@@ -1,12 +1,10 @@
 //! Rare events that a long soak must cover.
 
-use serde::Serialize;
 use strum::{Display, VariantArray};
 
 use super::Profile;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Display, VariantArray)]
-#[serde(rename_all = "kebab-case")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum RareEvent {
     /// Leadership moved to a different store.

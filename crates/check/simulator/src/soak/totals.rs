@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
 use strum::VariantArray;
 
 use super::{Activity, ExpectedUnavailable, Failure, Profile, RareEvent, SeedReport};
 use crate::FaultKind;
 
 /// The activity of one kind of run, over many seeds.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ActivityTotals {
     /// Virtual time, in microseconds.
     pub virtual_us: u64,
@@ -47,7 +46,7 @@ impl ActivityTotals {
 }
 
 /// The results of many seeds.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Totals {
     pub profile: Profile,
     pub seeds: u64,

@@ -1,28 +1,10 @@
-//! Formats the totals of a soak as JSON and as a table.
+//! Formats the totals of a soak as a table.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use anyhow::Result;
 use cluster::ENGINE_VERSION;
-use serde_json::{Value, json};
 use simulator::soak::Totals;
-
-use super::Soak;
-
-/// Serializes the totals as JSON, along with the options needed to reproduce the soak.
-pub(super) fn to_json(totals: &Totals, options: &Soak) -> Result<Value> {
-    let mut value = serde_json::to_value(totals)?;
-    value["engine_version"] = json!(ENGINE_VERSION);
-    value["range"] = json!(options.seeds);
-    value["rule"] = json!(options.rule);
-    value["virtual_seconds"] = json!(totals.virtual_us / 1_000_000);
-    value["violations"] = json!(totals.failures.len());
-    for (index, failure) in totals.failures.iter().enumerate() {
-        value["failures"][index]["command"] = json!(failure.repro_command(options.rule));
-    }
-    Ok(value)
-}
 
 pub(super) fn format_table(totals: &Totals) -> String {
     let mut text = format!(

@@ -13,7 +13,6 @@ fn options_with_jobs(jobs: usize) -> Soak {
         seeds: 0..12,
         profile: Profile::Raft,
         jobs: NonZeroUsize::new(jobs),
-        out: None,
         trace: false,
         shrink: false,
         rule: None,
@@ -25,10 +24,8 @@ fn totals_do_not_depend_on_the_number_of_threads() {
     let serial = run::run_seeds(&options_with_jobs(1));
     assert_eq!(run::run_seeds(&options_with_jobs(4)), serial);
     assert_eq!(serial.seeds, 12);
-    let value = document::to_json(&serial, &options_with_jobs(1)).expect("totals should serialize");
-    assert_eq!(value["seeds"], 12);
-    assert_eq!(value["violations"], 0);
-    assert!(value["virtual_seconds"].as_u64() > Some(0));
+    assert_eq!(serial.failures, []);
+    assert!(serial.virtual_us >= 1_000_000);
 }
 
 #[test]
