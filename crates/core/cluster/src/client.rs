@@ -87,7 +87,7 @@ impl ClientContext<'_> {
     }
 }
 
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Client {
     id: ClientId,
     routes: Routes,
@@ -213,14 +213,9 @@ impl Client {
         Self {
             id,
             routes,
-            last_reply_at: SortedMap::new(),
-            requests: 0,
-            last_operation: 0,
-            earlier_operations: 0,
-            operations: SortedMap::new(),
-            unanswered: SortedMap::new(),
             is_recorded: generator.is_some(),
             generator,
+            ..Self::default()
         }
     }
 

@@ -46,7 +46,7 @@ pub struct FaultCounts {
     pub session_repeats: u64,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct FaultCounter {
     baseline: Settings,
     /// The highest ID among the delivered messages, per link and lane. Used to detect reordering.
@@ -64,10 +64,7 @@ impl FaultCounter {
     pub(crate) fn new(baseline: Settings) -> Self {
         Self {
             baseline,
-            newest: SortedMap::new(),
-            excluded: SortedSet::new(),
-            sessions: SortedMap::new(),
-            fault_counts: FaultCounts::default(),
+            ..Self::default()
         }
     }
 

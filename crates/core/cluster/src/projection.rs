@@ -38,7 +38,7 @@ const MAX_LOST_MESSAGES: usize = 1_024;
 const MIN_RETAINED_ENTRIES: usize = 1_024;
 
 /// The view of the whole cluster.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Projection {
     /// The region that the user has chosen.
     shown: RegionId,
@@ -166,17 +166,7 @@ impl Projection {
             shown: region.id,
             regions: SortedMap::from([(region.id, view)]),
             store_of: peers.map(|peer| (peer.id, peer.store)).collect(),
-            recovered: Vec::new(),
-            durable_at: SortedMap::new(),
-            rules: SortedMap::new(),
-            lost: VecDeque::new(),
-            arrived: VecDeque::new(),
-            facts: VecDeque::new(),
-            rare_facts: VecDeque::new(),
-            facts_skipped: 0,
-            logged: VecDeque::new(),
-            until: None,
-            is_reached: false,
+            ..Self::default()
         }
     }
 

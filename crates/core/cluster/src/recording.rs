@@ -343,6 +343,7 @@ impl Recording {
 }
 
 /// A segment that is being read.
+#[derive(Default)]
 struct Builder {
     segment: u32,
     start: Option<(u32, SavedCluster)>,
@@ -366,14 +367,10 @@ impl From<Segment> for Builder {
 }
 
 impl Builder {
-    const fn new(segment: u32) -> Self {
+    fn new(segment: u32) -> Self {
         Self {
             segment,
-            start: None,
-            inputs: Vec::new(),
-            discarded_outputs: 0,
-            outputs: Vec::new(),
-            end: None,
+            ..Self::default()
         }
     }
 

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// The conductor's state for one store.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Slot {
     pub(crate) id: StoreId,
     pub(crate) incarnation: Incarnation,
@@ -46,12 +46,13 @@ pub(crate) struct Slot {
 }
 
 /// The state of a store's process.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub(crate) enum ProcessState {
     /// The store has not responded to its boot request yet.
     Starting(Load),
     Up,
     /// The process was killed externally, for example by the user.
+    #[default]
     Crashed,
     /// The store stopped itself.
     Stopped(Stop),
@@ -112,17 +113,7 @@ impl Slot {
             id,
             incarnation,
             state,
-            timer: None,
-            write: None,
-            late: None,
-            is_image_recorded: false,
-            pause: None,
-            is_full: false,
-            stalled_until: None,
-            planned_crash: None,
-            crashes_at_vote: false,
-            clock: StoreClock::default(),
-            rules: None,
+            ..Self::default()
         }
     }
 

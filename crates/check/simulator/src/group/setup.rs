@@ -31,7 +31,7 @@ pub struct GroupSetup {
 
 /// Options for how the host drives Raft. Raft must be correct for any values, and randomizing them
 /// covers more interleavings.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub struct HostOptions {
     /// Whether leaders and followers serve reads with [`raft::RawNode::read_index`]. Otherwise
     /// reads go through the log.
@@ -51,12 +51,7 @@ impl Default for GroupSetup {
             log_start: LogPosition::default(),
             lease: None,
             limits: Limits::default(),
-            host_options: HostOptions {
-                reads_by_index: false,
-                apply_at_once: None,
-                flush_permille: 0,
-                not_ready_permille: 0,
-            },
+            host_options: HostOptions::default(),
             rules: &CORRECT,
         }
     }

@@ -5,7 +5,9 @@ use strum::{Display, EnumString, VariantArray};
 use crate::FaultKind;
 
 /// The kind of run to perform for each seed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, EnumString, VariantArray)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display, EnumString, VariantArray, Default,
+)]
 #[strum(serialize_all = "lowercase")]
 pub enum Profile {
     /// A cluster of stores with their disks and clients.
@@ -19,6 +21,7 @@ pub enum Profile {
     /// `cargo xtask soak` rather than by this crate.
     Page,
     /// All profiles except [`Profile::Page`].
+    #[default]
     All,
 }
 

@@ -46,7 +46,7 @@ impl ActivityTotals {
 }
 
 /// The results of many seeds.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Totals {
     pub profile: Profile,
     pub seeds: u64,
@@ -79,17 +79,9 @@ impl Totals {
         let rare = rare.filter(|event| event.applies_to(profile));
         Self {
             profile,
-            seeds: 0,
-            events: 0,
-            operations: 0,
-            virtual_us: 0,
-            activity: BTreeMap::new(),
             faults: faults.map(|kind| (*kind, 0)).collect(),
             rare: rare.map(|event| (*event, 0)).collect(),
-            excused: BTreeMap::new(),
-            excused_seeds: 0,
-            unknown: Vec::new(),
-            failures: Vec::new(),
+            ..Self::default()
         }
     }
 

@@ -27,7 +27,7 @@ use crate::{
 };
 
 /// Fault injection settings for a simulated host. By default, no delays are injected.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize)]
 pub struct HostConfig {
     pub seed: u64,
     /// The probability that a store's output is late, in thousandths.
@@ -48,21 +48,16 @@ pub struct HostConfig {
 impl HostConfig {
     /// Returns a configuration with no delays or random crashes.
     #[must_use]
-    pub const fn new(seed: u64) -> Self {
+    pub fn new(seed: u64) -> Self {
         Self {
             seed,
-            late_outputs_permille: 0,
-            late_disks_permille: 0,
-            late_loads_permille: 0,
-            crashes_permille: 0,
-            observe: false,
-            catch_panics: false,
+            ..Self::default()
         }
     }
 
     /// Returns a configuration with late outputs, slow disks and random crashes.
     #[must_use]
-    pub const fn unreliable(seed: u64) -> Self {
+    pub fn unreliable(seed: u64) -> Self {
         Self {
             late_outputs_permille: 15,
             late_disks_permille: 30,

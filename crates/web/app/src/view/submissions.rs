@@ -59,6 +59,7 @@ pub(super) enum Msg {
     Copied(bool),
 }
 
+#[derive(Default)]
 pub(super) struct SubmissionsPage {
     lang: Lang,
     /// The page's translations, or `None` until the locale file has loaded.
@@ -87,13 +88,7 @@ impl Component for SubmissionsPage {
         browser::listen_for_drops(Box::new(move |files| read_files(&link, &files, false)));
         Self {
             lang,
-            texts: None,
-            file: None,
-            worker: None,
-            error: String::new(),
-            report: Report::default(),
-            copied: None,
-            focus: None,
+            ..Self::default()
         }
     }
 

@@ -25,7 +25,7 @@ const HIDDEN_SAVE_INTERVAL_US: u64 = 10_000_000;
 const RETRY_DELAY_US: u64 = 1_000_000;
 
 /// Tracks unsaved data and the save schedule.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Autosave {
     segment: u32,
     next_chunk_seq: u32,
@@ -47,14 +47,8 @@ impl Autosave {
     pub(super) fn new(segment: u32) -> Self {
         Self {
             segment,
-            next_chunk_seq: 0,
-            chunks: VecDeque::new(),
             is_requested: true,
-            busy: false,
-            next_us: 0,
-            last: None,
-            reported_error: None,
-            token: Rc::new(()),
+            ..Self::default()
         }
     }
 

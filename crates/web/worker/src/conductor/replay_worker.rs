@@ -44,6 +44,7 @@ const MAX_MEMORY_BYTES: u32 = 150 << 20;
 const MAX_SIMULATED_MEMORY_BYTES: u32 = 12 << 20;
 
 /// The replay worker and its jobs.
+#[derive(Default)]
 pub(super) struct ReplayWorker {
     host: Weak<ConductorWorker>,
     is_simulated: bool,
@@ -80,8 +81,9 @@ pub(super) struct ReplayWorker {
 }
 
 /// The recording that the worker has loaded.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq, Default)]
 enum Loaded {
+    #[default]
     None,
     /// This cluster's recording is being read. Jobs wait until that completes.
     Reading(NewChunks),
@@ -121,24 +123,8 @@ impl ReplayWorker {
         Self {
             host,
             is_simulated,
-            running: None,
-            recording: Loaded::None,
-            file: None,
-            follow_us: 0,
-            recent_events: 0,
-            backlog_events: 0,
-            queued: VecDeque::new(),
-            jobs: SortedSet::new(),
-            checker: None,
-            history: Vec::new(),
             is_fresh,
-            has_gap: false,
-            failures: 0,
-            checked_count: 0,
-            is_checking: false,
-            history_due_us: 0,
-            is_on_schedule: false,
-            check: HistoryCheck::default(),
+            ..Self::default()
         }
     }
 
