@@ -203,6 +203,7 @@ mod tests {
                 "Message::new(\"",
                 "named(\"",
                 "store_message(\"",
+                "with_reason(\"",
                 "\"field-",
                 "\"fact-",
             ] {

@@ -39,7 +39,7 @@ impl State {
         let is_replaying = self.past.is_some() && now < Some(report.end).max(report.at);
         let mut sentences = match (&report.failure, &report.after) {
             _ if is_replaying => vec![request("headline-replay")],
-            (Some(failure), _) => describe_page_notice(failure).1,
+            (Some(failure), _) => describe_page_notice(failure),
             (None, None) => return Headline::default(),
             (None, Some(_)) if report.progress == Progress::Accepted => {
                 let key = match self.is_running() {

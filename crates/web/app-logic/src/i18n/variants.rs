@@ -425,7 +425,7 @@ pub fn describe_query_error(error: &QueryError) -> Message {
     match error {
         QueryError::NoSuchStore { store } => store_message("query-no-such-store", *store),
         QueryError::Unresponsive { store } => store_message("query-silent", *store),
-        QueryError::Disk { reason } => Message::new("query-disk").with("reason", reason.clone()),
+        QueryError::Disk { reason } => with_reason("query-disk", reason),
     }
 }
 
@@ -434,104 +434,66 @@ pub fn describe_query_error(error: &QueryError) -> Message {
 pub fn describe_open_error(error: &OpenError) -> Message {
     match error {
         OpenError::Settings(error) => describe_setting_error(error),
-        OpenError::Newer { reason } => Message::new("open-newer").with("reason", reason.clone()),
-        OpenError::Older { reason } => Message::new("open-older").with("reason", reason.clone()),
-        OpenError::Corrupt { reason } => {
-            Message::new("open-corrupt").with("reason", reason.clone())
-        }
-        OpenError::Browser { reason } => {
-            Message::new("open-browser").with("reason", reason.clone())
-        }
+        OpenError::Newer { reason } => with_reason("open-newer", reason),
+        OpenError::Older { reason } => with_reason("open-older", reason),
+        OpenError::Corrupt { reason } => with_reason("open-corrupt", reason),
+        OpenError::Browser { reason } => with_reason("open-browser", reason),
     }
 }
 
-/// Returns the untranslated identifier and the localized text of a notice from the conductor.
-#[must_use]
-pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
+/// Describes a notice from the conductor.
+fn describe_notice(notice: &Notice) -> Vec<Message> {
     match notice {
-        Notice::CannotOpen(error) => ("CannotOpen", vec![describe_open_error(error)]),
-        Notice::DiskRefused { store, reason } => (
-            "DiskRefused",
-            vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())],
-        ),
-        Notice::Unsaved { reason } => (
-            "Unsaved",
-            vec![Message::new("notice-unsaved").with("reason", reason.clone())],
-        ),
-        Notice::StoreStopped { store, stop: why } => (
-            "StoreStopped",
-            vec![
-                store_message("notice-store-stopped", *store),
-                describe_stop_reason(why),
-            ],
-        ),
-        Notice::Refused { reason } => (
-            "Refused",
-            vec![Message::new("notice-refused").with("reason", reason.clone())],
-        ),
+        Notice::CannotOpen(error) => vec![describe_open_error(error)],
+        Notice::DiskRefused { store, reason } => {
+            vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())]
+        }
+        Notice::Unsaved { reason } => vec![with_reason("notice-unsaved", reason)],
+        Notice::StoreStopped { store, stop } => vec![
+            store_message("notice-store-stopped", *store),
+            describe_stop_reason(stop),
+        ],
+        Notice::Refused { reason } => vec![with_reason("notice-refused", reason)],
     }
 }
 
-/// Returns the untranslated identifier and the localized text of a page notice.
+fn with_reason(key: &'static str, reason: &str) -> Message {
+    Message::new(key).with("reason", reason)
+}
+
+/// Describes a notice in one or more sentences.
 #[must_use]
-pub fn describe_page_notice(notice: &PageNotice) -> (&'static str, Vec<Message>) {
-    match notice {
-        PageNotice::Notice(inner) => describe_notice(inner),
-        PageNotice::Misuse(error) => ("Misuse", vec![describe_misuse(error)]),
+pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
+    let sentence = match notice {
+        PageNotice::Notice(inner) => return describe_notice(inner),
         PageNotice::AdminFailed(_, action, error) => {
-            ("AdminFailed", admin::describe_failure(action, *error))
+            return admin::describe_failure(action, *error);
         }
-        PageNotice::Waits(why) => (
-            "Waits",
-            vec![Message::new("notice-waits").with("why", Message::new(why.key()))],
-        ),
-        PageNotice::Unreadable(reason) => (
-            "Unreadable",
-            vec![Message::new("notice-unreadable").with("reason", reason.clone())],
-        ),
-        PageNotice::NoFile(error) => (
-            "NoFile",
-            vec![Message::new("notice-no-file"), describe_query_error(error)],
-        ),
-        PageNotice::NotAllowed => ("NotAllowed", vec![Message::new("notice-not-allowed")]),
-        PageNotice::InThePast => ("InThePast", vec![Message::new("notice-in-the-past")]),
-        PageNotice::Crashed(store, moment) => (
-            "Crashed",
-            vec![store_message(crash_notice_key(*moment), *store)],
-        ),
-        PageNotice::TooLong => ("TooLong", vec![Message::new("notice-too-long")]),
-        PageNotice::NoRecording(error) => (
-            "NoRecording",
-            vec![Message::new("notice-no-recording").with("reason", error.to_string())],
-        ),
-        PageNotice::NoMoment(ReplayError::NoSchedule) => {
-            ("NoSchedule", vec![Message::new("notice-no-schedule")])
+        PageNotice::NoFile(error) => {
+            return vec![Message::new("notice-no-file"), describe_query_error(error)];
         }
-        PageNotice::NoMoment(ReplayError::NotFound { .. }) => {
-            ("NotFound", vec![Message::new("notice-not-found")])
+        PageNotice::Misuse(error) => describe_misuse(error),
+        PageNotice::Waits(why) => Message::new("notice-waits").with("why", Message::new(why.key())),
+        PageNotice::Unreadable(reason) => with_reason("notice-unreadable", reason),
+        PageNotice::NotAllowed => Message::new("notice-not-allowed"),
+        PageNotice::InThePast => Message::new("notice-in-the-past"),
+        PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
+        PageNotice::TooLong => Message::new("notice-too-long"),
+        PageNotice::NoRecording(error) => with_reason("notice-no-recording", &error.to_string()),
+        PageNotice::NoMoment(ReplayError::NoSchedule) => Message::new("notice-no-schedule"),
+        PageNotice::NoMoment(ReplayError::NotFound { .. }) => Message::new("notice-not-found"),
+        PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
+            with_reason("notice-unsaved", reason)
         }
-        PageNotice::NoMoment(ReplayError::Unsaved { reason }) => (
-            "Unsaved",
-            vec![Message::new("notice-unsaved").with("reason", reason.clone())],
-        ),
-        PageNotice::NoMoment(error) => (
-            "NoMoment",
-            vec![Message::new("notice-no-moment").with("reason", error.to_string())],
-        ),
-        PageNotice::Host(reason) => (
-            "Host",
-            vec![Message::new("notice-host").with("reason", reason.clone())],
-        ),
-        PageNotice::File(reason) => (
-            "File",
-            vec![Message::new("notice-file").with("reason", reason.clone())],
-        ),
-        PageNotice::Value(error) => ("Value", vec![describe_setup_error(error)]),
-        PageNotice::Ignored(names) => (
-            "Ignored",
-            vec![Message::new("notice-ignored").with("names", names.join(", "))],
-        ),
-    }
+        PageNotice::NoMoment(error) => with_reason("notice-no-moment", &error.to_string()),
+        PageNotice::Host(reason) => with_reason("notice-host", reason),
+        PageNotice::File(reason) => with_reason("notice-file", reason),
+        PageNotice::Value(error) => describe_setup_error(error),
+        PageNotice::Ignored(names) => {
+            Message::new("notice-ignored").with("names", names.join(", "))
+        }
+    };
+    vec![sentence]
 }
 
 /// The untranslated identifier of the disks' storage backend.

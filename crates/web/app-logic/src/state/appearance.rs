@@ -3,7 +3,8 @@
 pub use i18n::Lang;
 
 /// The color theme.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Theme {
     /// The theme of the operating system.
     #[default]
@@ -17,12 +18,8 @@ pub enum Theme {
 impl Theme {
     /// The identifier used in browser storage, URLs and HTML attributes.
     #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Auto => "auto",
-            Self::Light => "light",
-            Self::Dark => "dark",
-        }
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 
     /// The theme with this name.

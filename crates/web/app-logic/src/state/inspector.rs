@@ -20,7 +20,10 @@ const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 const MAX_MISSED_QUERIES: u32 = 8;
 
 /// A tab of the inspector.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Default, strum::IntoStaticStr, Serialize, Deserialize,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Tab {
     /// The store's process state, clock, processing time and hash.
     Store,
@@ -47,14 +50,8 @@ impl Tab {
 
     /// The identifier used in HTML attributes and locale keys.
     #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Store => "store",
-            Self::Raft => "raft",
-            Self::Log => "log",
-            Self::Storage => "storage",
-            Self::Data => "data",
-        }
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

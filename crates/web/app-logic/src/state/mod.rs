@@ -102,7 +102,8 @@ use crate::{
 };
 
 /// The state of the connection between page and conductor.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Phase {
     /// The worker is starting.
     #[default]
@@ -143,19 +144,8 @@ impl Phase {
 
     /// The identifier used in HTML attributes and locale keys.
     #[must_use]
-    pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Booting => "booting",
-            Self::Opening => "opening",
-            Self::Open => "open",
-            Self::Elsewhere => "elsewhere",
-            Self::TakenOver => "taken-over",
-            Self::WrongBuild => "wrong-build",
-            Self::Died(_) => "died",
-            Self::CannotOpen(_) => "cannot-open",
-            Self::BadUrl => "bad-url",
-            Self::NoWorker(_) => "no-worker",
-        }
+    pub fn name(&self) -> &'static str {
+        self.into()
     }
 }
 
@@ -168,7 +158,7 @@ pub struct ShownNotice {
 }
 
 /// A notification for the user.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, strum::IntoStaticStr)]
 pub enum PageNotice {
     /// A notice from the conductor.
     Notice(Notice),

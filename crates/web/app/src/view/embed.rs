@@ -204,7 +204,7 @@ pub fn log_new_errors(state: &State, locale: &Locale, last: u64) -> u64 {
 
 /// Formats a notice as localized text.
 pub fn notice_text(locale: &Locale, notice: &PageNotice) -> String {
-    let (_, sentences) = variants::describe_page_notice(notice);
+    let sentences = variants::describe_page_notice(notice);
     let text: Vec<String> = sentences.iter().map(|one| locale.translate(one)).collect();
     text.join(" ")
 }

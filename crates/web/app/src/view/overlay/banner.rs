@@ -214,7 +214,8 @@ fn render_settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
 /// Renders the notices, which stay visible until the user dismisses them.
 pub fn render_notices(cx: ViewContext<'_>) -> Html {
     let notice = |shown: &ShownNotice| {
-        let (name, sentences) = variants::describe_page_notice(&shown.what);
+        let name: &'static str = (&shown.what).into();
+        let sentences = variants::describe_page_notice(&shown.what);
         let text: Vec<String> = sentences.iter().map(|one| cx.format(one)).collect();
         let id = if name == "Misuse" { "misuse" } else { "notice" };
         html! {
