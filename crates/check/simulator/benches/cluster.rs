@@ -80,7 +80,7 @@ fn simulate_cluster(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
         sim.conductor().violation().is_none(),
         "seed {seed} breaks an invariant"
     );
-    let operations = history.convert().expect("a complete history").operations;
+    let operations = history.convert().expect("a complete history");
     let history = linearizability::History::new(operations).expect("a well-formed history");
     let verdict = linearizability::check(&history, Budget::default()).verdict;
     assert!(

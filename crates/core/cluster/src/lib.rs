@@ -53,7 +53,7 @@ pub use crate::recording::{
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedStore};
 pub use crate::workload::{
-    ClientLoop, Converted, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,
+    ClientLoop, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,
     MAX_HISTORY_LENGTH, MAX_OPEN_OPERATIONS, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS,
     MAX_WORKLOAD_THINK_MS, WorkloadPlan, decode_key,
 };

@@ -208,7 +208,7 @@ pub(super) mod tests {
             }
             let mut history = client_history(Some(30));
             history.extend(read);
-            let operations = history.convert().expect("complete").operations;
+            let operations = history.convert().expect("complete");
             let history = linearizability::History::new(operations).expect("valid");
             let verdict = check(&history, Budget::default()).verdict;
             assert_eq!(
@@ -237,7 +237,7 @@ pub(super) mod tests {
             ));
             assert_eq!(count_outcomes(&client_history), before);
             let converted = client_history.convert().expect("complete");
-            let history = linearizability::History::new(converted.operations);
+            let history = linearizability::History::new(converted);
             let report = check(
                 &history.expect("history should be valid"),
                 Budget::default(),

@@ -209,7 +209,7 @@ fn check_linearizable(sim: &mut Sim) -> History {
     let seed = sim.conductor().settings().seed;
     let history = sim.conductor_mut().take_history();
     let converted = history.convert().expect("incomplete history");
-    let checked = linearizability::History::new(converted.operations).expect("invalid history");
+    let checked = linearizability::History::new(converted).expect("invalid history");
     let verdict = linearizability::check(&checked, Budget::default()).verdict;
     assert!(
         matches!(verdict, Verdict::Linearizable { .. }),

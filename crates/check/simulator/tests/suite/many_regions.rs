@@ -113,8 +113,8 @@ fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
     check_no_violation(&sim, seed);
     events.extend(sim.conductor_mut().take_history());
     let converted = events.convert().expect("incomplete history");
-    let count = converted.operations.len();
-    let history = linearizability::History::new(converted.operations).expect("invalid history");
+    let count = converted.len();
+    let history = linearizability::History::new(converted).expect("invalid history");
     let report = linearizability::check(&history, Budget::default());
     let is_linearizable = matches!(report.verdict, Verdict::Linearizable { .. });
     assert!(is_linearizable, "seed {seed}: {:?}", report.verdict);

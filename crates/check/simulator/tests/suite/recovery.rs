@@ -232,11 +232,7 @@ fn count_is_exact_under_load_and_compaction() {
         .take_history()
         .convert()
         .expect("invalid history");
-    let acknowledged = history
-        .operations
-        .iter()
-        .filter(|it| it.returned.is_some())
-        .count();
+    let acknowledged = history.iter().filter(|it| it.returned.is_some()).count();
     assert!(acknowledged > 3_000, "{acknowledged}");
     crash_all(&mut sim, &stores[..2]);
     let report = recover(&mut sim);

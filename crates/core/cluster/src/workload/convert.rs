@@ -15,19 +15,6 @@ use types::{
 
 use super::{History, HistoryEvent};
 
-/// A history in the checker's input format.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Converted {
-    /// The operations, ordered by first attempt. Times are in microseconds.
-    pub operations: Vec<Operation>,
-    /// The number of operations with an unknown result.
-    pub unknown: u64,
-    /// The number of operations omitted because they are known to have had no effect.
-    pub without_effect: u64,
-    /// The number of scans, which are omitted because the checker handles each key separately.
-    pub scans: u64,
-}
-
 /// Why a history cannot be checked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidHistory {
@@ -75,20 +62,22 @@ impl History {
     /// * A stale read counts as invoked at time zero. It may then return any value that the key has
     ///   ever had, but no other.
     ///
+    /// The operations are ordered by first attempt, and times are in microseconds. Scans and
+    /// operations that are known to have had no effect are omitted.
+    ///
     /// # Errors
     ///
     /// Returns [`InvalidHistory`] if the history is incomplete or inconsistent.
-    pub fn convert(&self) -> Result<Converted, InvalidHistory> {
+    pub fn convert(&self) -> Result<Vec<Operation>, InvalidHistory> {
         if self.skipped > 0 {
             let events = self.skipped;
             return Err(InvalidHistory::Incomplete { events });
         }
-        let mut converted = Converted::default();
+        let mut operations = Vec::new();
         let mut clients = CheckerClients::default();
         for known in self.operations()? {
             let done = match known.state {
                 Some(OperationState::Failed { .. } | OperationState::NeverSent { .. }) => {
-                    converted.without_effect += 1;
                     continue;
                 }
                 Some(OperationState::Done { at, result }) => Some((*at, result)),
@@ -96,18 +85,13 @@ impl History {
             };
             let response = done.map(|(_, result)| result);
             let actions = known.to_key_actions(response)?;
-            if actions.is_empty() {
-                converted.scans += 1;
-                continue;
-            }
-            converted.unknown += u64::from(done.is_none());
             let returned = done.map(|(at, _)| at.get());
             let invoked = match known.command.consistency() {
                 Some(Consistency::Stale) => 0,
                 Some(Consistency::Linearizable) | None => known.invoked.get(),
             };
             for (register, action) in actions {
-                converted.operations.push(Operation {
+                operations.push(Operation {
                     client: clients.assign(known.client, invoked, returned),
                     key: register,
                     action,
@@ -116,7 +100,7 @@ impl History {
                 });
             }
         }
-        Ok(converted)
+        Ok(operations)
     }
 
     /// The operations in the order of their first attempts, each with its last known state.

@@ -7,8 +7,7 @@ mod history;
 mod meter;
 
 pub use checker::HistoryChecker;
-pub use convert::decode_key;
-pub use convert::{Converted, InvalidHistory};
+pub use convert::{InvalidHistory, decode_key};
 pub(crate) use generator::{KeyTable, OperationGenerator, streams_per_client};
 pub use history::{History, HistoryEvent, MAX_HISTORY_LENGTH};
 pub(crate) use meter::LoadMeter;

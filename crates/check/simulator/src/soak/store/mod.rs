@@ -380,8 +380,7 @@ impl SoakRun {
             trace: Vec::new(),
         };
         let converted = self.client_history.convert();
-        let converted = converted.map_err(|error| invalid(error.to_string()))?;
-        let operations = converted.operations;
+        let operations = converted.map_err(|error| invalid(error.to_string()))?;
         let history = History::new(operations).map_err(|error| invalid(error.to_string()))?;
         match check(&history, LINEARIZABILITY_BUDGET).verdict {
             Verdict::Linearizable { .. } => Ok(()),

@@ -51,12 +51,12 @@ impl Script {
         self.finish(at, id, OperationState::Unknown { since });
     }
 
-    fn convert(&self) -> Converted {
+    fn convert(&self) -> Vec<Operation> {
         self.history.convert().expect("history should be valid")
     }
 
     fn is_linearizable(&self) -> bool {
-        let operations = self.convert().operations;
+        let operations = self.convert();
         let history =
             linearizability::History::new(operations).expect("each client should be sequential");
         match linearizability::check(&history, Budget::default()).verdict {
@@ -172,7 +172,7 @@ fn batch_is_checked_per_key_and_column_family() {
             );
             script.succeed(at + 5, read, get_result(value));
         }
-        assert_eq!(script.convert().operations.len(), 4);
+        assert_eq!(script.convert().len(), 4);
         script.is_linearizable()
     };
     assert!(reads(Some("2"), None));
@@ -193,8 +193,7 @@ fn scans_and_failed_operations_are_omitted() {
     let scan = script.invoke(4, 1, scan);
     script.succeed(5, scan, CommandResult::Scan { pairs: Vec::new() });
     let converted = script.convert();
-    assert_eq!(converted.operations, []);
-    assert_eq!((converted.without_effect, converted.scans), (2, 1));
+    assert_eq!(converted, []);
 }
 
 #[test]
@@ -207,8 +206,7 @@ fn unanswered_operation_has_no_return_time() {
         script.succeed(at + 5, read, get_result(value));
     }
     let converted = script.convert();
-    assert_eq!(converted.operations[0].returned, None);
-    assert_eq!(converted.unknown, 1);
+    assert_eq!(converted[0].returned, None);
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
     script.succeed(45, read, get_result(None));
@@ -223,7 +221,7 @@ fn timed_out_operation_returns_when_late_reply_arrives() {
     let read = script.invoke(20, 1, get());
     script.succeed(25, read, get_result(None));
     script.succeed(30, late, CommandResult::Put);
-    assert_eq!(script.convert().operations[0].returned, Some(30));
+    assert_eq!(script.convert()[0].returned, Some(30));
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
     script.succeed(45, read, get_result(None));
@@ -244,7 +242,7 @@ fn concurrent_operations_use_separate_clients() {
     let fourth = script.invoke(30, 1, get());
     script.succeed(40, fourth, get_result(Some("1")));
     let clients = |script: &Script| {
-        let operations = script.convert().operations;
+        let operations = script.convert();
         operations
             .iter()
             .map(|operation| operation.client)
