@@ -119,16 +119,6 @@ pub fn set_property(object: &Object, name: &str, value: &JsValue) {
     let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }
 
-/// The message of a JavaScript error.
-#[must_use]
-pub fn error_message(error: &JsValue) -> String {
-    property(error, "message")
-        .as_string()
-        .filter(|message| !message.is_empty())
-        .or_else(|| error.as_string())
-        .unwrap_or_else(|| format!("{error:?}"))
-}
-
 /// Resolves `file` against the page's base URL.
 ///
 /// # Errors
@@ -456,7 +446,9 @@ pub fn fetch_recording(address: String, callback: impl FnOnce(Result<Vec<u8>, St
         read_recording(&file.unchecked_into()).await
     };
     spawn_local(async move {
-        let found = fetched.await.map_err(|error| error_message(&error));
+        let found = fetched
+            .await
+            .map_err(|error| port::Error::from(error).to_string());
         callback(found.and_then(|found| found.ok_or_else(|| "not a recording file".to_owned())));
     });
 }

@@ -434,7 +434,7 @@ fn read_files(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
             link.send_message(match browser::read_bytes(&file).await {
                 Ok(bytes) if is_exercise => Msg::Exercise(File { name, bytes }),
                 Ok(bytes) => Msg::List(bytes),
-                Err(error) => Msg::Response(Err(browser::error_message(&error))),
+                Err(error) => Msg::Response(Err(port::Error::from(error).to_string())),
             });
         });
     }
