@@ -371,8 +371,9 @@ impl Cluster {
     ) -> Option<Deviation> {
         let (term, exchange) = (message.term?, &message.exchange);
         // If the state changed more than once, another request may have been handled in between.
-        let has_stored =
-            message.accepted.is_some() && self.steps.get(after.step)?.before == before.step;
+        let is_alone =
+            after.step == before.step || self.steps.get(after.step)?.before == before.step;
+        let has_stored = message.accepted.is_some() && is_alone;
         if has_stored && term < before.term {
             return Some(Deviation::AcceptsStaleTerm {
                 term,
@@ -408,7 +409,8 @@ impl Cluster {
                 last: new,
             });
         }
-        if is_new {
+        // Removing an entry is left to the invariants, which know the line that truncated the log.
+        if is_new && is_alone && before.has_last == Some(false) {
             return Some(Deviation::OmitsEntry {
                 index: last,
                 term: exchange.entry_term?,
