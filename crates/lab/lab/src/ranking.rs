@@ -5,13 +5,15 @@ use std::cmp::Reverse;
 use i18n::Message;
 
 use crate::part::TestOrder;
-use crate::{Bug, BugTest, Cause, Crash, Waiting};
+use crate::{Bug, BugTest, Cause, Crash, TestCount, Waiting};
 
 impl Bug {
-    /// Describes the failures that follow this bug, and names the bug among `all` that it follows.
+    /// Describes the failures that follow this bug, and names the bug that it follows if that
+    /// comes earlier in `all`.
     #[must_use]
     pub fn related_failures(&self, all: &[Self]) -> Vec<Message> {
-        let cause = all.iter().find(|other| other.precedes(self));
+        let mut above = all.iter().take_while(|other| other.first != self.first);
+        let cause = above.find(|other| other.precedes(self));
         let follows = cause.map(|bug| bug.cause.follows_note());
         let followed_by = self.context.describe_consequences();
         follows.into_iter().chain(followed_by).collect()
@@ -31,6 +33,32 @@ impl Bug {
             }
             cause => matches!(cause, Cause::DataRace(_)),
         }
+    }
+
+    /// The first part with a test that usually fails, and often because of this bug, or `usize::MAX`.
+    /// The student sees that failure with `go test` too, and is most likely working on it.
+    fn blocked_part(&self, tests: &[TestOrder], counts: &[TestCount]) -> usize {
+        let all = self.tests.iter().filter_map(|it| {
+            let nth = usize::from(it.test);
+            Some((
+                it,
+                tests.get(nth).filter(|order| !order.is_generated)?,
+                counts.get(nth)?,
+            ))
+        });
+        // A violation that many passing runs have is also present in runs that fail for other reasons.
+        let (runs, passed) = all
+            .clone()
+            .fold((0, 0), |sum, (it, ..)| (sum.0 + it.runs, sum.1 + it.passed));
+        let is_harmful = 2 * passed < runs && self.cause != Cause::Failed;
+        let blocked = all.filter(|(it, _, count)| {
+            let usually_fails = count.failed >= 2 * (count.passed + count.broken);
+            is_harmful && usually_fails && 4 * (it.runs - it.passed) >= count.failed
+        });
+        blocked
+            .map(|(_, order, _)| order.part)
+            .min()
+            .unwrap_or(usize::MAX)
     }
 
     /// Sort key for bugs that never occur in the same run. Students solve a lab part by part, and
@@ -66,15 +94,16 @@ impl Bug {
     }
 }
 
-/// Sorts `bugs` so that each comes after the bugs that precede it in a run, and otherwise by the
-/// first part that it fails and by how informative it is. Equal bugs keep their order.
-pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder]) {
+/// Sorts `bugs` by the first part that they block. Then each comes after the bugs that precede it in
+/// a run, and informative bugs come first. Equal bugs keep their order.
+pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCount]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
-            let is_consequence = rest.iter().any(|it| it.precedes(bug));
-            (is_consequence, bug.sort_key(tests))
+            let part = bug.blocked_part(tests, counts);
+            let is_cause = |it: &Bug| it.precedes(bug) && it.blocked_part(tests, counts) == part;
+            (part, rest.iter().any(is_cause), bug.sort_key(tests))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
         rest[..=next].rotate_right(1);

@@ -231,19 +231,16 @@ impl Failure {
         let stall = outcome.standstill.take().filter(|_| self.has_failed);
         let is_known = stall.as_ref().is_some_and(Stall::is_certain);
         let is_stalled = match &self.fatal {
-            Some(cause) => matches!(cause, Cause::Flood(_)) || is_timeout_without_deadlock(cause),
+            Some(cause) => matches!(cause, Cause::Flood(_)),
             None => self.has_failed && !is_known && !self.has_delays,
         };
-        let deviation = outcome.deviation.take().filter(|_| is_stalled);
-        let deviation_us = deviation.as_ref().map(TraceViolation::end_us);
-        if let Some(us) = deviation_us.or(crash.map(|_| self.end_us)) {
-            outcome.drop_unrelated_violations(us);
-        }
+        outcome.deviation.take_if(|_| !is_stalled);
+        outcome.blame_failure(crash.map(|_| self.end_us));
         let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
         let minor = outcome.broken.take_if(|it| it.is_minor());
         let all = [
             to_cause(outcome.broken.take()),
-            to_cause(deviation),
+            to_cause(outcome.deviation.take()),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
             self.fatal
                 .filter(|crash| !is_known || !is_harness_failure(crash)),

@@ -380,7 +380,11 @@ impl Search {
             (Some(_), true) => count.broken += 1,
             (Some(_), false) => count.failed += 1,
         }
-        progress.record_failure(result, &self.order);
+        // The ranking depends on the counts, but the cards should settle as those grow.
+        let has_doubled = count.runs().is_power_of_two();
+        if progress.record_failure(result) || has_doubled {
+            rank_bugs(&mut progress.bugs, &self.order, &progress.tests);
+        }
     }
 }
 
@@ -417,10 +421,11 @@ impl Progress {
         tests.filter(|(nth, _)| !self.is_skipped(*nth))
     }
 
-    /// Adds a failed run to the bug with the same cause, creating the bug if it is new.
-    fn record_failure(&mut self, result: RunResult, order: &[TestOrder]) {
+    /// Adds a failed run to the bug with the same cause, creating the bug if it is new. Returns
+    /// whether the bug has changed enough to affect the ranking.
+    fn record_failure(&mut self, result: RunResult) -> bool {
         let (Some(cause), schedule) = (result.cause, result.schedule) else {
-            return;
+            return false;
         };
         let known = self
             .bugs
@@ -464,10 +469,7 @@ impl Progress {
         if test.schedules.len() < MAX_SCHEDULES {
             test.schedules.push(schedule.number);
         }
-        // The ranking depends on the counts, but the cards should settle as those grow.
-        if has_new_links || test.runs.is_power_of_two() {
-            rank_bugs(&mut self.bugs, order);
-        }
+        has_new_links || test.runs.is_power_of_two()
     }
 }
 

@@ -289,6 +289,9 @@ fn bug_that_fails_earliest_part_is_ranked_first() {
     // The earliest part passes despite these violations, and a generated run stops at any.
     assert_eq!(record(3, STALE_READ, true), "A server panics");
     assert_eq!(record(4, TERM_DECREASES, false), "A server panics");
+    // The earliest part takes over once it usually fails.
+    assert_eq!(record(3, TERM_DECREASES, false), "A server panics");
+    record(3, TERM_DECREASES, false);
     assert_eq!(record(3, TERM_DECREASES, false), "A term decreases");
 }
 
@@ -431,4 +434,34 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
             "A unit test of voting fails (Step, 1)",
         ]
     );
+}
+
+#[test]
+fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
+    let program = Program {
+        tests: vec!["TestAgree2B".to_owned(), "TestSnapshot2D".to_owned()],
+        ..program()
+    };
+    let mut search = Search::new(&program, None);
+    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
+    let mut runs = vec![(0, TERM_DECREASES, true); 3];
+    runs.extend([
+        (0, TERM_DECREASES, false),
+        (1, &both, false),
+        (1, &panic, false),
+    ]);
+    for (number, (test, output, has_passed)) in (1..).zip(runs) {
+        let schedule = Schedule { test, number };
+        search.record(
+            RunResult {
+                schedule,
+                has_passed,
+                ..run(1, output)
+            },
+            1,
+        );
+    }
+    let bugs = &search.progress().bugs;
+    assert_eq!(kinds(bugs), ["A server panics", "A term decreases"]);
+    assert!(bugs[0].related_failures(bugs).is_empty());
 }

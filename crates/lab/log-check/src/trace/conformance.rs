@@ -452,6 +452,9 @@ impl Cluster {
             Deviation::WrongEntries { index, term }
         } else if is_success {
             replication.on_accepted(message.is_empty, missing)?
+        } else if index == 0 || after.has_previous == Some(true) {
+            // Some solutions never report success for a heartbeat.
+            return None;
         } else {
             replication.on_rejected(index, exchange.sent_us, self.now)?
         };

@@ -161,6 +161,8 @@ fn find_overwrite(make: Code, part: Part, files: &SourceFiles) -> Option<Code> {
 /// Whether the stack `code` reads the entries that follow the applied index, without first moving
 /// that index past the snapshot. `message` is the message of the panic.
 pub(super) fn is_applying_entries((code, message): (&Code, &str), files: &SourceFiles) -> bool {
+    // An index far below the log shows that the index was not moved, whatever the code can do.
+    let is_below_log = message.contains("[-") && !contains_any(message, &["[-1]", "[-1:"]);
     let (mut applies, mut skips_snapshot) = (false, false);
     for frame in sources::call_stack(code, files) {
         let body = sources::enclosing_function_lines(&frame, files).into_iter();
@@ -168,14 +170,14 @@ pub(super) fn is_applying_entries((code, message): (&Code, &str), files: &Source
         for (distance, (_, text)) in before.rev().enumerate() {
             let text = text.to_lowercase();
             let is_near = distance < APPLY_CONTEXT_LINES;
-            applies |= is_near && contains_any(&text, &["applied", "committedentries"]);
+            let follows_commit = is_below_log && text.contains("commitindex");
+            applies |= is_near
+                && (follows_commit || contains_any(&text, &["applied", "committedentries"]));
             skips_snapshot |= text.split_once("applied = ").is_some_and(|(_, value)| {
                 contains_any(value, &["max(", "snap", "includ", "first", "base"])
             });
         }
     }
-    // An index far below the log shows that the index was not moved, whatever the code can do.
-    let is_below_log = message.contains("[-") && !contains_any(message, &["[-1]", "[-1:"]);
     applies && (is_below_log || !skips_snapshot)
 }
 

@@ -226,8 +226,7 @@ impl TraceViolation {
     }
 
     /// The time of the last event, in virtual microseconds.
-    #[must_use]
-    pub fn end_us(&self) -> u64 {
+    pub(super) fn end_us(&self) -> u64 {
         self.moments.iter().map(|it| it.us).max().unwrap_or(0)
     }
 

@@ -92,14 +92,20 @@ impl TraceChecker {
 }
 
 impl Outcome {
-    /// Drops the violations if the servers recovered from them long before the run failed at
-    /// `failure_us`. A frequent violation would otherwise hide the bug that fails the test.
-    pub fn drop_unrelated_violations(&mut self, failure_us: u64) {
+    /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
+    /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the test.
+    pub fn blame_failure(&mut self, crash_us: Option<u64>) {
+        let deviation_us = self.deviation.as_ref().map(TraceViolation::end_us);
+        let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {
+            return;
+        };
         let is_over = |it: &TraceViolation| {
             it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
         };
-        let mut all = self.broken.iter().chain(&self.consequences);
-        if all.all(is_over) {
+        if deviation_us.is_some_and(|us| us < root.end_us()) {
+            let root = std::mem::replace(&mut self.broken, self.deviation.take());
+            self.consequences.splice(..0, root);
+        } else if is_over(root) && self.consequences.iter().all(is_over) {
             (self.broken, self.consequences) = (None, Vec::new());
         }
     }

@@ -255,8 +255,31 @@ fn old_election_violation_does_not_hide_later_failure() {
     trace.elect(1, &[2]);
     let is_kept = |ms: u64| {
         let mut outcome = trace.outcome();
-        outcome.drop_unrelated_violations(trace.us + ms * 1_000);
+        outcome.blame_failure(Some(trace.us + ms * 1_000));
         outcome.broken.is_some()
     };
     assert!(is_kept(1_000) && !is_kept(4_000));
+}
+
+#[test]
+fn deviation_that_began_before_a_violation_is_the_root_cause() {
+    let mut trace = cluster();
+    (0..4).for_each(|_| trace.wait(300).elect(0, &[1, 2]));
+    trace.update_server(1, HANDLER, |it| it.term = 1);
+    let mut outcome = trace.outcome();
+    outcome.blame_failure(None);
+    let all = outcome.broken.iter().chain(&outcome.consequences);
+    let all: Vec<_> = all.map(|it| en(&it.summary())).collect();
+    assert_eq!(all, ["A leader starts an election", "A term decreases"]);
+}
+
+/// Some solutions never set `Success` in the reply to a heartbeat.
+#[test]
+fn rejected_heartbeats_without_a_mismatch_are_ignored() {
+    for previous in [(0, 0), (2, 1)] {
+        assert_eq!(
+            deviation_after(cluster(), 8, |it| append(it, previous, 0, |_| {}, false)),
+            ""
+        );
+    }
 }
