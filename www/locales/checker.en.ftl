@@ -695,7 +695,7 @@ cli-called-from = called from { $lines }
 ## Deviations from Figure 2 of the Raft paper
 
 deviation-previous = { $server } sends { $other } an append that follows entry { $index } from term { $term }, but its own log has no such entry
-deviation-previous-summary = A leader names the wrong preceding entry
+deviation-previous-summary = A leader sends the wrong previous index or term
 deviation-previous-advice = Send `nextIndex - 1` as the previous index, and the term of the entry at that index in your own log. If a snapshot covers the entry, use the snapshot's term.
 deviation-entries = { $server } sends { $other } entry { $index } from term { $term }, but its own log has no such entry
 deviation-entries-summary = A leader sends entries at the wrong index
@@ -729,7 +729,10 @@ deviation-rejects-vote-summary = A server rejects an up-to-date candidate
 deviation-rejects-vote-advice = Clear the vote when the term increases. Then compare the last entries: the higher term wins, and the index matters only if the terms are equal.
 deviation-repeats = { $server } keeps sending the entries after { $index }, which { $other } has rejected
 deviation-repeats-summary = A leader repeats a rejected append
-deviation-repeats-advice = After a rejection, lower `nextIndex` below the rejected position, and build the next request from it. If the entries are compacted, send a snapshot. Check the hint in the follower's reply.
+deviation-repeats-advice = After a rejection, lower `nextIndex` below the rejected position, and build the next request from it. If the entries are compacted, send a snapshot. The follower's hint must lead to progress, also if the previous index is inside its snapshot.
+deviation-snapshot = { $server } keeps sending { $other } the snapshot that ends at { $index }, which { $other } has acknowledged
+deviation-snapshot-summary = A leader repeats an acknowledged snapshot
+deviation-snapshot-advice = When a follower replies to a snapshot, set its match index to the snapshot's last index, and `nextIndex` to the index after it.
 deviation-slow-backoff = { $server } has gone back by one entry { $count } times in a row, and { $other } still rejects its appends
 deviation-slow-backoff-summary = A leader backs up too slowly
 deviation-slow-backoff-advice = Going back one entry per round trip takes too long. Have the follower return its conflicting term and that term's first index, and skip the whole term (§5.3 of the Raft paper).
@@ -742,16 +745,16 @@ deviation-withholds-advice = Send the entries from `nextIndex` onward with every
 deviation-silent-leader = { $server } starts an election because its leader, { $other }, has sent it nothing for { $ms } ms
 deviation-silent-leader-summary = A leader sends heartbeats too rarely
 deviation-silent-leader-advice = Send each follower a heartbeat several times per election timeout, even if you have no entries. Do not wait for one RPC to return before you send the next, because an RPC can block for seconds.
-deviation-early-election = { $server } starts an election only { $ms } ms after an append from its leader, { $other }
+deviation-early-election = { $server } starts an election only { $ms } ms after a request from its leader, { $other }
 deviation-early-election-summary = A follower starts an election although it has a leader
-deviation-early-election-advice = Reset the election timer on every append from the current leader, even one that you reject. The timeout must be several times the heartbeat interval.
+deviation-early-election-advice = Reset the election timer on every append or snapshot from the current leader, even one that you reject. The timeout must be several times the heartbeat interval.
 
 ## TinyKV's unit tests
 
-failure-unit-test = A unit test of { $topic } fails
+failure-unit-test = Unit test failed: { $topic }
 topic-terms = term handling
 topic-terms-advice = A message with a higher term makes any peer a follower of that term, with `Lead` set only if a leader sent it. A candidate also yields to a leader of its own term. Messages from earlier terms change nothing.
-topic-timer = the election timeout
+topic-timer = election timeout
 topic-timer-advice = Choose a new random timeout whenever the timer is reset. It must be at least `electionTimeout` and less than twice that. Start an election as soon as `electionElapsed` reaches it.
 topic-campaigns = elections
 topic-campaigns-advice = A candidate increments its term, votes for itself, and sends its last index and term to every other peer. It wins with a majority, which can be itself alone, and steps down if a majority rejects it. A new leader appends an empty entry.

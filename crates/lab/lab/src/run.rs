@@ -175,8 +175,9 @@ impl<'a> Observer<'a> {
             end_us: virtual_ms.saturating_mul(1_000),
         };
         let mut all = failure.rank_causes(&mut verdict, self.program).peekable();
-        // Lost values break almost every rule, but an unused lowercase field is harmless.
-        let unexported = unexported.filter(|_| has_failed && all.peek().is_some());
+        // Lost values can break any rule, but a crash has a location of its own.
+        let is_vague = all.peek().is_some_and(|it| !matches!(it, Cause::Crash(_)));
+        let unexported = unexported.filter(|_| has_failed && is_vague);
         let cause = unexported
             .map(Cause::UnexportedField)
             .or_else(|| all.next());

@@ -354,7 +354,9 @@ fn violations_with_same_advice_are_one_bug_only_on_a_known_line() {
 fn leader_campaigns() -> String {
     let state = |nth: u64| {
         let (us, term, leads) = (nth * 1_000, 1 + nth / 2, nth % 2 == 1);
-        format!(r#"{{"us":{us},"id":0,"life":1,"term":{term},"vote":0,"leads":{leads}}}"#) + "\n"
+        let request = format!(r#""from":0,"to":1,"call":"RequestVote","args":{{"Term":{term}}}"#);
+        let state = format!(r#""id":0,"life":1,"term":{term},"vote":0,"leads":{leads}"#);
+        format!("{{\"us\":{us},{state}}}\n{{\"us\":{us},\"rpc\":{nth},{request}}}\n")
     };
     (0..7).map(state).collect()
 }
@@ -429,9 +431,9 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
     assert_eq!(
         bugs,
         [
-            "A unit test of term handling fails (Step, 1)",
-            "A unit test of elections fails (becomeCandidate, 2)",
-            "A unit test of voting fails (Step, 1)",
+            "Unit test failed: term handling (Step, 1)",
+            "Unit test failed: elections (becomeCandidate, 2)",
+            "Unit test failed: voting (Step, 1)",
         ]
     );
 }

@@ -33,17 +33,22 @@ pub(super) struct Exchange {
     /// The term of the request's last entry.
     entry_term: Option<u64>,
     leader_commit: Option<u64>,
+    last_log_index: Option<u64>,
+    /// The sender's state when it sent the request.
+    sender_step: u32,
     /// The receiver when the request arrived, and when it responded.
     states: [Option<Receiver>; 2],
 }
 
 impl Exchange {
-    pub(super) fn new(fields: &Fields<'_>, sent_us: u64) -> Self {
+    pub(super) fn new(fields: &Fields<'_>, sent_us: u64, sender_step: u32) -> Self {
         Self {
             sent_us,
             log_term: fields.log_term(),
             entry_term: fields.entries().last().map(|(_, term)| *term),
             leader_commit: fields.leader_commit(),
+            last_log_index: fields.last_log_index(),
+            sender_step,
             states: [None; 2],
         }
     }
@@ -56,6 +61,9 @@ struct Receiver {
     step: u32,
     term: u64,
     commit: Option<u64>,
+    snapshot: u64,
+    /// The term of the entry at the request's `prevLogIndex`.
+    previous_term: Option<u64>,
     last: Option<u64>,
     log_end: Option<(u64, u64)>,
     voted: Option<usize>,
@@ -66,6 +74,14 @@ struct Receiver {
     has_leader: bool,
 }
 
+/// A rejected append's `prevLogIndex`, the follower's term there, and when the reply arrived.
+#[derive(Debug, Clone, Copy)]
+struct Rejection {
+    index: u64,
+    term: Option<u64>,
+    us: u64,
+}
+
 /// The replication to one follower in one term.
 #[derive(Debug, Default)]
 struct Replication {
@@ -73,13 +89,17 @@ struct Replication {
     leader: usize,
     sent_us: u64,
     delivered_us: Option<u64>,
-    /// The `prevLogIndex` of the latest append if it was rejected, and when the rejection arrived.
-    rejected: Option<(u64, u64)>,
+    /// The latest rejection, unless entries have been accepted since.
+    rejected: Option<Rejection>,
+    /// How often in a row `prevLogIndex` has stayed the same, and how often it has decreased by one.
+    repeats: u32,
     backoff_steps: u64,
     /// The follower's commit index, if the latest append should have raised it.
     stale_commit: Option<u64>,
     /// The follower's last index, if the latest append was a heartbeat although it lacks entries.
     stale_last: Option<u64>,
+    /// When the leader learned that the follower has its snapshot, if it has sent no entries since.
+    snapshot_us: Option<u64>,
 }
 
 impl Replication {
@@ -87,30 +107,32 @@ impl Replication {
     fn on_accepted(&mut self, is_heartbeat: bool, stale_last: Option<u64>) -> Option<Deviation> {
         // Some solutions accept heartbeats without comparing logs.
         if !is_heartbeat {
-            (self.rejected, self.backoff_steps) = (None, 0);
+            (self.rejected, self.repeats, self.backoff_steps) = (None, 0, 0);
         }
         let earlier = std::mem::replace(&mut self.stale_last, stale_last);
         let last = stale_last.filter(|_| earlier == stale_last && self.rejected.is_none())?;
         Some(Deviation::WithholdsEntries { index: last + 1 })
     }
 
-    /// Handles the rejection of an append that was sent at `sent_us` with `prevLogIndex = index`.
-    fn on_rejected(&mut self, index: u64, sent_us: u64, us: u64) -> Option<Deviation> {
+    /// Handles the rejection of an append that was sent at `sent_us`.
+    fn on_rejected(&mut self, rejection: Rejection, sent_us: u64) -> Option<Deviation> {
         // A request that was sent before the last rejection arrived cannot take it into account.
-        if self.rejected.is_some_and(|(_, us)| sent_us <= us) {
+        if self.rejected.is_some_and(|earlier| sent_us <= earlier.us) {
             return None;
         }
-        let (earlier, _) = self.rejected.replace((index, us))?;
-        match earlier.checked_sub(index) {
-            Some(0) if self.backoff_steps < SLOW_BACKOFF_STEPS => {
-                return Some(Deviation::RepeatsRejected { index });
-            }
-            Some(0) => {}
-            Some(1) => self.backoff_steps += 1,
-            _ => self.backoff_steps = 0,
-        }
-        let count = self.backoff_steps;
-        (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count })
+        let earlier = self.rejected.replace(rejection)?;
+        (self.repeats, self.backoff_steps) = match earlier.index.checked_sub(rejection.index) {
+            Some(0) => (self.repeats + 1, self.backoff_steps),
+            // Skipping a whole term also moves back by one entry if that term has only one.
+            Some(1) => (
+                0,
+                self.backoff_steps + u64::from(earlier.term == rejection.term),
+            ),
+            _ => (0, 0),
+        };
+        let (index, count) = (rejection.index, self.backoff_steps);
+        let is_slow = (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count });
+        is_slow.or((self.repeats >= MIN_STREAK).then_some(Deviation::RepeatsRejected { index }))
     }
 }
 
@@ -131,6 +153,9 @@ pub(super) struct Conformance {
     has_paper_indexes: Option<bool>,
     /// Keyed by follower.
     replication: BTreeMap<usize, Replication>,
+    /// For each server, a needless election: its term, the deviation, the leader and the start. It
+    /// counts only once votes are requested, because a server may just have kept its old vote.
+    campaigns: BTreeMap<usize, (u64, Deviation, usize, Moment)>,
 }
 
 /// A higher term that a server has received but not adopted yet.
@@ -217,11 +242,15 @@ impl Cluster {
                 *replication = Replication::default();
                 (replication.term, replication.leader) = (term, from);
             }
-            replication.sent_us = if replication.term == term {
-                us
-            } else {
-                replication.sent_us
-            };
+            if replication.term == term {
+                replication.sent_us = us;
+                replication
+                    .stale_last
+                    .take_if(|_| !message.is_empty || message.kind == Kind::Snapshot);
+                replication
+                    .snapshot_us
+                    .take_if(|_| !message.is_empty && message.kind == Kind::Append);
+            }
             if let Some(previous) = message.previous.filter(|_| !message.is_empty) {
                 self.conformance
                     .has_paper_indexes
@@ -231,6 +260,10 @@ impl Cluster {
         }
         // The log can change once the election is over, while the request is still waiting.
         let is_over = now.is_leader() || all.get(&from).is_some_and(|it| it.term >= term);
+        let campaign = self.conformance.campaigns.remove(&from);
+        if let Some((_, deviation, leader, start)) = campaign.filter(|it| it.0 == term) {
+            self.record_deviation(deviation, leader, start, "");
+        }
         if let (Some(sent), Some(index @ 1..), false) = (message.exchange.log_term, last, is_over)
             && end.map_or(sent == 0, |(actual, _)| sent != actual)
             && self.is_confirmed[0]
@@ -260,6 +293,8 @@ impl Cluster {
             commit: now
                 .commit
                 .filter(|_| self.has_commits && self.has_commit_field),
+            snapshot: now.snapshot_index(),
+            previous_term: previous.and_then(|index| now.log.term(index)),
             last: now.last,
             log_end: now.log_end(),
             voted: self.current_vote(to),
@@ -329,6 +364,9 @@ impl Cluster {
             };
             self.servers[from].newer_term.get_or_insert(newer);
         }
+        if message.kind == Kind::Snapshot && is_current && after.term == term {
+            return self.check_snapshot(message, after);
+        }
         let is_success = reply.is_success(message.kind)?;
         let (deviation, event) = match message.kind {
             Kind::Vote if !is_success && !message.has_boolean_field && !before.has_leader => {
@@ -336,7 +374,9 @@ impl Cluster {
                 let is_contested =
                     after.voted.is_some_and(|it| it != from) && after.voted != before.voted;
                 let is_free = before.term < term && after.term <= term && !is_contested;
-                (is_free && message.candidate.0? >= after.log_end?).then_some(())?;
+                let (end, sent) = (message.candidate.0?, &message.exchange);
+                let is_reported = end.1 == 0 || sent.log_term.zip(sent.last_log_index) == Some(end);
+                (is_free && is_reported && end >= after.log_end?).then_some(())?;
                 (
                     Deviation::RejectsVote { term },
                     Event::RefusesVote { to: from as u32 },
@@ -359,6 +399,36 @@ impl Cluster {
             _ => return None,
         };
         self.record_deviation(deviation, from, message.handler_moment(event), "");
+        Some(())
+    }
+
+    /// Checks that a leader does not resend a snapshot that the follower has acknowledged.
+    fn check_snapshot(&mut self, message: &Message, after: Receiver) -> Option<()> {
+        let (leader, sent_us) = (
+            self.servers[message.from].current()?,
+            message.exchange.sent_us,
+        );
+        let (index, term) = (leader.snapshot_index(), leader.term);
+        let acknowledged_us = &mut self
+            .conformance
+            .replication
+            .get_mut(&message.to)?
+            .snapshot_us;
+        *acknowledged_us =
+            (index > 0 && after.snapshot == index).then(|| acknowledged_us.unwrap_or(self.now));
+        acknowledged_us.filter(|us| *us < sent_us)?;
+        let moment = moment(
+            sent_us,
+            message.from,
+            message.code.clone(),
+            Event::Sends { term },
+        );
+        self.record_deviation(
+            Deviation::RepeatsSnapshot { index },
+            message.to,
+            moment,
+            &message.call,
+        );
         Some(())
     }
 
@@ -430,20 +500,30 @@ impl Cluster {
         Some(Deviation::IgnoresCommit { commit, own })
     }
 
-    /// Checks the sender of an append, whose log has only grown since it built the request.
+    /// Checks the sender of an append.
     fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
         let (exchange, index) = (&message.exchange, u64::try_from(message.previous?).ok()?);
         let leader = self.servers[message.from]
             .current()
             .filter(|now| now.is_leader())?;
+        // The state line can lag behind the request, and the log can change before the reply.
+        let earlier = || {
+            Some(Observation::new(
+                &self.steps.state(exchange.sender_step)?.state,
+                0,
+                0,
+            ))
+        };
         let lacks = |index, term: Option<u64>| {
-            term.filter(|_| self.holds(leader, index, term) == Some(false))
+            let lacks = |state: &Observation| self.holds(state, index, term) == Some(false);
+            term.filter(|_| lacks(leader) && earlier().is_some_and(|it| lacks(&it)))
         };
         let wrong_previous = lacks(Some(index), exchange.log_term).filter(|_| !is_success);
         let wrong_entry = lacks(message.last, exchange.entry_term);
         let missing = after
             .last
-            .filter(|last| message.is_empty && Some(*last) < leader.last);
+            .filter(|_| message.is_empty && after.last < leader.last);
+        let missing = missing.filter(|_| earlier().is_some_and(|it| after.last < it.last));
         let event = Event::Sends { term: leader.term };
         let replication = self.conformance.replication.get_mut(&message.to)?;
         let deviation = if let Some(term) = wrong_previous {
@@ -456,7 +536,8 @@ impl Cluster {
             // Some solutions never report success for a heartbeat.
             return None;
         } else {
-            replication.on_rejected(index, exchange.sent_us, self.now)?
+            let (term, us) = (after.previous_term, self.now);
+            replication.on_rejected(Rejection { index, term, us }, exchange.sent_us)?
         };
         let moment = moment(exchange.sent_us, message.from, message.code.clone(), event);
         self.record_deviation(deviation, message.to, moment, &message.call);
@@ -474,13 +555,12 @@ impl Cluster {
             by: None,
         };
         let moment = self.build_moment(now.step, event, Field::Term, true);
+        let term = now.term;
         if old.is_leader() {
-            self.record_deviation(
-                Deviation::LeaderCampaigns { term: old.term },
-                id,
-                moment,
-                "",
-            );
+            let deviation = Deviation::LeaderCampaigns { term: old.term };
+            self.conformance
+                .campaigns
+                .insert(id, (term, deviation, id, moment));
             return Some(());
         }
         let replication = self
@@ -506,7 +586,9 @@ impl Cluster {
             }
             _ => return None,
         };
-        self.record_deviation(deviation, leader, moment, "");
+        self.conformance
+            .campaigns
+            .insert(id, (term, deviation, leader, moment));
         Some(())
     }
 }

@@ -36,6 +36,8 @@ pub(super) enum Deviation {
     RejectsVote { term: u64 },
     /// A leader keeps sending a `prevLogIndex` that the follower has rejected.
     RepeatsRejected { index: u64 },
+    /// A leader keeps sending a snapshot that the follower has acknowledged.
+    RepeatsSnapshot { index: u64 },
     /// A leader keeps decreasing `nextIndex` by one per rejection.
     SlowBackoff { count: u64 },
     /// A follower accepts an append but does not commit entries that the leader has committed.
@@ -44,7 +46,7 @@ pub(super) enum Deviation {
     WithholdsEntries { index: u64 },
     /// A follower starts an election because its leader has sent it nothing for this long.
     SilentLeader { ms: u64 },
-    /// A follower starts an election shortly after it received an append from its leader.
+    /// A follower starts an election shortly after it received a request from its leader.
     EarlyElection { ms: u64 },
 }
 
@@ -77,6 +79,7 @@ impl Deviation {
             Self::RejectsMatch { index } => message!("deviation-rejects-match", index),
             Self::RejectsVote { term } => message!("deviation-rejects-vote", term),
             Self::RepeatsRejected { index } => message!("deviation-repeats", index),
+            Self::RepeatsSnapshot { index } => message!("deviation-snapshot", index),
             Self::SlowBackoff { count } => message!("deviation-slow-backoff", count),
             Self::IgnoresCommit { commit, own } => message!("deviation-no-commit", commit, own),
             Self::WithholdsEntries { index } => message!("deviation-withholds", index),

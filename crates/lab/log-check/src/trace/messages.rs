@@ -122,7 +122,7 @@ impl Cluster {
             accepted: None,
             is_unsaved: false,
             response: None,
-            exchange: Exchange::new(fields, self.now),
+            exchange: Exchange::new(fields, self.now, server.current().map_or(0, |now| now.step)),
         };
         self.check_sent_request(&message);
         if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {

@@ -102,7 +102,7 @@ impl Outcome {
         let is_over = |it: &TraceViolation| {
             it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
         };
-        if deviation_us.is_some_and(|us| us < root.end_us()) {
+        if root.is_transient() && deviation_us.is_some_and(|us| us < root.end_us()) {
             let root = std::mem::replace(&mut self.broken, self.deviation.take());
             self.consequences.splice(..0, root);
         } else if is_over(root) && self.consequences.iter().all(is_over) {

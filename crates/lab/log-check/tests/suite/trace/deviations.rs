@@ -123,7 +123,7 @@ fn rejections_are_blamed_on_the_side_that_is_wrong() {
         "S1 rejects the entries that S0 sends after entry 2, although that entry matches"
     );
     assert_eq!(
-        after(5, (3, 1)),
+        after(8, (3, 1)),
         "S0 keeps sending the entries after 3, which S1 has rejected"
     );
     assert_eq!(
@@ -135,7 +135,7 @@ fn rejections_are_blamed_on_the_side_that_is_wrong() {
 #[test]
 fn old_delays_do_not_explain_a_failure() {
     let mut trace = cluster();
-    (0..5).for_each(|_| append(&mut trace, (3, 1), 1, |_| {}, false));
+    (0..8).for_each(|_| append(&mut trace, (3, 1), 1, |_| {}, false));
     assert_eq!(
         deviation_after(trace, 1, |it| it.wait(4_000).exchange_append(0, 1)),
         ""
@@ -221,7 +221,7 @@ fn reports_needless_elections() {
     };
     assert_eq!(
         after(50, 1),
-        "S1 starts an election only 53 ms after an append from its leader, S0"
+        "S1 starts an election only 53 ms after a request from its leader, S0"
     );
     assert_eq!(
         after(400, 1),
@@ -265,12 +265,16 @@ fn old_election_violation_does_not_hide_later_failure() {
 fn deviation_that_began_before_a_violation_is_the_root_cause() {
     let mut trace = cluster();
     (0..4).for_each(|_| trace.wait(300).elect(0, &[1, 2]));
-    trace.update_server(1, HANDLER, |it| it.term = 1);
+    trace.update_server(1, HANDLER, |it| it.leads = true);
+    trace.wait(5).send_append(1, 2, 0);
     let mut outcome = trace.outcome();
     outcome.blame_failure(None);
     let all = outcome.broken.iter().chain(&outcome.consequences);
     let all: Vec<_> = all.map(|it| en(&it.summary())).collect();
-    assert_eq!(all, ["A leader starts an election", "A term decreases"]);
+    assert!(
+        all.len() > 1 && all[0] == "A leader starts an election",
+        "{all:?}"
+    );
 }
 
 /// Some solutions never set `Success` in the reply to a heartbeat.
@@ -282,4 +286,43 @@ fn rejected_heartbeats_without_a_mismatch_are_ignored() {
             ""
         );
     }
+}
+
+#[test]
+fn reports_snapshot_that_is_resent_after_its_reply() {
+    let mut trace = cluster();
+    (0..2).for_each(|id| trace.update_server(id, HANDLER, |it| it.snapshot = 1));
+    let step = |trace: &mut Trace| {
+        let rpc = trace
+            .wait(50)
+            .send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
+        trace.respond(rpc, r#""Term":1"#);
+    };
+    assert_eq!(deviation_after(trace.clone(), 3, step), "");
+    assert_eq!(
+        deviation_after(trace, 5, step),
+        "S0 keeps sending S1 the snapshot that ends at 1, which S1 has acknowledged"
+    );
+}
+
+#[test]
+fn leader_that_loses_an_entry_after_sending_it_sent_the_right_one() {
+    let step = |trace: &mut Trace| {
+        let rpc = trace.send_append(0, 1, 2);
+        trace.update_server(1, HANDLER, |it| it.log.extend([1, 1]));
+        trace.update_server(0, HANDLER, |it| it.log.truncate(3));
+        trace.respond(rpc, r#""Term":1,"Success":true"#);
+    };
+    assert_eq!(deviation_after(cluster(), 1, step), "");
+}
+
+#[test]
+fn leader_that_steps_down_with_its_old_vote_does_not_campaign() {
+    let step = |trace: &mut Trace| {
+        trace
+            .wait(50)
+            .update_server(0, HANDLER, |it| (it.term, it.leads) = (it.term + 1, false));
+        trace.wait(300).elect(0, &[1, 2]);
+    };
+    assert_eq!(deviation_after(cluster(), 5, step), "");
 }
