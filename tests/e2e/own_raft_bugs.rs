@@ -206,6 +206,18 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
     line: "func (rf *Raft) readPersist(",
 };
 
+const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestBasicAgree3B",
+    runs: 1,
+    changes: &[(
+        "if commit > rf.commitIndex {",
+        "if commit > rf.commitIndex && len(args.Entries) > 0 {",
+    )],
+    kind: "A follower does not advance its commit index",
+    line: "func (rf *Raft) AppendEntries(",
+};
+
 const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
     file: SERVICE_FILE,
     test: "TestUnreliable3A",
@@ -288,6 +300,11 @@ async fn assert_mistakes_reported(mistakes: &[Mistake]) -> Result<()> {
 #[tokio::test]
 async fn request_applied_twice_is_reported() -> Result<()> {
     run_parallel(|_| async { assert_mistakes_reported(&[DUPLICATE_REQUEST_APPLIED]).await }).await
+}
+
+#[tokio::test]
+async fn deviation_explains_failed_test() -> Result<()> {
+    run_parallel(|_| async { assert_mistakes_reported(&[HEARTBEAT_DOES_NOT_COMMIT]).await }).await
 }
 
 #[tokio::test]

@@ -35,8 +35,9 @@ impl Bug {
         }
     }
 
-    /// The first part with a test that usually fails, and often because of this bug, or `usize::MAX`.
-    /// The student sees that failure with `go test` too, and is most likely working on it.
+    /// The first part with a test that usually fails, and often because of this bug, or
+    /// `usize::MAX`. The student sees that failure with `go test` too, and is most likely working
+    /// on it.
     fn blocked_part(&self, tests: &[TestOrder], counts: &[TestCount]) -> usize {
         let all = self.tests.iter().filter_map(|it| {
             let nth = usize::from(it.test);
@@ -46,7 +47,8 @@ impl Bug {
                 counts.get(nth)?,
             ))
         });
-        // A violation that many passing runs have is also present in runs that fail for other reasons.
+        // A violation that many passing runs have is also present in runs that fail for other
+        // reasons.
         let (runs, passed) = all
             .clone()
             .fold((0, 0), |sum, (it, ..)| (sum.0 + it.runs, sum.1 + it.passed));
@@ -94,8 +96,8 @@ impl Bug {
     }
 }
 
-/// Sorts `bugs` by the first part that they block. Then each comes after the bugs that precede it in
-/// a run, and informative bugs come first. Equal bugs keep their order.
+/// Sorts `bugs` by the first part that they block. Then each comes after the bugs that precede it
+/// in a run, and informative bugs come first. Equal bugs keep their order.
 pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCount]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];

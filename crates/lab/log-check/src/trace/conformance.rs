@@ -91,7 +91,8 @@ struct Replication {
     delivered_us: Option<u64>,
     /// The latest rejection, unless entries have been accepted since.
     rejected: Option<Rejection>,
-    /// How often in a row `prevLogIndex` has stayed the same, and how often it has decreased by one.
+    /// How often in a row `prevLogIndex` has stayed the same, and how often it has decreased by
+    /// one.
     repeats: u32,
     backoff_steps: u64,
     /// The follower's commit index, if the latest append should have raised it.

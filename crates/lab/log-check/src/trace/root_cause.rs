@@ -93,7 +93,8 @@ impl TraceChecker {
 
 impl Outcome {
     /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
-    /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the test.
+    /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the
+    /// test.
     pub fn blame_failure(&mut self, crash_us: Option<u64>) {
         let deviation_us = self.deviation.as_ref().map(TraceViolation::end_us);
         let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {

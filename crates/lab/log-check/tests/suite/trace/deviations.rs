@@ -114,7 +114,7 @@ fn reports_entries_from_stale_leader() {
 fn rejections_are_blamed_on_the_side_that_is_wrong() {
     let after = |times, previous| {
         deviation_after(cluster(), times, |it| {
-            append(it, previous, 1, |_| {}, false)
+            append(it, previous, 1, |_| {}, false);
         })
     };
     assert_eq!(after(2, (2, 1)), "", "two occurrences can be a race");
