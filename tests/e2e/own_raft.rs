@@ -32,10 +32,7 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
         "copies = append(copies, make([]Entry, 1<<18))",
     ),
     ("Infinite recursion", "func (rf *Raft) recurseForever"),
-    (
-        "Followers keep rejecting the same entries",
-        "TestStandstill3B",
-    ),
+    ("A leader repeats a rejected append", "TestStandstill3B"),
     ("The test times out", "spin never returns"),
     (
         "A server exits with a fatal error",
