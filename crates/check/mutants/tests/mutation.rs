@@ -1,8 +1,9 @@
 //! Each injected bug must be caught by an invariant within 300 seeds, and the correct rules must
 //! pass.
 //!
-//! The default bug search starts from seeds known to fail quickly. The extended tests derive their
-//! seeds from the commit hash, so each commit tries new seeds reproducibly.
+//! The bug search starts from fixed seeds that are known to fail quickly, because other seeds could
+//! miss a rare bug by chance. The correct rules must pass on any seed, so those seeds are derived
+//! from the commit hash.
 //!
 //! `BUG=name cargo test -p mutants --test mutation -- --nocapture` tests a single bug. `BUG_SEED=n`
 //! sets the first seed.
@@ -90,22 +91,18 @@ fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
 }
 
 /// Searches for a failing seed for every bug, or only for the one named in `BUG`.
-fn assert_all_bugs_caught(first: impl Fn(&InjectedBug) -> u64 + Sync) {
+#[test]
+fn every_bug_is_caught_within_300_seeds() {
     let only = std::env::var("BUG").ok();
     let is_selected = |bug: &&InjectedBug| only.as_ref().is_none_or(|name| name == bug.name);
     let cases: Vec<&InjectedBug> = CATALOG.iter().filter(is_selected).collect();
     assert!(!cases.is_empty(), "no injected bug is named {only:?}");
     let caught = map_on_two_threads(cases, |bug| {
-        let first = seed_from_env().unwrap_or_else(|| first(bug));
+        let first = seed_from_env().unwrap_or_else(|| first_seed_to_try(bug));
         find_failing_seed(bug, first).map_err(|end| format!("from seed {first}: {end}"))
     });
     let missed: Vec<String> = caught.into_iter().filter_map(Result::err).collect();
     assert!(missed.is_empty(), "{missed:#?}");
-}
-
-#[test]
-fn every_bug_is_caught_within_300_seeds() {
-    assert_all_bugs_caught(first_seed_to_try);
 }
 
 #[test]
@@ -119,13 +116,6 @@ fn allowed_clock_drift_causes_no_stale_reads() {
         let failure = trial::run(&trial).err();
         assert!(failure.is_none(), "seed {seed}: {failure:?}");
     }
-}
-
-#[test]
-#[ignore = "slow: more seeds"]
-fn every_bug_is_caught_with_seeds_from_git_hash() {
-    let first = seed_from_git_hash();
-    assert_all_bugs_caught(|_| first);
 }
 
 #[test]

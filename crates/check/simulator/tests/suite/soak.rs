@@ -1,20 +1,21 @@
 //! A short soak test with regression seeds and seeds derived from the Git commit hash. `cargo xtask
 //! soak` runs many more seeds.
+//!
+//! Derived seeds may only check what holds for every seed. Assertions about totals, such as that a
+//! rare event occurs, use fixed seeds, so that an unrelated commit cannot fail them by chance.
 
 use std::process::Command;
 use std::thread;
 
 use simulator::soak::{Profile, Totals, run};
 
-/// Number of seeds for single-region clusters and raw groups.
+/// Number of seeds per profile.
 const SEED_COUNT: u64 = 8;
-/// Number of seeds for `cargo xtask test --all`.
-const LONG_SEED_COUNT: u64 = 40;
-/// Number of seeds for multi-region clusters.
-const MULTIRAFT_SEED_COUNT: u64 = 12;
-/// Number of seeds for the long multi-region soak test. It is large enough for every fault and rare
-/// event to occur.
-const LONG_MULTIRAFT_SEED_COUNT: u64 = 200;
+/// Number of additional seeds per profile for `cargo xtask test --all`.
+const LONG_SEED_COUNT: u64 = 32;
+/// The first this many seeds contain every fault and rare event. A change to the engine or to the
+/// soak can shift them. `cargo xtask soak` then shows how many are needed.
+const COVERAGE_SEED_COUNT: u64 = 120;
 const THREADS: u64 = 2;
 
 /// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly.
@@ -27,10 +28,8 @@ fn commit_derived_seed() -> u64 {
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
 
-/// Runs `seeds` consecutive seeds, starting at one derived from the Git commit hash, and asserts
-/// that none fails.
-fn run_soak(profile: Profile, seeds: u64) -> Totals {
-    let from = commit_derived_seed();
+/// Runs `seeds` consecutive seeds, starting at `from`, and asserts that none fails.
+fn run_soak(profile: Profile, from: u64, seeds: u64) -> Totals {
     let mut all = Totals::new(profile);
     thread::scope(|scope| {
         let part = |nth| {
@@ -58,16 +57,18 @@ fn format_failures(totals: &Totals) -> Vec<String> {
 }
 
 #[test]
-fn store_and_raft_soaks_pass() {
-    run_soak(Profile::Raft, SEED_COUNT);
-    check_liveness(&run_soak(Profile::Store, SEED_COUNT));
+fn soaks_pass_on_new_seeds() {
+    for profile in [Profile::Raft, Profile::Store, Profile::MultiRaft] {
+        run_soak(profile, commit_derived_seed(), SEED_COUNT);
+    }
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
-fn store_and_raft_soaks_pass_on_many_seeds() {
-    run_soak(Profile::Raft, LONG_SEED_COUNT);
-    check_liveness(&run_soak(Profile::Store, LONG_SEED_COUNT));
+fn soaks_pass_on_many_new_seeds() {
+    for profile in [Profile::Raft, Profile::Store, Profile::MultiRaft] {
+        run_soak(profile, commit_derived_seed() + SEED_COUNT, LONG_SEED_COUNT);
+    }
 }
 
 /// Asserts that clients make progress and that there is a leader at least half the time.
@@ -78,14 +79,16 @@ fn check_liveness(totals: &Totals) {
 }
 
 #[test]
-fn multiraft_soak_passes() {
-    check_liveness(&run_soak(Profile::MultiRaft, MULTIRAFT_SEED_COUNT));
+fn soaked_clusters_make_progress() {
+    for profile in [Profile::Store, Profile::MultiRaft] {
+        check_liveness(&run_soak(profile, 1, SEED_COUNT));
+    }
 }
 
 #[test]
 #[ignore = "slow: more seeds"]
 fn long_multiraft_soak_covers_all_events() {
-    let all = run_soak(Profile::MultiRaft, LONG_MULTIRAFT_SEED_COUNT);
+    let all = run_soak(Profile::MultiRaft, 1, COVERAGE_SEED_COUNT);
     check_liveness(&all);
     assert!(
         all.faults.values().all(|times| *times > 0),
