@@ -7,6 +7,12 @@ use i18n::Message;
 use crate::part::TestOrder;
 use crate::{Bug, BugTest, Cause, Crash, TestCount, Waiting};
 
+impl BugTest {
+    const fn failed(&self) -> u32 {
+        self.runs - self.passed
+    }
+}
+
 impl Bug {
     /// Describes the failures that follow this bug, and names the bug that it follows if that
     /// comes earlier in `all`.
@@ -19,9 +25,16 @@ impl Bug {
         follows.into_iter().chain(followed_by).collect()
     }
 
-    /// Whether `other` follows this bug in some run, and never the other way around.
+    /// Whether `other` follows this bug in some run, and never the other way around. A bug cannot
+    /// explain one that fails far more runs on its own.
     fn precedes(&self, other: &Self) -> bool {
-        self.context.leads_to(&other.cause) && !other.context.leads_to(&self.cause)
+        self.context.leads_to(&other.cause)
+            && !other.context.leads_to(&self.cause)
+            && other.failed_runs() <= 2 * self.failed_runs().max(1)
+    }
+
+    fn failed_runs(&self) -> u32 {
+        self.tests.iter().map(BugTest::failed).sum()
     }
 
     /// Whether the bug may do no damage at all.
@@ -35,32 +48,33 @@ impl Bug {
         }
     }
 
-    /// The first part with a test that usually fails, and often because of this bug, or
-    /// `usize::MAX`. The student sees that failure with `go test` too, and is most likely working
-    /// on it.
-    fn blocked_part(&self, tests: &[TestOrder], counts: &[TestCount]) -> usize {
+    /// The part and the index of the first test that usually fails, and often because of this bug.
+    /// The student sees that failure with `go test` too, and is most likely working on it. Either
+    /// is `usize::MAX` if it does not count.
+    fn blocked_test(&self, tests: &[TestOrder], counts: &[TestCount]) -> (usize, usize) {
         let all = self.tests.iter().filter_map(|it| {
             let nth = usize::from(it.test);
-            Some((
-                it,
-                tests.get(nth).filter(|order| !order.is_generated)?,
-                counts.get(nth)?,
-            ))
+            let order = tests.get(nth).filter(|order| !order.is_generated)?;
+            Some((it, order.part, counts.get(nth)?))
         });
         // A violation that many passing runs have is also present in runs that fail for other
         // reasons.
-        let (runs, passed) = all
-            .clone()
-            .fold((0, 0), |sum, (it, ..)| (sum.0 + it.runs, sum.1 + it.passed));
-        let is_harmful = 2 * passed < runs && self.cause != Cause::Failed;
+        let (failed, passed) = all.clone().fold((0, 0), |sum, (it, ..)| {
+            (sum.0 + it.failed(), sum.1 + it.passed)
+        });
+        let is_harmful = passed < failed && self.cause != Cause::Failed;
         let blocked = all.filter(|(it, _, count)| {
             let usually_fails = count.failed >= 2 * (count.passed + count.broken);
-            is_harmful && usually_fails && 4 * (it.runs - it.passed) >= count.failed
+            is_harmful && usually_fails && 4 * it.failed() >= count.failed
         });
-        blocked
-            .map(|(_, order, _)| order.part)
-            .min()
-            .unwrap_or(usize::MAX)
+        // A single failure may be bad luck, and unit tests are ordered by their topics.
+        let position = |it: &BugTest| match self.cause {
+            Cause::UnitTest(_) => usize::MAX,
+            _ if it.failed() < 2 => usize::MAX,
+            _ => it.test.into(),
+        };
+        let first = blocked.map(|(it, part, _)| (part, position(it))).min();
+        first.unwrap_or((usize::MAX, usize::MAX))
     }
 
     /// Sort key for bugs that never occur in the same run. Students solve a lab part by part, and
@@ -97,15 +111,16 @@ impl Bug {
 }
 
 /// Sorts `bugs` by the first part that they block. Then each comes after the bugs that precede it
-/// in a run, and informative bugs come first. Equal bugs keep their order.
+/// in a run. The rest are sorted by the first test that they block, and informative bugs come first.
+/// Equal bugs keep their order.
 pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCount]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
-            let part = bug.blocked_part(tests, counts);
-            let is_cause = |it: &Bug| it.precedes(bug) && it.blocked_part(tests, counts) == part;
-            (part, rest.iter().any(is_cause), bug.sort_key(tests))
+            let (part, test) = bug.blocked_test(tests, counts);
+            let is_cause = |it: &Bug| it.precedes(bug) && it.blocked_test(tests, counts).0 == part;
+            (part, rest.iter().any(is_cause), test, bug.sort_key(tests))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
         rest[..=next].rotate_right(1);

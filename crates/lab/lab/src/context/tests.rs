@@ -296,6 +296,43 @@ fn bug_that_fails_earliest_part_is_ranked_first() {
 }
 
 #[test]
+fn rare_violation_is_not_the_cause_of_a_frequent_panic() {
+    let panic = student_panic();
+    let both = [TERM_DECREASES, &panic].concat();
+    let follows = |panics| {
+        let bugs = search(&[vec![&*both], vec![&*panic; panics]].concat());
+        let bug = bugs
+            .iter()
+            .find(|it| !matches!(it.cause, crate::Cause::Rule(_)));
+        let related = bug
+            .expect("the panic should be a bug")
+            .related_failures(&bugs);
+        !related.is_empty()
+    };
+    assert_eq!([2, 3].map(follows), [true, false]);
+}
+
+#[test]
+fn bug_that_fails_earliest_test_of_a_part_is_ranked_first() {
+    let program = Program {
+        tests: ["TestA2B", "TestB2B"].map(str::to_owned).into(),
+        ..program()
+    };
+    let mut search = Search::new(&program, None);
+    let mut record = |test, number, output: &str| {
+        let mut result = run(number, output);
+        result.schedule.test = test;
+        search.record(result, 1);
+        kinds(&search.progress().bugs).swap_remove(0)
+    };
+    record(1, 1, TERM_DECREASES);
+    // One failure is not enough to displace a more informative bug.
+    assert_eq!(record(0, 1, &student_panic()), "A term decreases");
+    record(1, 2, TERM_DECREASES);
+    assert_eq!(record(0, 2, &student_panic()), "A server panics");
+}
+
+#[test]
 fn rpc_with_wrong_arguments_points_to_their_construction() {
     let source = "type PutArgs struct{}\nfunc put() {\n\targs := PutArgs{}\n}\n";
     let program = Program {
