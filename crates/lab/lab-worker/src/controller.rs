@@ -137,15 +137,22 @@ impl Controller {
         let story = self.state.shown.as_ref().and_then(|shown| shown.story());
         self.player.plan = story.map(|story| story.plan.clone());
         let result = self.player.open_run(run);
-        self.select_server(watch.server);
-        if let Ok(result) = &result {
-            self.sync_panels(result);
+        // A unit test, or a run that hung or crashed before any server started, has nothing to play
+        // back. Its card and its output are shown anyway.
+        let has_card = (self.state.shown.as_ref()).is_some_and(|shown| shown.result.is_some());
+        if result.is_err() && has_card {
+            self.replies.push(FromLab::Close);
+        } else {
+            self.select_server(watch.server);
+            if let Ok(result) = &result {
+                self.sync_panels(result);
+            }
+            let watch = Watch {
+                run: self.run,
+                ..watch
+            };
+            self.replies.push(FromLab::Watch(watch, Box::new(result)));
         }
-        let watch = Watch {
-            run: self.run,
-            ..watch
-        };
-        self.replies.push(FromLab::Watch(watch, Box::new(result)));
         // Reply now, so that the page can draw the run while a long trace is being indexed.
         self.flush_replies();
         if let Some(shown) = self.state.playback_run_mut() {

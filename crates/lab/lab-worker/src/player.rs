@@ -22,7 +22,7 @@ use crate::{
     run::{Place, TraceRun},
 };
 
-const NO_TRACE_ERROR: &str = "no servers in the trace; rebuild with the latest raftkit.go";
+const NO_TRACE_ERROR: &str = "the trace contains no servers";
 
 /// Replays one run at a time. If the user's program is loaded, the user can also control the
 /// servers.

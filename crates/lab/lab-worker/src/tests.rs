@@ -421,6 +421,21 @@ fn search_pauses_if_program_loads_while_page_is_hidden() {
     assert_eq!(effects, [Effect::Task(Task::Stop)]);
 }
 
+#[test]
+fn run_without_servers_shows_its_card_and_no_error() {
+    let mut worker = Worker::new();
+    let mut run = saved_run(make_schedule(0, 3));
+    run.result.lines = b"--- FAIL: TestVoter2AA\n".to_vec();
+    worker.0.handle(Event::Read(Ok(run)));
+    let is_watch = |reply: &FromLab| matches!(reply, FromLab::Watch(..));
+    assert!(!worker.1.borrow().iter().flatten().any(is_watch));
+    let view = worker
+        .take_run_views()
+        .pop()
+        .expect("a run should be shown");
+    assert!(format!("{view:?}").contains("TestVoter2AA"));
+}
+
 /// A controller under test, together with the message batches that it has sent to the page.
 struct Worker(Controller, Rc<RefCell<Vec<Vec<FromLab>>>>);
 
