@@ -125,7 +125,7 @@ all-tests = { $count ->
    *[other] All { $count } tests
 }
 all-tests-more = with passing schedule counts
-inconclusive-explained = A schedule is inconclusive if the test was skipped, or failed under injected delays that can fail even a correct Raft. A test is inconclusive until one of its schedules passes or shows a bug.
+inconclusive-explained = A schedule is inconclusive if the test was skipped, raftkit could not run it, or it failed under injected delays that can fail even a correct Raft. A test is inconclusive until one of its schedules passes or shows a bug.
 part-election = Leader election
 part-log = Replication
 part-service = Key/value service

@@ -213,7 +213,10 @@ impl GoOutput {
             let earlier = self.unexported_field.take();
             self.unexported_field = earlier.or_else(|| find_field(&program.files, owner, field));
         } else if !self.has_failed && is_test_log_line(text) {
-            self.reason = Some(truncate_message(text));
+            // A unit test continues after `t.Errorf`, and its first failure causes the later ones.
+            // Other tests stop at `t.Fatalf`, so their earlier lines are only logs.
+            let first = self.reason.take().filter(|_| program.has_unit_tests());
+            self.reason = first.or_else(|| Some(truncate_message(text)));
         } else if let Some(error) = text.strip_prefix("Error:")
             && let Some(place) = self
                 .last

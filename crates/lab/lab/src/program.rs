@@ -47,6 +47,11 @@ impl Program {
         self.course == "tinykv"
     }
 
+    /// Whether the tests are those of TinyKV's `raft` package, which start no servers.
+    pub(crate) fn has_unit_tests(&self) -> bool {
+        self.is_tinykv() && self.files.contains_key("raft_test.go")
+    }
+
     /// Parses the custom section. Returns `None` if it is corrupt or from another raftkit version.
     #[must_use]
     pub fn read(section: &[u8]) -> Option<Self> {

@@ -60,11 +60,10 @@ const KEYWORDS: [(Topic, &str); 11] = [
 impl Topic {
     /// The topic of the test with this index, or `None` if it is not a TinyKV unit test.
     pub(crate) fn of_test(program: &Program, test: u16) -> Option<Self> {
-        let is_unit_test = program.is_tinykv() && program.files.contains_key("raft_test.go");
         let name = program
             .tests
             .get(usize::from(test))
-            .filter(|_| is_unit_test)?;
+            .filter(|_| program.has_unit_tests())?;
         let matches = |words: &str| words.split(' ').any(|word| name.contains(word));
         let found = KEYWORDS.iter().find(|(_, words)| matches(words));
         Some(found.map_or(Self::Replication, |(topic, _)| *topic))

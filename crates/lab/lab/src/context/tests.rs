@@ -450,8 +450,14 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
     let mut search = Search::new(&program, None);
     for schedule in [(); 4].map(|()| search.next_run().expect("a run should be planned")) {
         let mut observer = Observer::new(&program, schedule, false);
-        observer.read(b"    raft_test.go:9: state = 1, want 0\n--- FAIL: TestA\n");
-        search.record(observer.finish(&End::Exit(1), 0), 1);
+        observer.read(b"    raft_test.go:9: state = 1, want 0\n");
+        observer.read(b"    raft_test.go:12: msgs = [], want [1]\n--- FAIL: TestA\n");
+        let result = observer.finish(&End::Exit(1), 0);
+        assert_eq!(
+            result.reason.as_deref(),
+            Some("raft_test.go:9: state = 1, want 0")
+        );
+        search.record(result, 1);
     }
     let describe = |bug: &Bug| {
         let location = bug
