@@ -4,6 +4,7 @@
 //! UI evaluate it identically.
 
 use serde::{Deserialize, Deserializer};
+use strum::EnumString;
 use types::{
     frame::{
         Frame, HoldReason, MessageDetail, MessageFrame, OperationFrame, OperationState,
@@ -35,7 +36,8 @@ pub struct Condition {
     pub hold_ms: u64,
     /// Timeout, in virtual milliseconds.
     pub timeout_ms: u64,
-    test: Predicate,
+    /// The operands of `or`, each with its operands of `and`.
+    alternatives: Vec<Vec<Predicate>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -93,11 +95,10 @@ enum Predicate {
     Writes(StoreId),
     /// One of these invariants was violated.
     Broken(Vec<Invariant>),
-    /// A disjunction of conjunctions: `a and b or c`.
-    Any(Vec<Vec<Predicate>>),
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString)]
+#[strum(serialize_all = "lowercase")]
 enum Field {
     Term,
     Commit,
@@ -108,7 +109,8 @@ enum Field {
 }
 
 /// The outcome of an operation as seen by the client.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString)]
+#[strum(serialize_all = "lowercase")]
 enum OperationOutcome {
     Open,
     Done,
@@ -123,18 +125,7 @@ impl TryFrom<String> for Condition {
     type Error = SyntaxError;
 
     fn try_from(text: String) -> Result<Self, SyntaxError> {
-        match parse_condition(&text) {
-            Ok((hold_ms, timeout_ms, test)) => Ok(Self {
-                text,
-                hold_ms,
-                timeout_ms,
-                test,
-            }),
-            Err(problem) => Err(SyntaxError {
-                line: text,
-                problem,
-            }),
-        }
+        parse_condition(&text).map_err(|problem| SyntaxError::new(&text, problem))
     }
 }
 
@@ -144,11 +135,11 @@ impl<'de> Deserialize<'de> for Condition {
     }
 }
 
-/// Parses `for 2 s: TEST within 30 s` into the hold duration, the timeout and the predicate.
-fn parse_condition(text: &str) -> Result<(u64, u64, Predicate), String> {
-    let (text, timeout_ms) = match text.rsplit_once(" within ") {
+/// Parses `for 2 s: TEST and TEST or TEST within 30 s`. `and` has higher precedence than `or`.
+fn parse_condition(source: &str) -> Result<Condition, String> {
+    let (text, timeout_ms) = match source.rsplit_once(" within ") {
         Some((text, limit)) => (text, parse_duration_ms(limit)?),
-        None => (text, DEFAULT_TIMEOUT_MS),
+        None => (source, DEFAULT_TIMEOUT_MS),
     };
     let (hold_ms, text) = match text.strip_prefix("for ") {
         Some(rest) => {
@@ -159,22 +150,15 @@ fn parse_condition(text: &str) -> Result<(u64, u64, Predicate), String> {
         }
         None => (0, text),
     };
-    Ok((hold_ms, timeout_ms, parse_boolean_expression(text)?))
-}
-
-/// Parses `TEST and TEST or TEST`. `and` has higher precedence than `or`.
-fn parse_boolean_expression(text: &str) -> Result<Predicate, String> {
-    let all = |text| {
-        split_top_level(text, " and ")
-            .into_iter()
-            .map(parse_predicate)
-            .collect()
-    };
-    let groups = split_top_level(text, " or ").into_iter().map(all);
-    let groups: Vec<Vec<Predicate>> = groups.collect::<Result<_, String>>()?;
-    Ok(match groups.concat().as_slice() {
-        [only] => only.clone(),
-        _ => Predicate::Any(groups),
+    let alternatives = split_top_level(text, " or ").into_iter().map(|text| {
+        let operands = split_top_level(text, " and ");
+        operands.into_iter().map(parse_predicate).collect()
+    });
+    Ok(Condition {
+        text: source.to_owned(),
+        hold_ms,
+        timeout_ms,
+        alternatives: alternatives.collect::<Result<_, String>>()?,
     })
 }
 
@@ -192,7 +176,6 @@ fn split_top_level<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
     parts
 }
 
-#[expect(clippy::too_many_lines, reason = "one match arm per condition")]
 fn parse_predicate(text: &str) -> Result<Predicate, String> {
     let end = text
         .find(|ch: char| !ch.is_ascii_lowercase() && ch != '-')
@@ -203,19 +186,8 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
         None => ("", rest),
     };
     let rest = rest.trim();
-    let sides = || match split_comparison(rest) {
-        Some(("", comparison, right)) => Ok((comparison, right)),
-        _ => Err(format!("expected =, >= or <= after {name}")),
-    };
-    let bound = || {
-        let (comparison, right) = sides()?;
-        let value = parse_number(right)?;
-        Ok::<Bound, String>(Bound { comparison, value })
-    };
-    let field =
-        |field| Ok::<Predicate, String>(Predicate::Number(field, parse_store(inner)?, bound()?));
     let test = match name {
-        "leads" => return parse_leads(inner, rest),
+        "leads" => parse_leads(inner)?,
         "campaigns" => Predicate::Campaigns(parse_any_of(inner)?),
         "partition" => Predicate::Partition(sort_partition_groups(parse_groups(inner)?)),
         "down" => Predicate::Down(parse_stores(inner)?),
@@ -227,67 +199,12 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
             let (from, to) = parse_link(inner)?;
             Predicate::Sends(from, to)
         }
-        "match" => {
-            let (leader, follower) = parse_link(inner)?;
-            return Ok(Predicate::Match(leader, follower, bound()?));
-        }
         "broken" => Predicate::Broken(parse_invariants(inner)?),
         "joint" => Predicate::Joint(parse_region(inner)?),
         "split-vote" => Predicate::SplitVote,
         "whole" => Predicate::Whole,
         "same-logs" => Predicate::SameLogs,
-        "leaders" => return bound().map(Predicate::Leaders),
-        "regions" => return bound().map(Predicate::Regions),
-        "held" => return bound().map(Predicate::Held),
-        "term" => return field(Field::Term),
-        "commit" => return field(Field::Commit),
-        "applied" => return field(Field::Applied),
-        "flushed" => return field(Field::Flushed),
-        "last" => return field(Field::Last),
-        "truncated" => return field(Field::Truncated),
-        "version" => return Ok(Predicate::Version(parse_region(inner)?, bound()?)),
-        "disks" => {
-            let (index, term) = inner
-                .split_once('@')
-                .ok_or("expected an entry such as 2@1")?;
-            let (comparison, right) = sides()?;
-            let on = parse_store_set(right)?;
-            return Ok(Predicate::Disks(
-                parse_number(index)?,
-                parse_number(term)?,
-                comparison,
-                on,
-            ));
-        }
-        "members" => {
-            return Ok(Predicate::Members(
-                parse_region(inner)?,
-                parse_store_set(sides()?.1)?,
-            ));
-        }
-        "peers" => {
-            let (comparison, right) = sides()?;
-            return Ok(Predicate::Peers(comparison, parse_store_set(right)?));
-        }
-        "op" => {
-            let right = sides()?.1;
-            let known = || format!("{right:?} is not one of open, done, unknown, stale, refused");
-            return Ok(Predicate::Write(
-                inner.to_owned(),
-                parse_outcome(right).ok_or_else(known)?,
-            ));
-        }
-        "get" => {
-            let right = sides()?.1;
-            let value = (right != "none").then(|| right.to_owned());
-            let expected = parse_outcome(right).ok_or(value);
-            return Ok(Predicate::Read(inner.to_owned(), expected));
-        }
-        _ => {
-            return Err(format!(
-                "{name:?} is neither an instruction nor a condition"
-            ));
-        }
+        _ => return parse_comparison(name, inner, rest),
     };
     if rest.is_empty() {
         Ok(test)
@@ -296,8 +213,58 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
     }
 }
 
-/// Parses `leads(S1)` or `leads(S3|S4, term >= 2)`.
-fn parse_leads(inner: &str, rest: &str) -> Result<Predicate, String> {
+/// Parses a predicate of the form `name(inner) = VALUE`. `rest` starts at the operator.
+fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, String> {
+    let sides = || match split_comparison(rest) {
+        Some(("", comparison, right)) => Ok((comparison, right)),
+        _ => Err(format!("expected =, >= or <= after {name}")),
+    };
+    let bound = || {
+        let (comparison, right) = sides()?;
+        parse_number(right).map(|value| Bound { comparison, value })
+    };
+    Ok(match name {
+        "match" => {
+            let (leader, follower) = parse_link(inner)?;
+            Predicate::Match(leader, follower, bound()?)
+        }
+        "leaders" => Predicate::Leaders(bound()?),
+        "regions" => Predicate::Regions(bound()?),
+        "held" => Predicate::Held(bound()?),
+        "version" => Predicate::Version(parse_region(inner)?, bound()?),
+        "disks" => {
+            let (index, term) = inner
+                .split_once('@')
+                .ok_or("expected an entry such as 2@1")?;
+            let (comparison, right) = sides()?;
+            let on = parse_store_set(right)?;
+            Predicate::Disks(parse_number(index)?, parse_number(term)?, comparison, on)
+        }
+        "members" => Predicate::Members(parse_region(inner)?, parse_store_set(sides()?.1)?),
+        "peers" => {
+            let (comparison, right) = sides()?;
+            Predicate::Peers(comparison, parse_store_set(right)?)
+        }
+        "op" => {
+            let right = sides()?.1;
+            let known = |_| format!("{right:?} is not one of open, done, unknown, stale, refused");
+            Predicate::Write(inner.to_owned(), right.parse().map_err(known)?)
+        }
+        "get" => {
+            let right = sides()?.1;
+            let value = (right != "none").then(|| right.to_owned());
+            Predicate::Read(inner.to_owned(), right.parse().or(Err(value)))
+        }
+        _ => {
+            let unknown = |_| format!("{name:?} is neither an instruction nor a condition");
+            let field: Field = name.parse().map_err(unknown)?;
+            Predicate::Number(field, parse_store(inner)?, bound()?)
+        }
+    })
+}
+
+/// Parses the arguments of `leads(S1)` or `leads(S3|S4, term >= 2)`.
+fn parse_leads(inner: &str) -> Result<Predicate, String> {
     let (stores, term) = match inner.split_once(',') {
         Some((stores, term)) => (stores, Some(term)),
         None => (inner, None),
@@ -309,9 +276,6 @@ fn parse_leads(inner: &str, rest: &str) -> Result<Predicate, String> {
         }
         _ => Err(format!("{text:?} is not a term; use the form term >= 2")),
     };
-    if !rest.is_empty() {
-        return Err(format!("unexpected {rest:?}"));
-    }
     Ok(Predicate::Leads(
         parse_any_of(stores)?,
         term.map(bound).transpose()?,
@@ -332,17 +296,6 @@ fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
     groups.iter_mut().for_each(|group| sort::ascending(group));
     sort::ascending(&mut groups);
     groups
-}
-
-fn parse_outcome(text: &str) -> Option<OperationOutcome> {
-    match text {
-        "open" => Some(OperationOutcome::Open),
-        "done" => Some(OperationOutcome::Done),
-        "unknown" => Some(OperationOutcome::Unknown),
-        "stale" => Some(OperationOutcome::Stale),
-        "refused" => Some(OperationOutcome::Refused),
-        _ => None,
-    }
 }
 
 /// Parses a list of invariants such as `R7|R12`.
@@ -374,29 +327,24 @@ impl Condition {
 
     /// Returns the stores that the condition refers to.
     pub(crate) fn stores(&self) -> Vec<StoreId> {
-        self.test.stores()
+        self.predicates().flat_map(Predicate::stores).collect()
     }
 
     /// Returns whether the condition holds in `frame`, ignoring any `for` duration.
     #[must_use]
     pub fn holds(&self, frame: &Frame) -> bool {
-        self.test.holds(frame)
+        let mut alternatives = self.alternatives.iter();
+        alternatives.any(|all| all.iter().all(|test| test.holds(frame)))
     }
 
-    /// Iterates over the top-level predicate and its `and`/`or` operands.
     fn predicates(&self) -> impl Iterator<Item = &Predicate> {
-        let groups = match &self.test {
-            Predicate::Any(groups) => groups.as_slice(),
-            _ => &[],
-        };
-        std::iter::once(&self.test).chain(groups.iter().flatten())
+        self.alternatives.iter().flatten()
     }
 }
 
 impl Predicate {
     fn stores(&self) -> Vec<StoreId> {
         match self {
-            Self::Any(groups) => groups.iter().flatten().flat_map(Self::stores).collect(),
             Self::Leads(on, _)
             | Self::Campaigns(on)
             | Self::Disks(.., on)
@@ -426,13 +374,13 @@ impl Predicate {
     fn holds(&self, frame: &Frame) -> bool {
         let running = || frame.stores.iter().filter(|store| is_running(store));
         let find_store = |id: &StoreId| frame.stores.iter().find(|store| store.id == *id);
+        let find_region = |id: &RegionId| frame.regions.iter().find(|item| item.region.id == *id);
+        let all_stores = |ids: &[StoreId], test: fn(&StoreFrame) -> bool| {
+            ids.iter().all(|id| find_store(id).is_some_and(test))
+        };
         let leading = || frame.stores.iter().filter(|store| is_leading(store));
         let count = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
         match self {
-            Self::Any(groups) => {
-                let mut groups = groups.iter();
-                groups.any(|all| all.iter().all(|test| test.holds(frame)))
-            }
             Self::Leads(stores, term) => leading().any(|store| {
                 let is_term = term.is_none_or(|term| term.is_satisfied_by(store.term.get()));
                 is_term && stores.contains(&store.id)
@@ -469,42 +417,26 @@ impl Predicate {
             }
             Self::Partition(groups) => sort_partition_groups(frame.cut.clone()) == *groups,
             Self::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
-            Self::Down(stores) => stores
-                .iter()
-                .all(|id| find_store(id).is_some_and(|store| is_down(&store.life))),
-            Self::Up(stores) => stores
-                .iter()
-                .all(|id| find_store(id).is_some_and(is_running)),
-            Self::Stopped(stores) => stores.iter().all(|id| {
-                find_store(id).is_some_and(|store| matches!(store.life, ProcessStatus::Stopped(_)))
-            }),
+            Self::Down(stores) => all_stores(stores, is_down),
+            Self::Up(stores) => all_stores(stores, is_running),
+            Self::Stopped(stores) => all_stores(stores, is_stopped),
             Self::SameLogs => {
                 let mut logs = running().filter(|store| store.peer.is_some());
                 let first = logs.next();
                 first.is_some_and(|first| logs.all(|store| is_same_log(first, store)))
             }
-            Self::Members(region, stores) => {
-                let mut regions = frame.regions.iter().map(|item| &item.region);
-                let region = regions.find(|item| item.id == *region);
-                region.is_some_and(|region| {
-                    let on = region.peers.iter().map(|peer| peer.store);
-                    satisfies_set_comparison(on, Comparison::Equal, stores)
-                })
-            }
-            Self::Joint(region) => {
-                let mut regions = frame.regions.iter();
-                regions.any(|item| item.region.id == *region && item.joint.is_some())
-            }
+            Self::Members(region, stores) => find_region(region).is_some_and(|item| {
+                let on = item.region.peers.iter().map(|peer| peer.store);
+                satisfies_set_comparison(on, Comparison::Equal, stores)
+            }),
+            Self::Joint(region) => find_region(region).is_some_and(|item| item.joint.is_some()),
             Self::Peers(comparison, stores) => {
                 let with_peer = frame.stores.iter().filter(|store| store.peer.is_some());
                 satisfies_set_comparison(with_peer.map(|store| store.id), *comparison, stores)
             }
             Self::Regions(expected) => expected.is_satisfied_by(count(frame.regions.len())),
-            Self::Version(region, expected) => {
-                let mut regions = frame.regions.iter().map(|item| &item.region);
-                let region = regions.find(|item| item.id == *region);
-                region.is_some_and(|region| expected.is_satisfied_by(region.epoch.version))
-            }
+            Self::Version(region, expected) => find_region(region)
+                .is_some_and(|item| expected.is_satisfied_by(item.region.epoch.version)),
             Self::Fetches(store) => frame.messages.iter().any(|message| {
                 let is_snapshot =
                     matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk);
@@ -546,8 +478,12 @@ pub(crate) fn is_leading(store: &StoreFrame) -> bool {
     is_running(store) && store.role == Role::Leader
 }
 
-const fn is_down(life: &ProcessStatus) -> bool {
-    matches!(life, ProcessStatus::Crashed | ProcessStatus::Stopped(_))
+const fn is_stopped(store: &StoreFrame) -> bool {
+    matches!(store.life, ProcessStatus::Stopped(_))
+}
+
+fn is_down(store: &StoreFrame) -> bool {
+    store.life == ProcessStatus::Crashed || is_stopped(store)
 }
 
 fn is_held(message: &MessageFrame) -> bool {

@@ -86,19 +86,15 @@ const fn clock_drift_action(store: StoreId, rate: ClockRate) -> Action {
 enum Verb {
     /// Actions that do not depend on the cluster state.
     Act(Vec<Action>),
-    /// Start an election.
-    Campaign(StoreId),
+    /// Send a command for the displayed region to a store.
+    Admin(StoreId, AdminCommand),
     /// Transfer leadership to the first store. The request is sent to the second store if one is
     /// given, and to the first store otherwise.
     Transfer(StoreId, Option<StoreId>),
     /// Submit a client command, optionally via one of these stores (see `pick_target_store`).
     Submit(Command, Vec<StoreId>),
-    /// Compact the log of the displayed region.
-    Compact(StoreId),
     /// Ask the scheduler to split the displayed region at a key, or in half.
     Split(Option<String>),
-    /// Ask a store to split the displayed region.
-    SplitAt(String, StoreId),
     /// Add (`true`) or remove (`false`) a peer on the first store. The request is sent to the
     /// second store, which is the leader or the scheduler.
     Change(bool, StoreId, StoreId),
@@ -106,9 +102,9 @@ enum Verb {
     ChangeJointly(RegionId, Vec<StoreId>, Option<StoreId>),
     /// Drop, hold or release the in-flight messages on a link.
     Messages(MessageAction, StoreId, StoreId),
-    /// Override the settings of these network links. An empty list of overrides restores the
-    /// cluster-wide settings.
-    Link(Vec<(StoreId, StoreId)>, Vec<(String, u64)>),
+    /// Override the settings of these network links. Each override is an index into
+    /// [`LINK_SETTINGS`] and a value. An empty list restores the cluster-wide settings.
+    Link(Vec<(StoreId, StoreId)>, Vec<(usize, u64)>),
     /// Clog (`true`) or unclog (`false`) a link. A clogged link buffers its messages.
     Clog(bool, StoreId, StoreId),
 }
@@ -117,27 +113,16 @@ impl TryFrom<String> for Line {
     type Error = SyntaxError;
 
     fn try_from(text: String) -> Result<Self, SyntaxError> {
+        let invalid = |problem| SyntaxError::new(&text, problem);
         if let Some(time) = text.strip_prefix("run ") {
-            return match parse_duration_us(time) {
-                Ok(us) => Ok(Self::Run(us)),
-                Err(problem) => Err(SyntaxError {
-                    line: text,
-                    problem,
-                }),
-            };
+            return parse_duration_us(time).map(Self::Run).map_err(invalid);
         }
-        match parse_verb(&text) {
-            None => {
-                let conditions = text.split("; ");
-                let conditions = conditions.map(|item| Condition::try_from(item.to_owned()));
-                conditions.collect::<Result<_, _>>().map(Self::Wait)
-            }
-            Some(Ok(verb)) => Ok(Self::Do(Instruction { text, verb })),
-            Some(Err(problem)) => Err(SyntaxError {
-                line: text,
-                problem,
-            }),
+        if let Some(verb) = parse_verb(&text).map_err(invalid)? {
+            return Ok(Self::Do(Instruction { text, verb }));
         }
+        let conditions = text.split("; ");
+        let conditions = conditions.map(|item| Condition::try_from(item.to_owned()));
+        conditions.collect::<Result<_, _>>().map(Self::Wait)
     }
 }
 
@@ -177,7 +162,7 @@ impl Verb {
         match self {
             Self::Act(actions) => actions.iter().flat_map(referenced_stores).collect(),
             Self::Submit(_, on) => on.clone(),
-            Self::Campaign(on) | Self::Compact(on) | Self::SplitAt(_, on) => vec![*on],
+            Self::Admin(on, _) => vec![*on],
             Self::Transfer(to, via) => std::iter::once(*to).chain(*via).collect(),
             Self::ChangeJointly(_, voters, via) => voters.iter().copied().chain(*via).collect(),
             Self::Change(_, first, second)
@@ -198,74 +183,79 @@ fn referenced_stores(action: &Action) -> Vec<StoreId> {
 }
 
 /// Parses an instruction. Returns `None` if the line does not start with an instruction keyword.
-fn parse_verb(text: &str) -> Option<Result<Verb, String>> {
+fn parse_verb(text: &str) -> Result<Option<Verb>, String> {
     let (name, rest) = text.split_once(' ').unwrap_or((text, ""));
-    let each = |on: Vec<StoreId>, action: &dyn Fn(StoreId) -> Action| {
-        Verb::Act(on.into_iter().map(action).collect())
+    let each = |stores: &str, action: &dyn Fn(StoreId) -> Action| {
+        parse_stores(stores).map(|on| Verb::Act(on.into_iter().map(action).collect()))
     };
     let only = |action| Verb::Act(vec![action]);
+    let messages = |action| parse_link(rest).map(|(from, to)| Verb::Messages(action, from, to));
     if let Some((_, action)) = STORE_VERBS.iter().find(|(word, _)| *word == name) {
-        return Some(parse_stores(rest).map(|on| each(on, action)));
+        return each(rest, action).map(Some);
     }
-    let verb = match name {
-        "campaign" => parse_store(rest).map(Verb::Campaign),
-        "transfer" => match rest.split_once(" via ") {
-            Some((to, via)) => parse_store(to)
-                .and_then(|to| parse_store(via).map(|via| Verb::Transfer(to, Some(via)))),
-            None => parse_store(rest).map(|to| Verb::Transfer(to, None)),
-        },
-        "partition" => parse_groups(rest).map(|groups| only(Action::Partition { groups })),
-        "heal" if rest.is_empty() => Ok(only(Action::Heal)),
-        "put" | "append" | "get" | "delete" => parse_submit(name, rest),
+    Ok(Some(match name {
+        "campaign" => Verb::Admin(parse_store(rest)?, AdminCommand::Campaign),
+        "transfer" => {
+            let (to, via) = split_via(rest)?;
+            Verb::Transfer(parse_store(to)?, via)
+        }
+        "partition" => parse_groups(rest).map(|groups| only(Action::Partition { groups }))?,
+        "heal" if rest.is_empty() => only(Action::Heal),
         "follower-get" | "stale-get" if !rest.contains(" via ") => {
-            Err("expected via, followed by the replica's store".to_owned())
+            return Err("expected via, followed by the replica's store".to_owned());
         }
-        "follower-get" | "stale-get" => parse_submit(name, rest),
-        "set" => parse_set(rest).map(only),
-        "inject" => match rest.split_once(" into ") {
-            Some((bug, on)) => parse_stores(on).map(|on| {
+        "put" | "append" | "get" | "delete" | "follower-get" | "stale-get" => {
+            parse_submit(name, rest)?
+        }
+        "set" => only(parse_set(rest)?),
+        "inject" => {
+            let (bug, on) = rest
+                .split_once(" into ")
+                .ok_or("expected inject BUG into S1")?;
+            each(on, &|store| {
                 let name = Some(bug.trim().to_owned());
-                each(on, &|store| Action::Rule {
-                    store,
-                    name: name.clone(),
-                })
-            }),
-            None => Err("expected inject BUG into S1".to_owned()),
-        },
-        "correct" => {
-            parse_stores(rest).map(|on| each(on, &|store| Action::Rule { store, name: None }))
+                Action::Rule { store, name }
+            })?
         }
-        "compact" => parse_store(rest).map(Verb::Compact),
-        "split" => match rest.split_once(" via ") {
-            Some((key, via)) => {
-                parse_store(via).map(|via| Verb::SplitAt(key.trim().to_owned(), via))
+        "correct" => each(rest, &|store| Action::Rule { store, name: None })?,
+        "compact" => Verb::Admin(parse_store(rest)?, AdminCommand::CompactLog { keep: 0 }),
+        "split" => match split_via(rest)? {
+            (key, Some(via)) => {
+                let key = Some(key.trim().to_owned().into());
+                Verb::Admin(via, AdminCommand::Step(OperatorStep::Split { key }))
             }
-            None => Ok(Verb::Split((!rest.is_empty()).then(|| rest.to_owned()))),
+            (key, None) => Verb::Split((!key.is_empty()).then(|| key.to_owned())),
         },
-        "add" | "remove" => match rest.split_once(" via ") {
-            Some((on, via)) => parse_store(on)
-                .and_then(|on| parse_store(via).map(|via| Verb::Change(name == "add", on, via))),
-            None => Err("expected via, followed by the leader's store".to_owned()),
-        },
-        "recover" => parse_region(rest).map(|region| only(Action::Recover { region })),
-        "change" => parse_joint_change(rest),
-        "merge" => parse_merge(rest).map(only),
-        "drop" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),
-        "hold" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Hold, from, to)),
-        "release" => {
-            parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Release, from, to))
+        "add" | "remove" => {
+            let (on, via) = split_via(rest)?;
+            let via = via.ok_or("expected via, followed by the leader's store")?;
+            Verb::Change(name == "add", parse_store(on)?, via)
         }
-        "block" => parse_links(rest).map(|ways| only(Action::Block { ways })),
-        "unblock" if rest.is_empty() => Ok(only(Action::Block { ways: Vec::new() })),
-        "forget-routes" if rest.is_empty() => Ok(only(Action::ForgetRoutes)),
-        "workload" => parse_workload(rest).map(|workload| only(Action::Workload(workload))),
-        "link" => parse_link_plan(rest),
+        "recover" => parse_region(rest).map(|region| only(Action::Recover { region }))?,
+        "change" => parse_joint_change(rest)?,
+        "merge" => only(parse_merge(rest)?),
+        "drop" => messages(MessageAction::Drop)?,
+        "hold" => messages(MessageAction::Hold)?,
+        "release" => messages(MessageAction::Release)?,
+        "block" => parse_links(rest).map(|ways| only(Action::Block { ways }))?,
+        "unblock" if rest.is_empty() => only(Action::Block { ways: Vec::new() }),
+        "forget-routes" if rest.is_empty() => only(Action::ForgetRoutes),
+        "workload" => only(Action::Workload(parse_workload(rest)?)),
+        "link" => parse_link_plan(rest)?,
         "clog" | "unclog" => {
-            parse_link(rest).map(|(from, to)| Verb::Clog(name == "clog", from, to))
+            let (from, to) = parse_link(rest)?;
+            Verb::Clog(name == "clog", from, to)
         }
-        _ => return None,
-    };
-    Some(verb)
+        _ => return Ok(None),
+    }))
+}
+
+/// Splits an optional `via S1` off the end of `text`.
+fn split_via(text: &str) -> Result<(&str, Option<StoreId>), String> {
+    match text.split_once(" via ") {
+        Some((text, via)) => Ok((text, Some(parse_store(via)?))),
+        None => Ok((text, None)),
+    }
 }
 
 /// Parses the arguments of a client command, such as `color = red via S1`.
@@ -303,15 +293,9 @@ fn parse_joint_change(text: &str) -> Result<Verb, String> {
     let (id, voters) = text
         .split_once(" to ")
         .ok_or("expected change R1 to S3 S4")?;
-    let (voters, via) = match voters.split_once(" via ") {
-        Some((voters, via)) => (voters, Some(parse_store(via)?)),
-        None => (voters, None),
-    };
-    Ok(Verb::ChangeJointly(
-        parse_region(id)?,
-        parse_stores(voters)?,
-        via,
-    ))
+    let (voters, via) = split_via(voters)?;
+    let region = parse_region(id)?;
+    Ok(Verb::ChangeJointly(region, parse_stores(voters)?, via))
 }
 
 /// Parses `S1 -> S2: latency_ms_max = 300, loss_permille = 100`.
@@ -321,9 +305,9 @@ fn parse_link_plan(text: &str) -> Result<Verb, String> {
     let read = |item: &str| {
         let (name, value) = item.split_once('=').ok_or("expected NAME = VALUE")?;
         let name = name.trim();
-        match LINK_SETTINGS.iter().any(|(known, ..)| *known == name) {
-            true => Ok((name.to_owned(), parse_number(value)?)),
-            false => Err(format!("unknown link setting {name:?}")),
+        match LINK_SETTINGS.iter().position(|(known, _)| *known == name) {
+            Some(index) => Ok((index, parse_number(value)?)),
+            None => Err(format!("unknown link setting {name:?}")),
         }
     };
     let settings = settings.map(read).collect::<Result<_, String>>()?;
@@ -379,75 +363,66 @@ impl Instruction {
     /// flight.
     #[must_use]
     pub fn actions(&self, frame: &Frame) -> Vec<Action> {
+        self.resolve(frame).unwrap_or_default()
+    }
+
+    fn resolve(&self, frame: &Frame) -> Option<Vec<Action>> {
         let region = frame.region.id;
         let operator = |request| Action::Operator { request };
-        let admin = |store: StoreId, command| Action::Admin {
-            store,
-            request: AdminRequest { region, command },
-        };
-        let action = match &self.verb {
-            Verb::Act(actions) => return actions.clone(),
-            Verb::Link(ways, settings) => return build_link_actions(frame, ways, settings),
-            Verb::Messages(action, from, to) => {
-                return build_message_actions(frame, *action, (*from, *to));
+        let admin = |store, command| admin_action(store, region, command);
+        let action = match self.verb {
+            Verb::Act(ref actions) => return Some(actions.clone()),
+            Verb::Link(ref ways, ref settings) => {
+                return Some(build_link_actions(frame, ways, settings));
             }
-            Verb::Campaign(store) => admin(*store, AdminCommand::Campaign),
+            Verb::Messages(action, from, to) => {
+                return Some(build_message_actions(frame, action, (from, to)));
+            }
+            Verb::Admin(store, ref command) => admin(store, command.clone()),
             Verb::Transfer(to, Some(StoreId::SCHEDULER)) => {
-                let to = *to;
                 operator(OperatorRequest::TransferLeader { region, to })
             }
-            Verb::Transfer(to, via) => {
-                let Some(peer) = frame.region.peer_on(*to) else {
-                    return Vec::new();
-                };
-                let command = AdminCommand::TransferLeader { to: peer.id };
-                admin(via.unwrap_or(*to), command)
+            Verb::Transfer(store, via) => {
+                let to = frame.region.peer_on(store)?.id;
+                admin(via.unwrap_or(store), AdminCommand::TransferLeader { to })
             }
-            Verb::Submit(command, via) => {
-                let Some(via) = pick_target_store(frame, via) else {
-                    return Vec::new();
-                };
-                let command = command.clone();
-                Action::Submit { command, via }
-            }
-            Verb::Compact(store) => admin(*store, AdminCommand::CompactLog { keep: 0 }),
-            Verb::Split(key) => {
+            Verb::Submit(ref command, ref via) => Action::Submit {
+                command: command.clone(),
+                via: pick_target_store(frame, via)?,
+            },
+            Verb::Split(ref key) => {
                 let key = key.clone().map(Into::into);
                 operator(OperatorRequest::Split { region, key })
             }
-            Verb::SplitAt(key, via) => {
-                let key = Some(key.clone().into());
-                admin(*via, AdminCommand::Step(OperatorStep::Split { key }))
+            Verb::Change(is_new, store, StoreId::SCHEDULER) => operator(match is_new {
+                true => OperatorRequest::AddPeer { region, store },
+                false => OperatorRequest::RemovePeer { region, store },
+            }),
+            Verb::Change(true, store, via) => admin(via, AdminCommand::AddVoter { store }),
+            Verb::Change(false, store, via) => {
+                let peer = frame.region.peer_on(store)?;
+                admin(via, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
             }
-            Verb::Change(is_new, store, StoreId::SCHEDULER) => {
-                let store = *store;
-                operator(match is_new {
-                    true => OperatorRequest::AddPeer { region, store },
-                    false => OperatorRequest::RemovePeer { region, store },
-                })
+            Verb::ChangeJointly(id, ref voters, via) => {
+                let known = frame.regions.iter().find(|item| item.region.id == id)?;
+                let (store, voters) = (via.or(known.leader)?, voters.clone());
+                admin_action(store, id, AdminCommand::ChangeVoters { voters })
             }
-            Verb::Change(true, store, via) => admin(*via, AdminCommand::AddVoter { store: *store }),
-            Verb::Change(false, on, via) => {
-                let Some(peer) = frame.region.peer_on(*on) else {
-                    return Vec::new();
-                };
-                admin(*via, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
-            }
-            Verb::ChangeJointly(region, voters, via) => {
-                let action = build_change_voters_action(frame, *region, voters, *via);
-                return action.into_iter().collect();
-            }
-            Verb::Clog(clogged, from, to) => Action::Link {
-                from: *from,
-                to: *to,
-                plan: clogged.then(|| LinkPlan {
+            Verb::Clog(clogged, from, to) => {
+                let plan = clogged.then(|| LinkPlan {
                     clogged: true,
                     ..LinkPlan::from_settings(&frame.settings)
-                }),
-            },
+                });
+                Action::Link { from, to, plan }
+            }
         };
-        vec![action]
+        Some(vec![action])
     }
+}
+
+const fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
+    let request = AdminRequest { region, command };
+    Action::Admin { store, request }
 }
 
 /// Parses `R1 into R2`, which goes to the scheduler, or `R1 into R2 via S1`.
@@ -463,46 +438,23 @@ fn parse_merge(text: &str) -> Result<Action, String> {
         },
         store => {
             let command = AdminCommand::Step(OperatorStep::Merge { target });
-            Action::Admin {
-                store,
-                request: AdminRequest { region, command },
-            }
+            admin_action(store, region, command)
         }
-    })
-}
-
-fn build_change_voters_action(
-    frame: &Frame,
-    region: RegionId,
-    voters: &[StoreId],
-    via: Option<StoreId>,
-) -> Option<Action> {
-    let mut regions = frame.regions.iter();
-    let leader = regions.find(|item| item.region.id == region)?.leader;
-    let voters = voters.to_vec();
-    let command = AdminCommand::ChangeVoters { voters };
-    Some(Action::Admin {
-        store: via.or(leader)?,
-        request: AdminRequest { region, command },
     })
 }
 
 fn build_link_actions(
     frame: &Frame,
     ways: &[(StoreId, StoreId)],
-    settings: &[(String, u64)],
+    settings: &[(usize, u64)],
 ) -> Vec<Action> {
     let mut plan = LinkPlan::from_settings(&frame.settings);
-    for (name, value) in settings {
-        let known = LINK_SETTINGS.iter().find(|(known, _)| known == name);
-        let (_, place) = known.expect("known setting");
-        *place(&mut plan) = *value;
+    for &(index, value) in settings {
+        let (_, place) = LINK_SETTINGS[index];
+        *place(&mut plan) = value;
     }
     let plan = (!settings.is_empty()).then_some(plan);
-    let action = |(from, to): &(StoreId, StoreId)| {
-        let (from, to) = (*from, *to);
-        Action::Link { from, to, plan }
-    };
+    let action = |&(from, to): &(StoreId, StoreId)| Action::Link { from, to, plan };
     ways.iter().map(action).collect()
 }
 

@@ -21,6 +21,13 @@ pub struct SyntaxError {
     pub problem: String,
 }
 
+impl SyntaxError {
+    pub(crate) fn new(line: &str, problem: String) -> Self {
+        let line = line.to_owned();
+        Self { line, problem }
+    }
+}
+
 /// Deserializes a script line so that an error points to the line itself. With
 /// `#[serde(try_from)]`, the error would point to the enclosing array.
 pub(crate) fn deserialize_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
