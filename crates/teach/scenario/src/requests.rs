@@ -8,9 +8,9 @@ use protocol::{
     FromConductor, RequestId,
     lesson::{FromLesson, GoalResult},
 };
-use types::{frame::Frame, id::StoreId, time::VirtualTime};
+use types::{frame::Frame, id::StoreId};
 
-use crate::{Goal, Line, Progress, condition::max_timeout_us};
+use crate::{Goal, Line, Script, ScriptStep};
 
 /// Maximum number of pending lines.
 const MAX_PENDING_LINES: usize = 20;
@@ -21,19 +21,11 @@ pub struct Requests {
     frame: Option<Box<Frame>>,
     /// Lines received before the first frame.
     early: Vec<(RequestId, String)>,
-    waiting: Vec<PendingLine>,
+    /// Lines that are waiting for a condition or for time to pass, each as a one-line script.
+    waiting: Vec<(RequestId, Script)>,
     goal: Option<Goal>,
     /// Whether the stores that the goal refers to have been checked for existence.
     is_goal_checked: bool,
-}
-
-/// A line that is waiting for a condition or for time to pass.
-#[derive(Debug)]
-struct PendingLine {
-    id: RequestId,
-    line: Line,
-    since: VirtualTime,
-    progress: Progress,
 }
 
 impl Requests {
@@ -60,12 +52,7 @@ impl Requests {
                     let result = Err(format!("there is no {store}"));
                     return vec![FromLesson::Line { id, result }];
                 }
-                self.waiting.push(PendingLine {
-                    id,
-                    line,
-                    since: frame.now,
-                    progress: Progress::default(),
-                });
+                self.waiting.push((id, Script::new([line].into())));
                 // The condition may already hold.
                 return self.evaluate();
             }
@@ -100,11 +87,11 @@ impl Requests {
                 // The cluster was reset. Clear the goal so that the old cluster cannot satisfy it.
                 // The page sets it again once the new cluster is prepared.
                 (self.frame, self.goal) = (None, None);
-                let waiting = self.waiting.drain(..);
-                let reject = |pending: PendingLine| {
-                    pending.build_response(Err("the cluster was reset".to_owned()))
+                let reject = |(id, _)| {
+                    let result = Err("the cluster was reset".to_owned());
+                    FromLesson::Line { id, result }
                 };
-                waiting.map(reject).collect()
+                self.waiting.drain(..).map(reject).collect()
             }
             _ => Vec::new(),
         }
@@ -116,11 +103,12 @@ impl Requests {
             return Vec::new();
         };
         let mut answers = Vec::new();
-        self.waiting.retain_mut(|pending| {
-            let Some(result) = pending.evaluate(frame) else {
-                return true;
+        self.waiting.retain_mut(|(id, script)| {
+            let result = match script.next(frame) {
+                Ok(ScriptStep::Advance(_)) => return true,
+                end => end.map(|_| Vec::new()),
             };
-            answers.push(pending.build_response(result));
+            answers.push(FromLesson::Line { id: *id, result });
             false
         });
         let is_new = !std::mem::replace(&mut self.is_goal_checked, true);
@@ -141,34 +129,9 @@ impl Requests {
 /// Returns the first of `stores` that is not in the cluster.
 fn find_unknown_store(stores: &[StoreId], frame: &Frame) -> Option<StoreId> {
     let exists = |store: &StoreId| {
-        *store == StoreId::SCHEDULER || frame.stores.iter().any(|pending| pending.id == *store)
+        *store == StoreId::SCHEDULER || frame.stores.iter().any(|known| known.id == *store)
     };
     stores.iter().copied().find(|store| !exists(store))
-}
-
-impl PendingLine {
-    /// Returns the line's result, or `None` if it is still pending in `frame`.
-    fn evaluate(&mut self, frame: &Frame) -> Option<Result<(), String>> {
-        let elapsed = frame.now.since(self.since);
-        match &self.line {
-            Line::Wait(conditions) => {
-                let holds = self.progress.all_satisfied(conditions, frame);
-                let is_late = elapsed > max_timeout_us(conditions);
-                let late = || Err(format!("timed out waiting for {:?}", self.line.text()));
-                holds.then_some(Ok(())).or_else(|| is_late.then(late))
-            }
-            Line::Run(us) => (elapsed >= *us).then_some(Ok(())),
-            Line::Do(_) => Some(Ok(())),
-        }
-    }
-
-    fn build_response(&self, result: Result<(), String>) -> FromLesson {
-        let result = result.map(|()| Vec::new());
-        FromLesson::Line {
-            id: self.id,
-            result,
-        }
-    }
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::{Line, Progress, condition::max_timeout_us};
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 
 /// The remaining lines of a running script.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Script {
     lines: VecDeque<Line>,
     /// The 1-based line numbers in the source file. Unlike `lines`, this list keeps its entries for
@@ -40,6 +40,13 @@ pub enum ScriptStep {
 }
 
 impl Script {
+    pub(crate) fn new(lines: VecDeque<Line>) -> Self {
+        Self {
+            lines,
+            ..Self::default()
+        }
+    }
+
     /// Parses a script.
     ///
     /// # Errors
@@ -48,13 +55,7 @@ impl Script {
     pub fn read(lines: Vec<String>) -> Result<Self, String> {
         let lines = lines.into_iter().map(Line::try_from);
         let lines: Result<_, _> = lines.collect();
-        Ok(Self {
-            lines: lines.map_err(|error| error.to_string())?,
-            line_numbers: Vec::new(),
-            following: 0,
-            since: None,
-            progress: Progress::default(),
-        })
+        lines.map(Self::new).map_err(|error| error.to_string())
     }
 
     /// Parses a script that continues from a recorded position. The script starts by waiting one
