@@ -9,6 +9,7 @@ use types::{
     id::StoreId,
     link::{LatencyShape, LinkPlan},
     settings::Settings,
+    sorted::SortedMap,
     time::{ClockRate, US_PER_MS, VirtualTime},
 };
 
@@ -63,13 +64,14 @@ pub fn random_script(
         // Randomize the limit, so that not every seed loses the maximum number of disks.
         disks_to_lose: Rng::new(&("doomed", seed)).below(max_lost_stores(settings) + 1),
         until,
-        down_until: vec![VirtualTime::ZERO; usize::try_from(settings.stores).expect("value fits")],
+        down_until: SortedMap::new(),
         script: Vec::new(),
     };
     let mut at = VirtualTime::new(timing.start_ms * US_PER_MS);
-    while at < until && !kinds.is_empty() {
-        let nth = planner.rng.index(kinds.len());
-        planner.add_fault(kinds[nth], at);
+    while at < until
+        && let Some(kind) = planner.rng.pick(kinds)
+    {
+        planner.add_fault(kind, at);
         let (min, max) = timing.interval_ms;
         at = at.plus(planner.rng.between(min, max) * US_PER_MS);
     }
@@ -79,7 +81,7 @@ pub fn random_script(
 
 /// Returns how many stores can be lost while every region keeps a quorum, for any replica
 /// placement.
-fn max_lost_stores(settings: &Settings) -> u64 {
+pub(crate) fn max_lost_stores(settings: &Settings) -> u64 {
     (settings.stores.min(settings.replicas) - 1) / 2
 }
 
@@ -91,70 +93,88 @@ struct Planner<'a> {
     settings: &'a Settings,
     timing: FaultTiming,
     /// For each store, the time at which its latest planned outage ends.
-    down_until: Vec<VirtualTime>,
+    down_until: SortedMap<StoreId, VirtualTime>,
     /// Remaining number of disks that may be corrupted or wiped without losing a quorum.
     disks_to_lose: u64,
     until: VirtualTime,
     script: Vec<(VirtualTime, ScriptStep)>,
 }
 
+/// The action that starts a fault, and the action that ends it.
+type Reversible = [Action; 2];
+
+const fn crash(store: StoreId) -> Reversible {
+    [Action::Crash { store }, Action::Start { store }]
+}
+
+const fn pause(store: StoreId) -> Reversible {
+    [Action::Pause { store }, Action::Resume { store }]
+}
+
+fn block(ways: Vec<(StoreId, StoreId)>) -> Reversible {
+    [ways, Vec::new()].map(|ways| Action::Block { ways })
+}
+
+fn set(name: &str, values: [u64; 2]) -> Reversible {
+    values.map(|value| Action::Set {
+        name: name.to_owned(),
+        value,
+    })
+}
+
 impl Planner<'_> {
     fn add_fault(&mut self, kind: FaultKind, at: VirtualTime) {
         let (min, max) = self.timing.duration_ms;
         let end = at.plus(self.rng.between(min, max) * US_PER_MS);
-        match kind {
-            FaultKind::Crash => self.crash_and_restart(at, end),
+        let [start, revert] = match kind {
+            FaultKind::Crash => {
+                let store = self.random_store();
+                let down_until = self.down_until.entry(store).or_default();
+                if *down_until >= at {
+                    return;
+                }
+                *down_until = end;
+                crash(store)
+            }
             FaultKind::Partition => {
                 let groups = self.random_partition();
-                self.schedule_action(at, Action::Partition { groups });
-                self.schedule_action(end, Action::Heal);
+                [Action::Partition { groups }, Action::Heal]
             }
-            FaultKind::Loss => self.override_setting("loss_permille", 300, at, end),
-            FaultKind::Duplicate => self.override_setting("duplicate_permille", 400, at, end),
-            FaultKind::Reorder => self.override_setting("reorder_permille", 400, at, end),
-            FaultKind::Latency => self.raise_max_latency("latency_ms", at, end),
-            FaultKind::Disk => self.raise_max_latency("disk_ms", at, end),
-            FaultKind::OneWay => {
-                let ways = self.random_links_to_block();
-                self.block_links(ways, at, end);
-            }
-            FaultKind::Pause => {
-                let store = self.random_store();
-                self.schedule_action(at, Action::Pause { store });
-                self.schedule_action(end, Action::Resume { store });
-            }
-            FaultKind::Drift => self.add_clock_drift(at, end),
+            FaultKind::Loss => set("loss_permille", [self.rng.between(1, 300), 0]),
+            FaultKind::Duplicate => set("duplicate_permille", [self.rng.between(1, 400), 0]),
+            FaultKind::Reorder => set("reorder_permille", [self.rng.between(1, 400), 0]),
+            FaultKind::Bandwidth => set("bytes_per_ms", [self.rng.between(1, 40), 0]),
+            FaultKind::Latency => self.add_latency("latency_ms_max", self.settings.latency_ms_max),
+            FaultKind::Disk => self.add_latency("disk_ms_max", self.settings.disk_ms_max),
+            FaultKind::OneWay => block(self.random_links_to_block()),
+            FaultKind::Pause => pause(self.random_store()),
+            FaultKind::Drift => self.random_clock_drift(),
             FaultKind::DiskFull => {
                 let store = self.random_store();
-                for (at, full) in [(at, true), (end, false)] {
-                    self.schedule_action(at, Action::FillDisk { store, full });
-                }
+                [true, false].map(|full| Action::FillDisk { store, full })
             }
-            FaultKind::CorruptRow => self.corrupt_or_wipe_disk(at, true),
-            FaultKind::Wipe => self.corrupt_or_wipe_disk(at, false),
-            FaultKind::CrashBeforeWrite => self.crash_at_point(at, CrashPoint::BeforeWrite),
-            FaultKind::CrashAfterWrite => self.crash_at_point(at, CrashPoint::AfterWrite),
-            FaultKind::CrashAfterMessages => self.crash_at_point(at, CrashPoint::AfterMessages),
-            FaultKind::SnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
             FaultKind::LinkPlan => {
                 let plan = self.random_link_plan();
-                self.override_random_link(plan, at, end);
+                self.override_random_link(plan)
             }
-            FaultKind::Clog => {
-                let plan = LinkPlan {
-                    clogged: true,
-                    ..LinkPlan::from_settings(self.settings)
-                };
-                self.override_random_link(plan, at, end);
+            FaultKind::Clog => self.override_random_link(LinkPlan {
+                clogged: true,
+                ..LinkPlan::from_settings(self.settings)
+            }),
+            FaultKind::SchedulerUnreachable => block(self.random_scheduler_links()),
+            FaultKind::SchedulerRestart => match self.rng.chance(600) {
+                true => crash(StoreId::SCHEDULER),
+                false => pause(StoreId::SCHEDULER),
+            },
+            FaultKind::CorruptRow => return self.corrupt_or_wipe_disk(at, true),
+            FaultKind::Wipe => return self.corrupt_or_wipe_disk(at, false),
+            FaultKind::CrashBeforeWrite => return self.crash_at(at, CrashPoint::BeforeWrite),
+            FaultKind::CrashAfterWrite => return self.crash_at(at, CrashPoint::AfterWrite),
+            FaultKind::CrashAfterMessages => return self.crash_at(at, CrashPoint::AfterMessages),
+            FaultKind::SnapshotCrash | FaultKind::StoreSnapshotCrash => {
+                return self.crash_at(at, CrashPoint::InSnapshotInstall);
             }
-            FaultKind::Bandwidth => self.override_setting("bytes_per_ms", 40, at, end),
-            FaultKind::StoreSnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
-            FaultKind::SplitCrash => self.crash_at_point(at, CrashPoint::BetweenSplitSteps),
-            FaultKind::SchedulerUnreachable => {
-                let ways = self.random_scheduler_links();
-                self.block_links(ways, at, end);
-            }
-            FaultKind::SchedulerRestart => self.crash_or_pause_scheduler(at, end),
+            FaultKind::SplitCrash => return self.crash_at(at, CrashPoint::BetweenSplitSteps),
             // These faults cannot be planned in advance. They are injected during the run, either
             // by the simulated host or into individual in-flight messages.
             FaultKind::HoldMessage
@@ -164,21 +184,17 @@ impl Planner<'_> {
             | FaultKind::CrashInRound
             | FaultKind::LateAnswer
             | FaultKind::LateDisk
-            | FaultKind::LateStart => {}
-        }
-    }
-
-    fn block_links(&mut self, ways: Vec<(StoreId, StoreId)>, at: VirtualTime, end: VirtualTime) {
-        self.schedule_action(at, Action::Block { ways });
-        let ways = Vec::new();
-        self.schedule_action(end, Action::Block { ways });
+            | FaultKind::LateStart => return,
+        };
+        self.schedule_action(at, start);
+        self.schedule_action(end, revert);
     }
 
     fn schedule_action(&mut self, at: VirtualTime, action: Action) {
         self.script.push((at, ScriptStep::Act(action)));
     }
 
-    fn crash_at_point(&mut self, at: VirtualTime, point: CrashPoint) {
+    fn crash_at(&mut self, at: VirtualTime, point: CrashPoint) {
         let store = self.random_store();
         self.script.push((at, ScriptStep::CrashAt { store, point }));
     }
@@ -187,14 +203,11 @@ impl Planner<'_> {
         StoreId::new(self.rng.between(1, self.settings.stores))
     }
 
-    fn override_random_link(&mut self, plan: LinkPlan, at: VirtualTime, end: VirtualTime) {
+    fn override_random_link(&mut self, plan: LinkPlan) -> Reversible {
         let from = self.random_store();
         let step = self.rng.between(1, self.settings.stores - 1);
         let to = StoreId::new((from.get() - 1 + step) % self.settings.stores + 1);
-        let plan = Some(plan);
-        self.schedule_action(at, Action::Link { from, to, plan });
-        let plan = None;
-        self.schedule_action(end, Action::Link { from, to, plan });
+        [Some(plan), None].map(|plan| Action::Link { from, to, plan })
     }
 
     fn random_link_plan(&mut self) -> LinkPlan {
@@ -214,16 +227,14 @@ impl Planner<'_> {
         }
     }
 
-    fn add_clock_drift(&mut self, at: VirtualTime, end: VirtualTime) {
+    fn random_clock_drift(&mut self) -> Reversible {
         let (store, max) = (self.random_store(), self.timing.drift_permille);
         let ahead = self.rng.between(1_000 - max, 1_000 + max);
         let rate = ClockRate {
             numer: u32::try_from(ahead).expect("rate fits in u32"),
             denom: 1_000,
         };
-        self.schedule_action(at, Action::Drift { store, rate });
-        let rate = ClockRate::NORMAL;
-        self.schedule_action(end, Action::Drift { store, rate });
+        [rate, ClockRate::NORMAL].map(|rate| Action::Drift { store, rate })
     }
 
     /// Corrupts or wipes a disk in the last third of the run. A wiped store rejoins with a new ID,
@@ -234,12 +245,12 @@ impl Planner<'_> {
         let (store, nth) = (self.random_store(), self.rng.below(1_000));
         let wiped_ms = self.rng.between(20, 2_000);
         let is_wiped = self.rng.chance(500) || !is_corrupted;
-        let index = usize::try_from(store.get() - 1).expect("store count fits");
-        if self.disks_to_lose == 0 || self.down_until[index] >= at {
+        let down_until = self.down_until.entry(store).or_default();
+        if self.disks_to_lose == 0 || *down_until >= at {
             return;
         }
         self.disks_to_lose -= 1;
-        self.down_until[index] = VirtualTime::new(types::id::MAX_SAFE);
+        *down_until = VirtualTime::new(types::id::MAX_SAFE);
         self.schedule_action(at, Action::Crash { store });
         let after = |ms: u64| at.plus(ms * US_PER_MS);
         if is_corrupted {
@@ -252,32 +263,16 @@ impl Planner<'_> {
         }
     }
 
-    fn crash_and_restart(&mut self, at: VirtualTime, end: VirtualTime) {
-        let nth = usize::try_from(self.rng.below(self.settings.stores)).expect("store count fits");
-        if self.down_until[nth] >= at {
-            return;
-        }
-        self.down_until[nth] = end;
-        let store = StoreId::new(u64::try_from(nth).expect("store count fits") + 1);
-        self.schedule_action(at, Action::Crash { store });
-        self.schedule_action(end, Action::Start { store });
-    }
-
     /// Splits the stores into two, or sometimes three, random non-empty groups.
     fn random_partition(&mut self) -> Vec<Vec<StoreId>> {
         let mut stores: Vec<StoreId> = (1..=self.settings.stores).map(StoreId::new).collect();
         for last in (1..stores.len()).rev() {
             stores.swap(last, self.rng.index(last + 1));
         }
-        let size =
-            usize::try_from(self.rng.between(1, self.settings.stores - 1)).expect("value fits");
-        let mut rest = stores.split_off(size);
+        let mut rest = stores.split_off(1 + self.rng.index(stores.len() - 1));
         let mut groups = vec![stores];
-        let count = u64::try_from(rest.len()).expect("store count fits");
-        if count > 1 && self.third_group.chance(THREE_WAY_PARTITION_PERMILLE) {
-            let size =
-                usize::try_from(self.third_group.between(1, count - 1)).expect("store count fits");
-            groups.push(rest.split_off(size));
+        if rest.len() > 1 && self.third_group.chance(THREE_WAY_PARTITION_PERMILLE) {
+            groups.push(rest.split_off(1 + self.third_group.index(rest.len() - 1)));
         }
         groups.push(rest);
         groups
@@ -285,16 +280,15 @@ impl Planner<'_> {
 
     /// Picks one-way links to block: all from one store, all to one store, or a single link.
     fn random_links_to_block(&mut self) -> Vec<(StoreId, StoreId)> {
-        let target = StoreId::new(self.rng.between(1, self.settings.stores));
+        let target = self.random_store();
         let others = (1..=self.settings.stores).map(StoreId::new);
         let others = others.filter(|store| *store != target);
         match self.rng.below(3) {
             0 => others.map(|other| (target, other)).collect(),
             1 => others.map(|other| (other, target)).collect(),
             _ => {
-                let rest = self.settings.stores - 1;
-                let nth = usize::try_from(self.rng.below(rest)).expect("store count fits");
-                others.skip(nth).take(1).map(|to| (target, to)).collect()
+                let to = self.rng.pick(&others.collect::<Vec<_>>());
+                Vec::from_iter(to.map(|to| (target, to)))
             }
         }
     }
@@ -316,37 +310,10 @@ impl Planner<'_> {
         ways.collect()
     }
 
-    fn crash_or_pause_scheduler(&mut self, at: VirtualTime, end: VirtualTime) {
-        let store = StoreId::SCHEDULER;
-        if self.rng.chance(600) {
-            self.schedule_action(at, Action::Crash { store });
-            self.schedule_action(end, Action::Start { store });
-        } else {
-            self.schedule_action(at, Action::Pause { store });
-            self.schedule_action(end, Action::Resume { store });
-        }
-    }
-
-    fn override_setting(&mut self, name: &str, max: u64, at: VirtualTime, end: VirtualTime) {
-        let set = |value| Action::Set {
-            name: name.to_owned(),
-            value,
-        };
-        let value = self.rng.between(1, max);
-        self.schedule_action(at, set(value));
-        self.schedule_action(end, set(0));
-    }
-
-    /// Temporarily raises the `{range}_max` latency setting.
-    fn raise_max_latency(&mut self, range: &str, at: VirtualTime, end: VirtualTime) {
-        let more = self.timing.extra_latency_ms;
-        let name = format!("{range}_max");
-        let initial = self.settings.get(&name).expect("setting should exist");
-        let slow = initial + self.rng.between(1, more);
-        for (at, value) in [(at, slow), (end, initial)] {
-            let name = name.clone();
-            self.schedule_action(at, Action::Set { name, value });
-        }
+    /// Raises the maximum latency in the setting `name` above its `initial` value.
+    fn add_latency(&mut self, name: &str, initial: u64) -> Reversible {
+        let extra = self.rng.between(1, self.timing.extra_latency_ms);
+        set(name, [initial + extra, initial])
     }
 }
 

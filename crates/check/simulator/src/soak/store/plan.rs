@@ -14,7 +14,7 @@ use super::{
     super::{InjectedBug, Profile},
     operator::RegionCommand,
 };
-use crate::{FaultKind, FaultTiming, random_script, shrink::Step};
+use crate::{FaultKind, FaultTiming, plan::max_lost_stores, random_script, shrink::Step};
 use cluster::{
     ClientLoop, ClusterConfig, KeyChoice, WorkloadPlan,
     rng::Rng,
@@ -339,8 +339,7 @@ fn choose_stores_to_heal(
     core.retain(|store| !lost_disks.contains(store));
     let heals_all = rng.chance(HEAL_ALL_PERMILLE);
     // A region must keep its quorum, wherever its replicas are.
-    let spare = (settings.stores.min(settings.replicas) - 1) / 2;
-    let quorum = settings.stores - spare;
+    let quorum = settings.stores - max_lost_stores(settings);
     let size = rng.between(quorum, settings.stores);
     let lasting_fault = if rng.chance(500) {
         LastingFault::Crashed
