@@ -26,10 +26,7 @@ pub struct Failure {
 impl Failure {
     pub(super) fn from_group_failure(failure: &trial::Failure) -> Self {
         let (preset, event) = (failure.preset.name(), failure.event);
-        let mut location = Location {
-            region: Some(failure.region),
-            ..Location::default()
-        };
+        let mut location = Location::in_region(Some(failure.region));
         let (what, trace) = match &failure.reason {
             trial::Reason::Violation(violation) => (
                 violation.to_string(),
@@ -89,6 +86,13 @@ pub(super) struct Location {
 }
 
 impl Location {
+    pub(super) fn in_region(region: Option<RegionId>) -> Self {
+        Self {
+            region,
+            ..Self::default()
+        }
+    }
+
     /// Adds the location details from a store's stop reason.
     pub(super) const fn with_stop(self, store: StoreId, stop: &Stop) -> Self {
         let mut location = self;

@@ -65,9 +65,9 @@ impl InjectedBug {
     /// Whether this bug can be injected into a run of `profile`.
     #[must_use]
     pub fn can_run_in(&self, profile: Profile) -> bool {
+        let mut clusters = profile.profiles_with_clients();
         profile.has_raw_groups() && self.raft.is_some()
-            || profile.has_single_region() && self.affects_stores_or_scheduler(Profile::Store)
-            || profile.has_multi_region() && self.affects_stores_or_scheduler(Profile::MultiRaft)
+            || clusters.any(|cluster| self.affects_stores_or_scheduler(cluster))
     }
 
     /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
@@ -86,28 +86,18 @@ const BUG_SEARCH_MESSAGES: u64 = 4_000;
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);
-    let is_wanted = |cluster| bug.is_none_or(|bug| bug.affects_stores_or_scheduler(cluster));
-    if profile.has_single_region() && is_wanted(Profile::Store) {
-        store::run(seed, Profile::Store, bug, &mut report);
+    for cluster in profile.profiles_with_clients() {
+        if bug.is_none_or(|bug| bug.affects_stores_or_scheduler(cluster)) {
+            store::run(seed, cluster, bug, &mut report);
+        }
     }
-    if profile.has_multi_region() && is_wanted(Profile::MultiRaft) {
-        store::run(seed, Profile::MultiRaft, bug, &mut report);
-    }
-    if profile.has_raw_groups() {
-        match bug.map(|bug| bug.raft) {
-            None => run_group(seed, None, &mut report),
-            Some(Some(raft)) => run_group(seed, Some(raft), &mut report),
-            Some(None) => {}
+    if profile.has_raw_groups() && bug.is_none_or(|bug| bug.raft.is_some()) {
+        match trial::run(&shrunk::group_trial(seed, bug.and_then(|bug| bug.raft))) {
+            Ok(outcome) => report.add_trial_outcome(&outcome),
+            Err(failure) => report.failures.push(Failure::from_group_failure(&failure)),
         }
     }
     report
-}
-
-fn run_group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
-    match trial::run(&shrunk::group_trial(seed, bug)) {
-        Ok(outcome) => report.add_trial_outcome(&outcome),
-        Err(failure) => report.failures.push(Failure::from_group_failure(&failure)),
-    }
 }
 
 /// Picks the Raft dialect for a seed, so that consecutive seeds use different dialects.

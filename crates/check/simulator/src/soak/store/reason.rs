@@ -80,11 +80,7 @@ impl SoakRun {
             ),
             Reason::Stopped(store, stop) => {
                 let region = (!self.is_multi_region()).then(|| self.sim.conductor().region().id);
-                let location = Location {
-                    region,
-                    ..Location::default()
-                };
-                let location = location.with_stop(*store, stop);
+                let location = Location::in_region(region).with_stop(*store, stop);
                 let what = location.format_line("stopped", moment, first_line(stop));
                 (what, Vec::new())
             }
@@ -94,10 +90,7 @@ impl SoakRun {
                 trace,
             } => {
                 // A history spans all stores and terms, so only the region is known.
-                let location = Location {
-                    region: *region,
-                    ..Location::default()
-                };
+                let location = Location::in_region(*region);
                 let what = location.format_line("R16 linearizable history", moment, what);
                 (what, trace.clone())
             }

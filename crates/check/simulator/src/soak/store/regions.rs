@@ -101,10 +101,7 @@ impl SoakRun {
     ) {
         for (id, latest) in available_regions(latest) {
             let write = writes.entry(*id).or_default();
-            let is_acked = write.acked_commit_index().is_none()
-                && self.has_completed_operation(*id, &write.tried);
-            let leader = self.leader_of(*id).map(|(_, leader)| leader);
-            write.update(leader, is_acked);
+            self.update_final_write(*id, write);
             if self.should_retry_write(*id, write, poll) {
                 let key: Bytes = [latest.region.start.as_ref(), FINAL_WRITE_KEY_SUFFIX]
                     .concat()

@@ -106,25 +106,13 @@ impl SoakRun {
                     .insert(self.submit_unique_put(region, key));
             }
             self.advance_one_poll()?;
-            let is_acked = final_write.acked_commit_index().is_none()
-                && self.has_completed_operation(region, &final_write.tried);
-            let leader = self.leader_of(region).map(|(_, leader)| leader);
-            final_write.update(leader, is_acked);
+            self.update_final_write(region, &mut final_write);
+            // Until the write is acknowledged, wait for an index that no log can reach.
             let written = final_write.acked_commit_index();
-            if let Some(written) = written {
-                match self.check_converged(written) {
-                    Ok(()) => break,
-                    Err(reason) if self.now() >= end => {
-                        return self.fail_unless_quorum_lost(reason);
-                    }
-                    Err(_) => {}
-                }
-            }
-            if self.now() >= end && written.is_none() {
-                return match self.check_converged(LogIndex::new(MAX_SAFE)) {
-                    Ok(()) => unreachable!("no log reaches the maximum index"),
-                    Err(reason) => self.fail_unless_quorum_lost(reason),
-                };
+            match self.check_converged(written.unwrap_or(LogIndex::new(MAX_SAFE))) {
+                Ok(()) => break,
+                Err(_) if self.now() < end => {}
+                Err(reason) => return self.fail_unless_quorum_lost(reason),
             }
         }
         self.read_all_keys(end)
@@ -185,6 +173,12 @@ impl SoakRun {
         settings.election_ticks * settings.tick_ms * US_PER_MS
     }
 
+    pub(super) fn update_final_write(&self, region: RegionId, write: &mut FinalWrite) {
+        let is_acked = write.acked_commit_index().is_none()
+            && self.has_completed_operation(region, &write.tried);
+        write.update(self.leader_of(region).map(|(_, leader)| leader), is_acked);
+    }
+
     /// Whether to retry a group's final write. Only one attempt is pending at a time, because a
     /// session runs operations sequentially and further attempts would queue up.
     pub(super) fn should_retry_write(
@@ -206,7 +200,7 @@ impl SoakRun {
         self.submit_as_verifier(region, Command::put(key, value))
     }
 
-    pub(super) fn submit_as_verifier(&mut self, region: RegionId, command: Command) -> OperationId {
+    fn submit_as_verifier(&mut self, region: RegionId, command: Command) -> OperationId {
         let conductor = self.sim.conductor_mut();
         conductor.submit_as_client(verification_client(region), command)
     }
@@ -224,21 +218,13 @@ impl SoakRun {
         states.any(is_wanted)
     }
 
-    pub(super) fn has_completed_operation(
-        &self,
-        region: RegionId,
-        ids: &BTreeSet<OperationId>,
-    ) -> bool {
+    fn has_completed_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
         self.has_operation_in_state(region, ids, |state| {
             matches!(state, OperationState::Done { .. })
         })
     }
 
-    pub(super) fn has_pending_operation(
-        &self,
-        region: RegionId,
-        ids: &BTreeSet<OperationId>,
-    ) -> bool {
+    fn has_pending_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
         self.has_operation_in_state(region, ids, |state| *state == OperationState::Open)
     }
 
