@@ -3,7 +3,7 @@
 use crate::operation::History;
 use crate::problem::Problem;
 use crate::search::{Partial, SearchResult, search};
-use crate::verdict::{Budget, Report, Verdict};
+use crate::verdict::{Budget, KeyOrder, Report, Verdict};
 
 /// The search steps and cache space that a check has used so far.
 #[derive(Debug, Default)]
@@ -24,22 +24,10 @@ impl Usage {
     }
 }
 
-/// The outcome of checking the operations on one key.
-pub(crate) enum KeyResult {
-    Ordered(Vec<usize>),
-    /// The key is not linearizable. See [`Verdict::NotLinearizable`] for the fields.
-    NotLinearizable {
-        prefix: Vec<usize>,
-        blocked: usize,
-        longest: bool,
-    },
-    /// The budget ran out before a result was found.
-    Unknown,
-}
-
 /// The linearizability checker for one key.
 pub(crate) struct KeyChecker<'a> {
     pub(crate) history: &'a History,
+    pub(crate) key: &'a [u8],
     /// The positions of the key's operations in the history, sorted by `Operation::sort_key`.
     pub(crate) operations: &'a [usize],
     /// The budget for this key. Its step limit is cumulative: it includes the steps spent on
@@ -49,10 +37,14 @@ pub(crate) struct KeyChecker<'a> {
 }
 
 impl KeyChecker<'_> {
-    pub(crate) fn check_key(&mut self) -> KeyResult {
+    pub(crate) fn check_key(&mut self) -> Verdict {
         let returns = Problem::return_order(self.history, self.operations);
         match self.search_prefix(&returns, returns.len()) {
-            SearchResult::Order(order) => KeyResult::Ordered(order),
+            SearchResult::Order(order) => {
+                let key = self.key.to_vec();
+                let witness = vec![KeyOrder { key, order }];
+                Verdict::Linearizable { witness }
+            }
             SearchResult::NoOrder { failing_cut, best } => {
                 self.find_first_violation(&returns, failing_cut, best)
             }
@@ -76,7 +68,7 @@ impl KeyChecker<'_> {
     /// Checks increasingly long prefixes of the history until one is not linearizable, starting
     /// just past `best`, the longest prefix linearized so far. This is the fallback when the search
     /// of the full history exceeds its budget.
-    fn search_growing_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
+    fn search_growing_prefixes(&mut self, returns: &[usize], mut best: Partial) -> Verdict {
         let mut step = 1;
         while best.returns + step < returns.len() {
             let cut = best.returns + step;
@@ -90,7 +82,8 @@ impl KeyChecker<'_> {
             }
             step *= 2;
         }
-        KeyResult::Unknown
+        let (key, budget) = (self.key.to_vec(), self.limits);
+        Verdict::Unknown { key, budget }
     }
 
     /// Finds the first response that cannot be linearized, given that the prefix with `failing_cut`
@@ -101,7 +94,7 @@ impl KeyChecker<'_> {
         returns: &[usize],
         mut failing_cut: usize,
         mut best: Partial,
-    ) -> KeyResult {
+    ) -> Verdict {
         let mut bisect = false;
         while failing_cut - best.returns > 1 {
             let cut = if bisect {
@@ -125,7 +118,8 @@ impl KeyChecker<'_> {
                 }
             }
         }
-        KeyResult::NotLinearizable {
+        Verdict::NotLinearizable {
+            key: self.key.to_vec(),
             blocked: returns[failing_cut - 1],
             longest: failing_cut - best.returns == 1,
             prefix: best.order,

@@ -83,7 +83,7 @@ pub use live::{LiveHistory, LiveVerdict, Unexplained};
 pub use operation::{Action, History, HistoryError, MAX_OPERATIONS, Operation};
 pub use verdict::{Budget, KeyOrder, Report, Verdict};
 
-use crate::key_checker::{KeyChecker, KeyResult, Usage};
+use crate::key_checker::{KeyChecker, Usage};
 
 /// Checks a history for linearizability, starting with the keys that have the fewest operations.
 /// One non-linearizable key fails the whole history, even if other keys are undecided.
@@ -103,6 +103,7 @@ pub fn check(history: &History, budget: Budget) -> Report {
         let share = budget.steps.saturating_sub(usage.steps) / keys_left;
         let mut checker = KeyChecker {
             history,
+            key,
             operations,
             limits: Budget {
                 steps: usage.steps.saturating_add(share),
@@ -111,25 +112,9 @@ pub fn check(history: &History, budget: Budget) -> Report {
             usage: &mut usage,
         };
         match checker.check_key() {
-            KeyResult::Ordered(order) => witness.push(KeyOrder {
-                key: key.to_vec(),
-                order,
-            }),
-            KeyResult::NotLinearizable {
-                prefix,
-                blocked,
-                longest,
-            } => {
-                return usage.into_report(Verdict::NotLinearizable {
-                    key: key.to_vec(),
-                    prefix,
-                    blocked,
-                    longest,
-                });
-            }
-            KeyResult::Unknown => {
-                unknown.get_or_insert_with(|| key.to_vec());
-            }
+            Verdict::Linearizable { witness: order } => witness.extend(order),
+            Verdict::Unknown { key, .. } => unknown = unknown.or(Some(key)),
+            violation @ Verdict::NotLinearizable { .. } => return usage.into_report(violation),
         }
     }
     if let Some(key) = unknown {
