@@ -2,8 +2,8 @@
 
 use types::id::{PeerId, StoreId};
 use types::raft::{
-    CommitEvidence, ConfState, LogIndex, LogPosition, Message, MessageBody, RaftFact, ReadEvidence,
-    Role, Term, TransferEnd, VoteVerdict,
+    CommitEvidence, ConfState, LogIndex, Message, MessageBody, RaftFact, ReadEvidence, Role, Term,
+    TransferEnd, VoteVerdict,
 };
 use types::sorted::SortedMap;
 use types::view::FactBody;
@@ -333,12 +333,8 @@ impl Group {
         quorum_commit::check_restart(replica, commit, newest, &self.ledger, self.disks())?;
         committed_immutable::check_start(replica, &mut self.ledger)?;
         if commit > known
-            && let Some(term) = start.term(commit)
+            && let Some(at) = replica.log.position(commit)
         {
-            let at = LogPosition {
-                index: commit,
-                term,
-            };
             self.ledger.record_leader_commit(start.hard_state.term, at);
         }
         Ok(())
@@ -573,8 +569,7 @@ impl Group {
         let replica = &self.replicas[&store];
         monotonic::check_commit(replica, to)?;
         order::check_commit(replica, to)?;
-        let term = replica.log.term(to);
-        let at = term.map(|term| LogPosition { index: to, term });
+        let at = replica.log.position(to);
         match evidence {
             CommitEvidence::Quorum { matched, term, .. } => {
                 current_term::check_quorum_commit(replica, to, *term)?;

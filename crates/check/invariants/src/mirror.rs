@@ -48,6 +48,11 @@ impl LogMirror {
             .map(|(term, _)| *term)
     }
 
+    /// Like [`Self::term`], but returns the entry's position.
+    pub(crate) fn position(&self, index: LogIndex) -> Option<LogPosition> {
+        self.term(index).map(|term| LogPosition { index, term })
+    }
+
     /// Whether the log has an entry at `index`, or had one before compaction.
     pub(crate) fn has_index(&self, index: LogIndex) -> bool {
         index <= self.last_index()

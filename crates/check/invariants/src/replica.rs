@@ -87,8 +87,8 @@ impl Replica {
     /// Whether the on-disk log matches the in-memory log up to `to`.
     pub(crate) fn is_durable(&self, to: LogIndex) -> bool {
         let disk = &self.disk.log;
-        match self.log.term(to) {
-            Some(term) => disk.has_entry(LogPosition { index: to, term }),
+        match self.log.position(to) {
+            Some(at) => disk.has_entry(at),
             None => disk.has_index(to),
         }
     }

@@ -28,3 +28,8 @@ pub(crate) fn failure(
         message: message.into(),
     }
 }
+
+/// Formats an optional value, such as a vote, for a failure message.
+pub(crate) fn or_none(value: Option<impl ToString>) -> String {
+    value.map_or("none".to_owned(), |value| value.to_string())
+}

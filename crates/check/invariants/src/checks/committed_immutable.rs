@@ -100,8 +100,7 @@ fn record_commits(
 ) -> CheckResult {
     let mut index = from;
     while index <= to {
-        if let Some(term) = log.term(index) {
-            let at = LogPosition { index, term };
+        if let Some(at) = log.position(index) {
             let marked = ledger.mark_committed(at);
             marked.map_err(|committed| commit_conflict_failure(at, committed))?;
         }

@@ -4,7 +4,7 @@
 use types::raft::{LogIndex, Term};
 
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Invariant};
+use crate::violation::{CheckResult, Invariant, or_none};
 
 /// Checks that the entry that a leader commits by counting replicas is from its current term.
 /// `claimed` is the entry's term as reported by the leader.
@@ -13,7 +13,7 @@ pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, claimed: Term)
     if claimed == leader.term && found == Some(claimed) {
         return Ok(());
     }
-    let found = found.map_or("none".to_owned(), |term| term.to_string());
+    let found = or_none(found);
     let message = format!(
         "{}, the leader of {}, committed {to} by counting replicas, but that entry has {found} \
          (reported as {claimed})",

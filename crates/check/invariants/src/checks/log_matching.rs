@@ -55,12 +55,11 @@ pub(crate) fn check_write(
     // Skip entries in the write that are already compacted.
     let first_live = entries.partition_point(|entry| entry.index <= log.truncated().index);
     let begin = first.max(log.truncated().index.next()).prev();
-    let Some(term) = log.term(begin) else {
+    let Some(before) = log.position(begin) else {
         let end = log.last();
         let message = format!("entries from {first} were appended to a log that ends at {end}");
         return Err(failure(Invariant::LogMatching, end.term, first, message));
     };
-    let before = LogPosition { index: begin, term };
     record_entries(before, &entries[first_live..], ledger)
 }
 

@@ -5,7 +5,7 @@ use types::raft::{HardState, LogIndex, Term};
 
 use crate::observation::DiskChange;
 use crate::replica::{Disk, Replica, Start, entry_position};
-use crate::violation::{CheckResult, FailedCheck, Invariant};
+use crate::violation::{CheckResult, FailedCheck, Invariant, or_none};
 
 pub(crate) fn check_term_change(replica: &Replica, from: Term, to: Term) -> CheckResult {
     if from == replica.term && to > from {
@@ -131,17 +131,12 @@ fn check_hard_state_retained(before: &Replica, now: HardState) -> CheckResult {
     let has_vote = durable.vote.is_none() || now.vote == durable.vote;
     let is_kept = now.term > durable.term || now.term == durable.term && has_vote;
     if !is_kept {
-        let vote = |state: HardState| {
-            state
-                .vote
-                .map_or("none".to_owned(), |peer| peer.to_string())
-        };
         let message = format!(
             "{} and vote {}, but had persisted {} and vote {}",
             now.term,
-            vote(now),
+            or_none(now.vote),
             durable.term,
-            vote(durable)
+            or_none(durable.vote)
         );
         return Err(state_lost_failure(before, LogIndex::ZERO, &message));
     }

@@ -5,7 +5,7 @@ use types::id::PeerId;
 use types::raft::{HardState, LogIndex};
 
 use crate::replica::Replica;
-use crate::violation::{CheckResult, Invariant, failure};
+use crate::violation::{CheckResult, Invariant, failure, or_none};
 
 /// Checks that the peer has not already voted for a different candidate in its current term. A
 /// candidate's vote for itself also counts.
@@ -25,7 +25,7 @@ pub(crate) fn check_write(replica: &Replica, next: HardState) -> CheckResult {
     let before = replica.disk.hard_state;
     match before.vote {
         Some(vote) if next.term == before.term && next.vote != Some(vote) => {
-            let now = next.vote.map_or("none".to_owned(), |peer| peer.to_string());
+            let now = or_none(next.vote);
             let message = format!("its persisted vote changed from {vote} to {now}");
             Err(failure(
                 Invariant::OneVotePerTerm,

@@ -15,7 +15,7 @@ use types::id::PeerId;
 use types::raft::{AppendResult, LogIndex, LogPosition, Message, MessageBody, Role, Term};
 
 use crate::replica::Replica;
-use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
+use crate::violation::{CheckResult, FailedCheck, Invariant, failure, or_none};
 
 /// Checks that a candidate counts its own vote only after persisting it.
 pub(crate) fn check_own_vote(replica: &Replica) -> CheckResult {
@@ -126,27 +126,16 @@ fn check_append_ack(
     };
     // A leader never overwrites its log during its term, so its entry at `index` is the one that
     // the follower is acknowledging.
-    match leader.log.term(index) {
-        Some(leader_term)
-            if !disk.log.has_entry(LogPosition {
-                index,
-                term: leader_term,
-            }) =>
-        {
-            let action = action();
-            let action = format!("{action}, where the leader has an entry from {leader_term}");
-            Err(not_persisted_failure(replica, term, index, &action))
+    let last = leader.log.last();
+    let conflict = match leader.log.position(index) {
+        Some(at) if !disk.log.has_entry(at) => {
+            format!("where the leader has an entry from {}", at.term)
         }
-        None if index > leader.log.last_index() => {
-            let action = action();
-            let action = format!(
-                "{action}, but the leader's log ends at {}",
-                leader.log.last()
-            );
-            Err(not_persisted_failure(replica, term, index, &action))
-        }
-        _ => Ok(()),
-    }
+        None if index > last.index => format!("but the leader's log ends at {last}"),
+        _ => return Ok(()),
+    };
+    let action = format!("{}, {conflict}", action());
+    Err(not_persisted_failure(replica, term, index, &action))
 }
 
 fn check_log_persisted(replica: &Replica, to: LogIndex, action: &str) -> CheckResult {
@@ -164,10 +153,7 @@ fn not_persisted_failure(
     action: &str,
 ) -> FailedCheck {
     let disk = &replica.disk;
-    let vote = disk
-        .hard_state
-        .vote
-        .map_or("none".to_owned(), |peer| peer.to_string());
+    let vote = or_none(disk.hard_state.vote);
     let message = format!(
         "{} {action}; its disk holds {}, vote {vote}, log up to {}",
         replica.peer,

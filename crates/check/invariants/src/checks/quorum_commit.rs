@@ -50,11 +50,10 @@ pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, disks: Disks<'
         let message = "its membership was never reported";
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
-    let Some(term) = leader.log.term(to) else {
+    let Some(at) = leader.log.position(to) else {
         let message = format!("{} committed {to}, which is not in its log", leader.peer);
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
-    let at = LogPosition { index: to, term };
     if is_quorum(membership, |peer| {
         disks.has_persisted(peer, at) == Some(true)
     }) {
@@ -93,12 +92,10 @@ pub(crate) fn check_restart(
     ledger: &Ledger,
     disks: Disks<'_>,
 ) -> CheckResult {
-    let (Some(membership), Some(term)) =
-        (replica.applied_config.membership(), replica.log.term(to))
-    else {
+    let membership = replica.applied_config.membership();
+    let Some((membership, at)) = membership.zip(replica.log.position(to)) else {
         return Ok(());
     };
-    let at = LogPosition { index: to, term };
     let is_held = |peer| disks.has_persisted(peer, at).unwrap_or(true);
     let mut either = [Some(membership), newest].into_iter().flatten();
     if to <= ledger.commit_index() || either.any(|membership| is_quorum(membership, is_held)) {
