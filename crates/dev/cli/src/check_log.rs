@@ -10,9 +10,10 @@ use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use i18n::{Lang, Message};
-use log_check::{LogCheck, Place, Report, Verdict};
+use log_check::{LogCheck, MAX_FILES, Place, Report, Verdict};
 
 /// Options of `check-log`.
 #[derive(Debug, Args)]
@@ -38,7 +39,7 @@ pub(crate) fn run(options: &CheckLog) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
     let (code, text) = match check_files(options) {
         Ok(report) => (exit_code(&report), format_report(&report, lang)),
-        Err(error) => (EXIT_INCONCLUSIVE, error),
+        Err(error) => (EXIT_INCONCLUSIVE, format!("{error:#}")),
     };
     // Ignore a broken pipe (for example, when piping to `head`), so that the exit code still
     // reports the verdict.
@@ -49,29 +50,18 @@ pub(crate) fn run(options: &CheckLog) -> ExitCode {
     ExitCode::from(code)
 }
 
-fn check_files(options: &CheckLog) -> Result<Report, String> {
+fn check_files(options: &CheckLog) -> Result<Report> {
     let mut check = LogCheck::new();
-    let mut files = read_files(&mut check, &options.files)?;
-    Ok(check.report(&mut |place| read_line_at(&mut files, place)))
-}
-
-/// Reads all files and returns their handles, so that lines can be quoted later.
-fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, String> {
+    // Keep the files open, so that the report can quote lines.
     let mut files = Vec::new();
-    for path in paths {
-        let format_error = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        let mut file = File::open(path).map_err(|error| format_error(&error))?;
-        if !check.start_file(&path.display().to_string()) {
-            return Err(format!(
-                "too many files; the limit is {}",
-                log_check::MAX_FILES
-            ));
-        }
-        let mut buffer = vec![0; CHUNK_SIZE];
+    let mut buffer = vec![0; CHUNK_SIZE];
+    for path in &options.files {
+        let name = || path.display().to_string();
+        let mut file = File::open(path).with_context(name)?;
+        let is_accepted = check.start_file(&name());
+        ensure!(is_accepted, "too many files; the limit is {MAX_FILES}");
         loop {
-            let length = file
-                .read(&mut buffer)
-                .map_err(|error| format_error(&error))?;
+            let length = file.read(&mut buffer).with_context(name)?;
             if length == 0 || !check.read(&buffer[..length]) {
                 break;
             }
@@ -79,7 +69,7 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
         files.push(file);
     }
     check.finish_file();
-    Ok(files)
+    Ok(check.report(&mut |place| read_line_at(&mut files, place)))
 }
 
 /// Rereads the log line at the file position `place`, so that the report can quote it. Returns an

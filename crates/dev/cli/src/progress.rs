@@ -1,7 +1,5 @@
 //! Progress reporting: a bar on a terminal, otherwise a line at every 10%.
 
-use std::cell::Cell;
-
 use indicatif::{ProgressBar, ProgressStyle};
 
 /// Tracks progress through a known number of work items.
@@ -9,7 +7,6 @@ use indicatif::{ProgressBar, ProgressStyle};
 pub(crate) struct Progress {
     bar: ProgressBar,
     total: u64,
-    done: Cell<u64>,
 }
 
 impl Progress {
@@ -20,15 +17,13 @@ impl Progress {
         if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style);
         }
-        let done = Cell::new(0);
-        Self { bar, total, done }
+        Self { bar, total }
     }
 
     /// Marks one more item as done.
     pub(crate) fn inc(&self) {
-        let done = self.done.get() + 1;
-        self.done.set(done);
         self.bar.inc(1);
+        let done = self.bar.position();
         let tenths = |done: u64| u128::from(done) * 10 / u128::from(self.total.max(1));
         if self.bar.is_hidden() && tenths(done) > tenths(done - 1) {
             println!("  {done} of {}", self.total);
