@@ -86,19 +86,15 @@ var gobPatches = map[string]func(text string) (changed string, ok bool){
 	"encode.go": patchEncoder,
 }
 
-func (h *hooks) writeGobPatches() error {
+func (h *hooks) patchGob() {
 	for name, change := range gobPatches {
 		path := filepath.Join(h.root, "src", "encoding", "gob", name)
 		text, _ := os.ReadFile(path)
 		changed, ok := change(normalizeNewlines(string(text)))
-		if h.disabledHooks.gob || !ok {
-			continue
-		}
-		if err := h.writeOverlayFile(path, changed); err != nil {
-			return err
+		if ok && !h.disabledHooks.gob {
+			h.overlay(path, changed)
 		}
 	}
-	return nil
 }
 
 func patchEncoder(text string) (changed string, ok bool) {

@@ -22,6 +22,7 @@ type hooks struct {
 	*lab
 	disabledHooks
 	copies        map[string]string // maps the path of a file to the path of its copy
+	texts         map[string]string // the content of each copy and of each of the kit's files
 	assignments   assignments
 	lockFunctions lockFunctions
 	notes         []string
@@ -29,50 +30,50 @@ type hooks struct {
 
 // writeInstrumentedFiles writes the instrumented copies of the lab's files, and the kit's packages.
 func (h *hooks) writeInstrumentedFiles() error {
-	if err := h.writeSchedulerPatches(); err != nil {
-		return err
-	}
-	if err := h.writeStackHashFile(); err != nil {
-		return err
-	}
-	if err := h.writeGobPatches(); err != nil {
-		return err
-	}
+	h.texts = map[string]string{}
+	h.patchScheduler()
+	h.addStackHashFile()
+	h.patchGob()
+	hookPackages := h.hookMITPackages
 	if h.tinykv != "" {
-		return h.writeTinyKVCopies()
+		hookPackages = h.hookTinyKVPackages
 	}
+	if err := hookPackages(); err != nil {
+		return err
+	}
+	h.addKitPackages()
+	for path, text := range h.texts {
+		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hookMITPackages instruments the packages of an MIT lab.
+func (h *hooks) hookMITPackages() error {
 	hasNetwork := false
 	own := h.studentPackages()
 	for _, pkg := range h.packages {
-		hook := (func(*sourceFile))(nil)
+		var hook func([]*sourceFile)
 		switch name := filepath.Base(pkg.Dir); {
 		case pkg.Dir == h.raft:
-			if err := h.hookRaftPackage(pkg); err != nil {
-				return err
-			}
-			continue
+			hook = h.hookRaftPackage
 		case pkg.Dir == h.dir:
-			if err := h.hookService(pkg); err != nil {
-				return err
-			}
-			continue
+			hook = h.hookService
 		case strings.HasSuffix(pkg.ImportPath, "labrpc") && !h.disabledHooks.network:
-			hook, hasNetwork = hookNetwork, true
+			hook, hasNetwork = forEachFile(hookNetwork), true
 		case name == "tester1" || name == "sockrpc":
-			hook = hookTester
+			hook = forEachFile(hookTester)
 		case own[pkg.ImportPath]:
-			hook = h.hookHelperFile
+			hook = forEachFile(h.hookHelperFile)
 		default:
 			continue
 		}
-		files, err := h.parsePackage(pkg, false)
-		if err != nil {
-			return err
-		}
-		for _, file := range files {
-			hook(file)
-		}
-		if err := h.writeEditedFiles(files); err != nil {
+		if err := h.hookPackage(pkg, hook); err != nil {
 			return err
 		}
 	}
@@ -83,7 +84,15 @@ func (h *hooks) writeInstrumentedFiles() error {
 		h.notes = append(h.notes,
 			"messages are not shown because the tests do not use the standard labrpc.")
 	}
-	return h.writeKitPackages()
+	return nil
+}
+
+func forEachFile(hook func(*sourceFile)) func([]*sourceFile) {
+	return func(files []*sourceFile) {
+		for _, file := range files {
+			hook(file)
+		}
+	}
 }
 
 // coursePackagePattern matches the packages provided by the course.
@@ -116,11 +125,7 @@ func (l *lab) studentPackages() map[string]bool {
 }
 
 // hookRaftPackage instruments the student's Raft package.
-func (h *hooks) hookRaftPackage(own goPackage) error {
-	files, err := h.parsePackage(own, own.Dir == h.dir)
-	if err != nil {
-		return err
-	}
+func (h *hooks) hookRaftPackage(files []*sourceFile) {
 	var syntax []*ast.File
 	for _, file := range files {
 		syntax = append(syntax, file.syntax)
@@ -147,10 +152,7 @@ func (h *hooks) hookRaftPackage(own goPackage) error {
 		h.hookServerProgram(file)
 		hookTesterSleeps(file)
 	}
-	if err := h.addInteractiveTest(files); err != nil {
-		return err
-	}
-	return h.writeEditedFiles(files)
+	h.addInteractiveTest(files)
 }
 
 func functionsByName(files []*sourceFile) map[string]*ast.FuncDecl {
@@ -163,10 +165,11 @@ func functionsByName(files []*sourceFile) map[string]*ast.FuncDecl {
 	return functions
 }
 
-// parsePackage parses the files of a package that the go command builds.
-func (h *hooks) parsePackage(pkg goPackage, withTests bool) ([]*sourceFile, error) {
+// hookPackage parses the files of a package that the go command builds, edits them with hook, and
+// adds the changed ones to the overlay.
+func (h *hooks) hookPackage(pkg goPackage, hook func([]*sourceFile)) error {
 	names := pkg.GoFiles
-	if withTests {
+	if pkg.Dir == h.dir {
 		names = append(append([]string{}, names...), pkg.TestGoFiles...)
 	}
 	set := token.NewFileSet()
@@ -174,36 +177,31 @@ func (h *hooks) parsePackage(pkg goPackage, withTests bool) ([]*sourceFile, erro
 	for _, name := range names {
 		file, err := parseFile(set, filepath.Join(pkg.Dir, name))
 		if err != nil {
-			return nil, err
+			return err
 		}
 		files = append(files, file)
 	}
-	return files, nil
-}
-
-func (h *hooks) writeEditedFiles(files []*sourceFile) error {
+	hook(files)
 	for _, file := range files {
 		hookFatalCalls(file)
 		if name := h.displayName(file.path); name != file.name() {
 			file.edits = append(file.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
 		}
 		if file.isEdited() {
-			if err := h.writeOverlayFile(file.path, file.editedText()); err != nil {
-				return err
-			}
+			h.overlay(file.path, file.editedText())
 		}
 	}
 	return nil
 }
 
-func (h *hooks) writeOverlayFile(path, text string) error {
+// overlay makes the go command read text instead of the file at path, which need not exist.
+func (h *hooks) overlay(path, text string) {
 	copied := filepath.Join(h.temp, fmt.Sprintf("%d_%s", len(h.copies), filepath.Base(path)))
-	h.copies[path] = copied
-	return os.WriteFile(copied, []byte(text), 0666)
+	h.copies[path], h.texts[copied] = copied, text
 }
 
-// writeKitPackages writes the packages that the hooks call.
-func (h *hooks) writeKitPackages() error {
+// addKitPackages adds the packages that the hooks call.
+func (h *hooks) addKitPackages() {
 	files := map[string]string{
 		"assignments.go": h.assignments.generateSource(),
 		"locks.go":       h.lockFunctions.generateSource(),
@@ -217,13 +215,6 @@ func (h *hooks) writeKitPackages() error {
 		if !strings.HasPrefix(text, "//go:build") {
 			text = "//go:build go1." + strconv.Itoa(minGoMinorVersion) + "\n\n" + text
 		}
-		path = filepath.Join(h.kitDir(), filepath.FromSlash(path))
-		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
-			return err
-		}
-		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
-			return err
-		}
+		h.texts[filepath.Join(h.kitDir(), filepath.FromSlash(path))] = text
 	}
-	return nil
 }

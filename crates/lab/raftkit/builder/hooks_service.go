@@ -10,11 +10,7 @@ import (
 var clerkMethods = map[string]bool{"Get": true, "Put": true, "Append": true}
 
 // hookService instruments a service package. The student's Raft is in a different package.
-func (h *hooks) hookService(own goPackage) error {
-	files, err := h.parsePackage(own, true)
-	if err != nil {
-		return err
-	}
+func (h *hooks) hookService(files []*sourceFile) {
 	locks := findLockFunctions(functionsByName(files))
 	for _, file := range files {
 		h.hookHelperFile(file)
@@ -33,7 +29,6 @@ func (h *hooks) hookService(own goPackage) error {
 			h.hookShards(files)
 		}
 	}
-	return h.writeEditedFiles(files)
 }
 
 // hookHelperFile instruments a file in one of the student's other packages, which may lock Raft's

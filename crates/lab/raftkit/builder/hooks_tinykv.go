@@ -22,8 +22,8 @@ var storageReplacements = map[string]string{
 	"github.com/shirou/gopsutil/v3/disk":   "raftkit/gopsutil/disk",
 }
 
-// writeTinyKVCopies creates the instrumented copies of TinyKV's files.
-func (h *hooks) writeTinyKVCopies() error {
+// hookTinyKVPackages instruments the packages of the TinyKV module.
+func (h *hooks) hookTinyKVPackages() error {
 	if h.disabledHooks.peers {
 		h.notes = append(h.notes, "peer states are not shown because a hook failed to compile.")
 	}
@@ -32,40 +32,35 @@ func (h *hooks) writeTinyKVCopies() error {
 			"responses are not checked because your Callback differs from the course's.")
 	}
 	for _, pkg := range h.packages {
-		path := h.packagePath(pkg)
-		if path == "" {
+		if h.packagePath(pkg) == "" {
 			continue
 		}
-		files, err := h.parsePackage(pkg, pkg.Dir == h.dir)
-		if err != nil {
-			return err
-		}
-		if path == raftTestPackage && h.hasStoreTests() && !h.disabledHooks.peers &&
-			!h.disabledHooks.assignments {
-			h.assignments = hookAssignments(files, "Raft")
-		}
-		hasEntries := hasEntriesField(files)
-		for _, file := range files {
-			file.replaceStorageImports()
-			if h.isStudentPackage(pkg) {
-				hookLoopsAndGoroutines(file)
-			}
-			h.hookTinyKV(path, file, hasEntries)
-		}
-		if pkg.Dir == h.dir && len(files) > 0 {
-			files[0].footer += "\nfunc init() { raftkit.InitStores() }\n"
-			if err := h.addPowerFailureTest(); err != nil {
-				return err
-			}
-			if err := h.addInteractiveStoreTest(); err != nil {
-				return err
-			}
-		}
-		if err := h.writeEditedFiles(files); err != nil {
+		hook := func(files []*sourceFile) { h.hookTinyKVPackage(pkg, files) }
+		if err := h.hookPackage(pkg, hook); err != nil {
 			return err
 		}
 	}
-	return h.writeKitPackages()
+	return nil
+}
+
+func (h *hooks) hookTinyKVPackage(pkg goPackage, files []*sourceFile) {
+	path := h.packagePath(pkg)
+	if path == raftTestPackage && h.hasStoreTests() && !h.disabledHooks.peers &&
+		!h.disabledHooks.assignments {
+		h.assignments = hookAssignments(files, "Raft")
+	}
+	hasEntries := hasEntriesField(files)
+	for _, file := range files {
+		file.replaceStorageImports()
+		if h.isStudentPackage(pkg) {
+			hookLoopsAndGoroutines(file)
+		}
+		h.hookTinyKV(path, file, hasEntries)
+	}
+	if pkg.Dir == h.dir && len(files) > 0 {
+		files[0].footer += "\nfunc init() { raftkit.InitStores() }\n"
+		h.addStoreTests()
+	}
 }
 
 const (
@@ -75,16 +70,22 @@ const (
 	powerFailureTestFile = "raftkit_power_test.go"
 )
 
-// addPowerFailureTest adds a test in which clients write while stores lose power.
-func (h *hooks) addPowerFailureTest() error {
-	h.added = nil
-	if !h.hasStoreTests() || h.disabledHooks.power {
-		return nil
+// addStoreTests adds the kit's own tests: one in which clients write while stores lose power, and
+// the interactive test, which needs the peer hooks to find leaders.
+func (h *hooks) addStoreTests() {
+	add := func(name, template string) {
+		text := strings.ReplaceAll(kitFiles[template], "MODULE", h.tinykvModule())
+		h.overlay(filepath.Join(h.dir, name), strings.TrimPrefix(text, "//go:build ignore\n"))
 	}
-	h.added = []string{powerFailureTestName}
-	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
-	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlayFile(filepath.Join(h.dir, powerFailureTestFile), text)
+	h.added = nil
+	if h.hasStoreTests() && !h.disabledHooks.power {
+		h.added = []string{powerFailureTestName}
+		add(powerFailureTestFile, "power/power.go")
+	}
+	h.isInteractive = h.hasStoreTests() && !h.disabledHooks.interactive && !h.disabledHooks.peers
+	if h.isInteractive {
+		add(interactiveTestFile, "interactive/stores.go")
+	}
 }
 
 func (f *sourceFile) replaceStorageImports() {

@@ -12,20 +12,20 @@ const interactiveTestFile = "raftkit_interactive_test.go"
 
 // addInteractiveTest adds the interactive test to a Raft package. It depends only on Make and
 // labrpc, which all editions of the lab have.
-func (h *hooks) addInteractiveTest(files []*sourceFile) error {
+func (h *hooks) addInteractiveTest(files []*sourceFile) {
 	h.isInteractive = false
 	if h.raft != h.dir || h.disabledHooks.interactive || h.disabledHooks.network {
-		return nil
+		return
 	}
 	for _, file := range files {
 		for _, function := range file.functions() {
 			if text := h.interactiveTestSource(file, function); text != "" {
 				h.isInteractive = true
-				return h.writeOverlayFile(filepath.Join(h.dir, interactiveTestFile), text)
+				h.overlay(filepath.Join(h.dir, interactiveTestFile), text)
+				return
 			}
 		}
 	}
-	return nil
 }
 
 // interactiveTestSource returns the source of the interactive test if function is Make, and ""

@@ -2,21 +2,8 @@ package main
 
 import (
 	"go/ast"
-	"path/filepath"
 	"strings"
 )
-
-// addInteractiveStoreTest adds the interactive test for TinyKV. It needs the peer hooks to find
-// leaders.
-func (h *hooks) addInteractiveStoreTest() error {
-	h.isInteractive = h.hasStoreTests() && !h.disabledHooks.interactive && !h.disabledHooks.peers
-	if !h.isInteractive {
-		return nil
-	}
-	text := strings.Replace(kitFiles["interactive/stores.go"], "MODULE", h.tinykvModule(), -1)
-	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.writeOverlayFile(filepath.Join(h.dir, interactiveTestFile), text)
-}
 
 // tinykvModule returns the module path of the student's TinyKV.
 func (h *hooks) tinykvModule() string {

@@ -47,8 +47,8 @@ const yieldAfterWakeSource = `	wakep()
 	releasem(mp)
 `
 
-// writeSchedulerPatches writes the patched copies of both runtime files.
-func (h *hooks) writeSchedulerPatches() error {
+// patchScheduler adds patched copies of both runtime files to the overlay.
+func (h *hooks) patchScheduler() {
 	dir := filepath.Join(h.root, "src", "runtime")
 	ready, preempt := filepath.Join(dir, "proc.go"), filepath.Join(dir, "preempt.go")
 	readyText, _ := os.ReadFile(ready)
@@ -58,12 +58,10 @@ func (h *hooks) writeSchedulerPatches() error {
 		!strings.Contains(string(preemptText), canPreemptFuncStart) {
 		h.notes = append(h.notes, "the scheduler of this Go version cannot be patched. "+
 			"Fewer interleavings are tested, and some solutions may never elect a leader.")
-		return nil
+		return
 	}
-	if err := h.writeOverlayFile(ready, changed); err != nil {
-		return err
-	}
-	return h.writeOverlayFile(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
+	h.overlay(ready, changed)
+	h.overlay(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
 		canPreemptFuncStart+"raftkitKept == 0 && ", 1))
 }
 

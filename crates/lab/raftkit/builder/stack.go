@@ -43,11 +43,10 @@ var raftkitStackHash = func() (hash uint64) {
 }
 `
 
-// writeStackHashFile adds a function to Go's runtime that hashes the current call stack, so that
+// addStackHashFile adds a function to Go's runtime that hashes the current call stack, so that
 // the kit can recognize a stack without a full traceback. This is only an optimization.
-func (h *hooks) writeStackHashFile() error {
-	if h.disabledHooks.stackHash {
-		return nil
+func (h *hooks) addStackHashFile() {
+	if !h.disabledHooks.stackHash {
+		h.overlay(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
 	}
-	return h.writeOverlayFile(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
 }
