@@ -15,12 +15,8 @@ func (h *assignmentHooks) addReachableFields(typ types.Type) {
 	switch typ := unalias(typ).(type) {
 	case *types.Pointer:
 		h.addReachableFields(typ.Elem())
-	case *types.Slice:
-		h.addReachableFields(typ.Elem())
-	case *types.Array:
-		h.addReachableFields(typ.Elem())
-	case *types.Map:
-		h.addReachableFields(typ.Elem())
+	case *types.Slice, *types.Array, *types.Map:
+		h.addReachableFields(elementTypeOf(typ))
 	case *types.Named:
 		inner, ok := typ.Underlying().(*types.Struct)
 		switch name := typ.Obj().Name(); {
@@ -91,13 +87,11 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 	server string) map[types.Object]bool {
 	bodies := map[types.Object]*ast.BlockStmt{}
 	var todo []types.Object
-	for _, file := range syntax {
-		for _, function := range functionsOf(file) {
-			defined := h.types.Defs[function.Name]
-			bodies[defined] = function.Body
-			if function.Name.Name == "GetState" && receiverType(function) == server {
-				todo = append(todo, defined)
-			}
+	for _, function := range functionsOf(syntax...) {
+		defined := h.types.Defs[function.Name]
+		bodies[defined] = function.Body
+		if function.Name.Name == "GetState" && receiverType(function) == server {
+			todo = append(todo, defined)
 		}
 	}
 	read := map[types.Object]bool{}
@@ -285,17 +279,12 @@ func (h *assignmentHooks) hasIndirection(target ast.Expr) bool {
 
 // canHoldEntries reports whether the elements of a type could be log entries or per-term votes.
 func canHoldEntries(typ types.Type) bool {
-	var element types.Type
 	switch typ := typ.Underlying().(type) {
 	case *types.Pointer:
 		return canHoldEntries(typ.Elem())
-	case *types.Slice:
-		element = typ.Elem()
-	case *types.Array:
-		element = typ.Elem()
-	default:
-		return true
+	case *types.Slice, *types.Array:
+		_, isBasic := elementTypeOf(typ).Underlying().(*types.Basic)
+		return !isBasic
 	}
-	_, isBasic := element.Underlying().(*types.Basic)
-	return !isBasic
+	return true
 }

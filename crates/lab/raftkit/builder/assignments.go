@@ -210,10 +210,8 @@ func (h *assignmentHooks) assignmentInStatement(statement ast.Stmt) *assignment 
 	case *ast.IncDecStmt:
 		h.addAssignmentTarget(statement.X, found)
 	case *ast.ExprStmt:
-		if call, ok := statement.X.(*ast.CallExpr); ok {
-			if name, ok := call.Fun.(*ast.Ident); ok && name.Name == "panic" {
-				return nil // a panic must remain the terminating statement
-			}
+		if call := callIn(statement); call != nil && types.ExprString(call.Fun) == "panic" {
+			return nil // a panic must remain the terminating statement
 		}
 		h.addCallTargets(statement.X, found)
 	}

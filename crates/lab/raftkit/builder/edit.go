@@ -112,17 +112,56 @@ func receiverType(function *ast.FuncDecl) string {
 	return ""
 }
 
+// receiverName returns the name of a method's receiver, or "" if it has none.
+func receiverName(function *ast.FuncDecl) string {
+	if function.Recv == nil || len(function.Recv.List[0].Names) == 0 {
+		return ""
+	}
+	return function.Recv.List[0].Names[0].Name
+}
+
 // functions returns all functions and methods that have a body.
 func (f *sourceFile) functions() []*ast.FuncDecl { return functionsOf(f.syntax) }
 
-func functionsOf(syntax *ast.File) []*ast.FuncDecl {
+func functionsOf(syntax ...*ast.File) []*ast.FuncDecl {
 	var all []*ast.FuncDecl
-	for _, declared := range syntax.Decls {
-		if function, ok := declared.(*ast.FuncDecl); ok && function.Body != nil {
-			all = append(all, function)
+	for _, file := range syntax {
+		for _, declared := range file.Decls {
+			if function, ok := declared.(*ast.FuncDecl); ok && function.Body != nil {
+				all = append(all, function)
+			}
 		}
 	}
 	return all
+}
+
+// forEachStatement visits the statements of all blocks and cases below root.
+func forEachStatement(root ast.Node, visit func(ast.Stmt)) {
+	ast.Inspect(root, func(node ast.Node) bool {
+		for _, statement := range statementsOf(node) {
+			visit(statement)
+		}
+		return true
+	})
+}
+
+// callIn returns the call that a statement consists of, or nil.
+func callIn(statement ast.Stmt) (call *ast.CallExpr) {
+	if expression, ok := statement.(*ast.ExprStmt); ok {
+		call, _ = expression.X.(*ast.CallExpr)
+	}
+	return call
+}
+
+// lastName returns b for both "b" and "a.b", and an empty name for any other expression.
+func lastName(expression ast.Expr) *ast.Ident {
+	switch expression := expression.(type) {
+	case *ast.Ident:
+		return expression
+	case *ast.SelectorExpr:
+		return expression.Sel
+	}
+	return &ast.Ident{}
 }
 
 // statementsOf returns the statements of a block or case. It is safe to insert after each of them.

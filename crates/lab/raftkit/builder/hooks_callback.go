@@ -37,11 +37,10 @@ func (f *sourceFile) hookCallbacks() {
 			names := strings.NewReplacer("REQUEST", paramName(function, 0), "CALLBACK",
 				paramName(function, 1))
 			f.insert(begin, names.Replace(requestSentHook))
-		case name == "Done" && receiverType(function) == "Callback" &&
-			len(receiverNames(function)) > 0:
+		case name == "Done" && receiverType(function) == "Callback" && receiverName(function) != "":
 			text := " if CB != nil { CB.Raftkit.Done(CB.raftkitResponse(" + paramName(function,
 				0) + ")) }; "
-			f.insert(begin, strings.Replace(text, "CB", receiverNames(function)[0].Name, -1))
+			f.insert(begin, strings.Replace(text, "CB", receiverName(function), -1))
 		}
 	}
 }

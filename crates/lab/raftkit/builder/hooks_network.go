@@ -10,14 +10,7 @@ import (
 // hookNetwork instruments a file of package labrpc to trace requests, their delivery and the state
 // of network links. Each request is assigned an ID.
 func hookNetwork(f *sourceFile) {
-	ast.Inspect(f.syntax, func(node ast.Node) bool {
-		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == "reqMsg" {
-			if fields, ok := spec.Type.(*ast.StructType); ok {
-				f.insert(fields.Fields.Opening+1, " raftkitID int; ")
-			}
-		}
-		return true
-	})
+	f.addField("reqMsg", "raftkitID int")
 	for _, function := range f.functions() {
 		if receiverType(function) == "ClientEnd" {
 			f.wrapCall(function)
@@ -26,13 +19,9 @@ func hookNetwork(f *sourceFile) {
 		case "Server.dispatch":
 			f.wrapDispatch(function)
 		case "Network.MakeEnd":
-			s := f.signature(function)
-			f.replace(function.Name, "raftkitMakeEnd")
-			f.appendWrapper(function, fmt.Sprintf(`func (raftkitSelf %s) MakeEnd(%s) %s {
-	end := raftkitSelf.raftkitMakeEnd(%s)
+			f.wrapMethod(function, `end := CALL
 	raftkit.EndpointCreated(raftkitSelf, end, p0)
-	return end
-}`, f.source(function.Recv.List[0].Type), s.parameters, s.results, s.arguments))
+	return end`)
 		case "Network.Connect", "Network.Enable":
 			hook := map[string]string{"Connect": "EndpointConnected", "Enable": "LinkEnabled"}
 			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.%s(%s, %s); ",

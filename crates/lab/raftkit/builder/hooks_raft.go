@@ -169,29 +169,21 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 func mayBlock(function *ast.FuncDecl, all map[string]*ast.FuncDecl,
 	seen map[*ast.FuncDecl]bool) bool {
 	seen[function] = true
-	found := false
-	ast.Inspect(function.Body, func(node ast.Node) bool {
+	return containsNode(function.Body, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.SelectStmt, *ast.SendStmt, *ast.GoStmt:
-			found = true
+			return true
 		case *ast.UnaryExpr:
-			found = found || node.Op == token.ARROW
+			return node.Op == token.ARROW
 		case *ast.CallExpr:
-			name := ""
-			switch called := node.Fun.(type) {
-			case *ast.Ident:
-				name = called.Name
-			case *ast.SelectorExpr:
-				name = called.Sel.Name
-			}
+			name := lastName(node.Fun).Name
 			next := all[name]
-			found = found || name == "Wait" || name == "Sleep" ||
+			return name == "Wait" || name == "Sleep" ||
 				next != nil && !seen[next] && !loggingFuncName.MatchString(name) &&
 					mayBlock(next, all, seen)
 		}
-		return !found
+		return false
 	})
-	return found
 }
 
 var applyChannelName = regexp.MustCompile(`(?i)apply`)
@@ -235,11 +227,7 @@ func receiveOperands(statement ast.Stmt) (from, message ast.Expr) {
 
 // isApplyChannel reports whether a variable or field is named like an apply channel.
 func isApplyChannel(channel ast.Expr) bool {
-	name, ok := channel.(*ast.Ident)
-	if field, isField := channel.(*ast.SelectorExpr); isField {
-		name, ok = field.Sel, true
-	}
-	return ok && applyChannelName.MatchString(name.Name)
+	return applyChannelName.MatchString(lastName(channel).Name)
 }
 
 func (f *sourceFile) hookApplyReceive(from, message ast.Expr, at token.Pos, before, after string) {
@@ -291,8 +279,8 @@ func hookPersister(f *sourceFile) {
 			continue
 		}
 		saved := []string{"nil"}
-		if names := function.Recv.List[0].Names; len(names) > 0 && names[0].Name != "_" {
-			saved[0] = names[0].Name
+		if name := receiverName(function); name != "" && name != "_" {
+			saved[0] = name
 		}
 		for _, field := range function.Type.Params.List {
 			for _, name := range field.Names {

@@ -59,7 +59,6 @@ func (f *sourceFile) hookClerk() {
 }
 
 func (f *sourceFile) wrapClerkMethod(function *ast.FuncDecl) {
-	s, name := f.signature(function), function.Name.Name
 	var results []string
 	for i := 0; i < function.Type.Results.NumFields(); i++ {
 		results = append(results, fmt.Sprintf("r%d", i))
@@ -68,25 +67,19 @@ func (f *sourceFile) wrapClerkMethod(function *ast.FuncDecl) {
 	if all != "" {
 		set, returnStmt = all+" := ", "\n\treturn "+all
 	}
-	f.replace(function.Name, "raftkit"+name)
-	f.appendWrapper(function, fmt.Sprintf(`func (raftkitSelf %s) %s(%s) %s {
-	raftkitAsk := raftkit.ClientRequestStarted(raftkitSelf, %q, %s)
-	%sraftkitSelf.raftkit%s(%s)
-	raftkit.ClientRequestFinished(raftkitAsk, %s)%s
-}`, f.source(function.Recv.List[0].Type), name, s.parameters, s.results, name, s.arguments,
-		set, name, s.arguments, all, returnStmt))
+	const body = `raftkitAsk := raftkit.ClientRequestStarted(raftkitSelf, %q, %s)
+	%sCALL
+	raftkit.ClientRequestFinished(raftkitAsk, %s)%s`
+	f.wrapMethod(function, fmt.Sprintf(body,
+		function.Name.Name, f.signature(function).arguments, set, all, returnStmt))
 }
 
 // bypassWrappers makes a Clerk's calls to itself bypass the wrappers, so that each request from the
 // tests is traced only once.
 func (f *sourceFile) bypassWrappers(function *ast.FuncDecl) {
-	names := receiverNames(function)
-	if len(names) == 0 {
-		return
-	}
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		if method, ok := node.(*ast.SelectorExpr); ok && clerkMethods[method.Sel.Name] {
-			if recv, ok := method.X.(*ast.Ident); ok && recv.Name == names[0].Name {
+			if recv, ok := method.X.(*ast.Ident); ok && recv.Name == receiverName(function) {
 				f.replace(method.Sel, "raftkit"+method.Sel.Name)
 			}
 		}

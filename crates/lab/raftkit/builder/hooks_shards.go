@@ -24,11 +24,9 @@ func (l *lab) isSharded() bool {
 		if !own[pkg.ImportPath] {
 			continue
 		}
-		for _, file := range parseDir(pkg.Dir) {
-			for _, function := range functionsOf(file) {
-				if isQuery(function) {
-					return true
-				}
+		for _, function := range functionsOf(parseDir(pkg.Dir)...) {
+			if isQuery(function) {
+				return true
 			}
 		}
 	}

@@ -17,14 +17,11 @@ func (f *sourceFile) hookStoreMetaWrites() {
 		if receiverType(function) != "peerMsgHandler" {
 			continue
 		}
-		ast.Inspect(function.Body, func(node ast.Node) bool {
-			for _, statement := range statementsOf(node) {
-				if found := storeMetaWrite.FindStringSubmatch(f.source(statement)); found != nil {
-					meta := found[1] + found[2]
-					f.insert(statement.Pos(), "raftkit.BeforeStoreMetaWrite("+meta+"); ")
-				}
+		forEachStatement(function.Body, func(statement ast.Stmt) {
+			if found := storeMetaWrite.FindStringSubmatch(f.source(statement)); found != nil {
+				meta := found[1] + found[2]
+				f.insert(statement.Pos(), "raftkit.BeforeStoreMetaWrite("+meta+"); ")
 			}
-			return true
 		})
 	}
 }

@@ -44,11 +44,8 @@ func (h *assignmentHooks) hookMatchIndexOrTimer(f *sourceFile, statement ast.Stm
 			}
 		}
 	case *ast.ExprStmt:
-		if call, ok := statement.X.(*ast.CallExpr); ok {
-			method, ok := call.Fun.(*ast.SelectorExpr)
-			if ok && method.Sel.Name == "Reset" {
-				h.hookTimer(f, statement, method.X)
-			}
+		if calledMethod(statement) == "Reset" {
+			h.hookTimer(f, statement, callIn(statement).Fun.(*ast.SelectorExpr).X)
 		}
 	}
 }
@@ -96,8 +93,7 @@ func (h *assignmentHooks) findAwaitedFields(syntax []*ast.File) map[types.Object
 		ast.Inspect(file, func(node ast.Node) bool {
 			switch node := node.(type) {
 			case *ast.CallExpr:
-				if method, ok := node.Fun.(*ast.SelectorExpr); ok &&
-					timeComparisonName.MatchString(method.Sel.Name) {
+				if timeComparisonName.MatchString(methodName(node)) {
 					addFields(node)
 				}
 			case *ast.BinaryExpr:

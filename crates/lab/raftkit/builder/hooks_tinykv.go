@@ -135,14 +135,14 @@ func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 	for _, function := range f.functions() {
 		name := receiverType(function) + "." + function.Name.Name
 		selector, ok := mutatingMethods[name]
-		names := receiverNames(function)
-		if receiverType(function) == "Raft" && len(names) > 0 {
-			f.hookQueuedMessages(function, names[0].Name)
+		receiver := receiverName(function)
+		if receiverType(function) == "Raft" && receiver != "" {
+			f.hookQueuedMessages(function, receiver)
 		}
-		if !ok || len(names) == 0 {
+		if !ok || receiver == "" {
 			continue
 		}
-		raft := names[0].Name + selector
+		raft := receiver + selector
 		text := fmt.Sprintf(" %s.raftkitEnter(); defer %s.raftkitPeer.Leave(); ", raft, raft)
 		switch name {
 		case "Raft.Step":
@@ -173,15 +173,12 @@ func (f *sourceFile) hookTinyKVRaft(hasEntries bool) {
 // sends the message later, when the code that decided to send it is no longer on the stack.
 func (f *sourceFile) hookQueuedMessages(function *ast.FuncDecl, raft string) {
 	queue := raft + ".msgs"
-	ast.Inspect(function.Body, func(node ast.Node) bool {
-		for _, statement := range statementsOf(node) {
-			text := f.source(statement)
-			if strings.HasPrefix(text, queue+" = append("+queue+",") {
-				f.insert(statement.End(), fmt.Sprintf("; %s.raftkitPeer.OnQueued(len(%s))",
-					raft, queue))
-			}
+	forEachStatement(function.Body, func(statement ast.Stmt) {
+		text := f.source(statement)
+		if strings.HasPrefix(text, queue+" = append("+queue+",") {
+			f.insert(statement.End(), fmt.Sprintf("; %s.raftkitPeer.OnQueued(len(%s))",
+				raft, queue))
 		}
-		return true
 	})
 }
 
@@ -245,13 +242,6 @@ func (r *Raft) raftkitEnter() {
 	p.Enter()
 }
 `
-
-func receiverNames(function *ast.FuncDecl) []*ast.Ident {
-	if function.Recv == nil {
-		return nil
-	}
-	return function.Recv.List[0].Names
-}
 
 // disableLogging forces TinyKV's log level to fatal. Some solutions log every message, which
 // dominates the run time.

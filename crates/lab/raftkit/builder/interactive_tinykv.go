@@ -1,9 +1,6 @@
 package main
 
-import (
-	"go/ast"
-	"strings"
-)
+import "strings"
 
 // tinykvModule returns the module path of the student's TinyKV.
 func (h *hooks) tinykvModule() string {
@@ -23,17 +20,13 @@ func (f *sourceFile) hookTesterTakeover() {
 		begin := function.Body.Lbrace + 1
 		switch receiverType(function) + "." + function.Name.Name {
 		case "Cluster.Start":
-			f.insertAtMethodStart(function, " raftkit.ClusterStarting(RECEIVER); ")
+			if cluster := receiverName(function); cluster != "" {
+				f.insert(begin, " raftkit.ClusterStarting("+cluster+"); ")
+			}
 		case "Cluster.StopServer", "Cluster.Shutdown", "Cluster.AddFilter", "Cluster.ClearFilters":
 			f.insert(begin, " raftkit.BlockIfTakenOver(); defer raftkit.BlockIfTakenOver(); ")
 		case ".SleepMS", "NodeSimulator.CallCommandOnStore":
 			f.insert(begin, " defer raftkit.BlockIfTakenOver(); ")
 		}
-	}
-}
-
-func (f *sourceFile) insertAtMethodStart(function *ast.FuncDecl, text string) {
-	if names := receiverNames(function); len(names) > 0 {
-		f.insert(function.Body.Lbrace+1, strings.Replace(text, "RECEIVER", names[0].Name, 1))
 	}
 }

@@ -82,25 +82,20 @@ func (h *hooks) hookLocks(f *sourceFile, locks lockFunctions) {
 		if f.isTest() || locks.has(function.Name.Name) {
 			continue
 		}
-		ast.Inspect(function.Body, func(node ast.Node) bool {
-			for _, statement := range statementsOf(node) {
-				if locks[calledMethod(statement)] {
-					line := fmt.Sprintf("%s:%d", h.displayName(f.path), f.line(statement.Pos()))
-					call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
-					f.insert(statement.End(), call)
-				}
+		forEachStatement(function.Body, func(statement ast.Stmt) {
+			if locks[calledMethod(statement)] {
+				line := fmt.Sprintf("%s:%d", h.displayName(f.path), f.line(statement.Pos()))
+				call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
+				f.insert(statement.End(), call)
 			}
-			return true
 		})
 	}
 }
 
 // calledMethod returns the name of the method that a statement calls, or "".
 func calledMethod(statement ast.Stmt) string {
-	if expression, ok := statement.(*ast.ExprStmt); ok {
-		if call, ok := expression.X.(*ast.CallExpr); ok {
-			return methodName(call)
-		}
+	if call := callIn(statement); call != nil {
+		return methodName(call)
 	}
 	return ""
 }

@@ -21,18 +21,14 @@ type makeOnlyCode struct {
 func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
 	only := &makeOnlyCode{isCall: map[token.Pos]bool{}}
 	uses := map[string][]token.Pos{}
-	var all []*ast.FuncDecl
 	for _, file := range syntax {
-		all = append(all, functionsOf(file)...)
 		ast.Inspect(file, func(node ast.Node) bool {
 			switch node := node.(type) {
 			case *ast.GoStmt, *ast.FuncLit:
 				only.deferred = append(only.deferred, span{node.Pos(), node.End()})
 			case *ast.CallExpr:
 				only.isCall[node.Fun.Pos()] = true
-				if method, ok := node.Fun.(*ast.SelectorExpr); ok {
-					only.isCall[method.Sel.Pos()] = true
-				}
+				only.isCall[lastName(node.Fun).Pos()] = true
 			case *ast.Ident:
 				uses[node.Name] = append(uses[node.Name], node.Pos())
 			}
@@ -42,7 +38,7 @@ func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
 	isAdded := map[*ast.FuncDecl]bool{}
 	for hasMore := true; hasMore; {
 		hasMore = false
-		for _, function := range all {
+		for _, function := range functionsOf(syntax...) {
 			isMake := function.Recv == nil && function.Name.Name == "Make"
 			if !isAdded[function] && (isMake ||
 				only.isOnlyCalledFromMake(function, uses[function.Name.Name])) {

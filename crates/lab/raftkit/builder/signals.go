@@ -181,15 +181,11 @@ func parseConstantStore(statement ast.Stmt) (target ast.Expr, value string) {
 			target, stored = statement.Lhs[0], statement.Rhs[0]
 		}
 	case *ast.ExprStmt:
-		call, ok := statement.X.(*ast.CallExpr)
-		if !ok || len(call.Args) == 0 {
+		call := callIn(statement)
+		if call == nil || len(call.Args) == 0 || !strings.HasPrefix(methodName(call), "Store") {
 			return nil, ""
 		}
-		method, ok := call.Fun.(*ast.SelectorExpr)
-		if !ok || !strings.HasPrefix(method.Sel.Name, "Store") {
-			return nil, ""
-		}
-		target, stored = method.X, call.Args[len(call.Args)-1]
+		target, stored = call.Fun.(*ast.SelectorExpr).X, call.Args[len(call.Args)-1]
 		if address, ok := call.Args[0].(*ast.UnaryExpr); ok {
 			target = address.X
 		}
@@ -219,7 +215,7 @@ func (h *assignmentHooks) timerSignalField(statement ast.Stmt) ast.Expr {
 	case *ast.SendStmt:
 		channels = append(channels, statement.Chan)
 	case *ast.ExprStmt:
-		if call, ok := statement.X.(*ast.CallExpr); ok && s.senders[h.callee(call)] {
+		if call := callIn(statement); call != nil && s.senders[h.types.Uses[lastName(call.Fun)]] {
 			channels = call.Args
 		}
 	case *ast.GoStmt:
@@ -235,15 +231,6 @@ func (h *assignmentHooks) timerSignalField(statement ast.Stmt) ast.Expr {
 		}
 	}
 	return nil
-}
-
-// callee returns the student's function or method that a call refers to, or nil.
-func (h *assignmentHooks) callee(call *ast.CallExpr) types.Object {
-	name, _ := call.Fun.(*ast.Ident)
-	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
-		name = method.Sel
-	}
-	return h.types.Uses[name]
 }
 
 // hookTimerSignal inserts a hook call if a statement resets the election timer. format must contain

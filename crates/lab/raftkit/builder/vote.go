@@ -21,30 +21,28 @@ var (
 func (h *assignmentHooks) findVoteField(syntax []*ast.File) string {
 	var candidateFields []types.Object
 	selfFields := map[types.Object]bool{}
-	for _, file := range syntax {
-		for _, function := range functionsOf(file) {
-			ast.Inspect(function, func(node ast.Node) bool {
-				set, ok := node.(*ast.AssignStmt)
-				if !ok || set.Tok != token.ASSIGN || len(set.Lhs) != len(set.Rhs) {
-					return true
-				}
-				for i, target := range set.Lhs {
-					to, isField := target.(*ast.SelectorExpr)
-					from, isPart := set.Rhs[i].(*ast.SelectorExpr)
-					if !isField || !isPart || !senderFieldName.MatchString(from.Sel.Name) {
-						continue
-					}
-					switch field := h.serverField(to.Sel); {
-					case field == nil:
-					case h.serverField(from.Sel) != nil:
-						selfFields[field] = true
-					case voteFuncName.MatchString(function.Name.Name):
-						candidateFields = append(candidateFields, field)
-					}
-				}
+	for _, function := range functionsOf(syntax...) {
+		ast.Inspect(function, func(node ast.Node) bool {
+			set, ok := node.(*ast.AssignStmt)
+			if !ok || set.Tok != token.ASSIGN || len(set.Lhs) != len(set.Rhs) {
 				return true
-			})
-		}
+			}
+			for i, target := range set.Lhs {
+				to, isField := target.(*ast.SelectorExpr)
+				from, isPart := set.Rhs[i].(*ast.SelectorExpr)
+				if !isField || !isPart || !senderFieldName.MatchString(from.Sel.Name) {
+					continue
+				}
+				switch field := h.serverField(to.Sel); {
+				case field == nil:
+				case h.serverField(from.Sel) != nil:
+					selfFields[field] = true
+				case voteFuncName.MatchString(function.Name.Name):
+					candidateFields = append(candidateFields, field)
+				}
+			}
+			return true
+		})
 	}
 	for _, field := range candidateFields {
 		if selfFields[field] {
