@@ -66,14 +66,11 @@ func findTestDir(arg string) (string, error) {
 // parseDir parses a directory's non-test files. It ignores errors, which the compiler will
 // report.
 func parseDir(dir string) []*ast.File {
-	entries, _ := os.ReadDir(dir)
 	var files []*ast.File
-	for _, entry := range entries {
-		name := entry.Name()
-		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+	for _, path := range goFilesIn(dir) {
+		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
-		path := filepath.Join(dir, name)
 		if file, _ := parser.ParseFile(token.NewFileSet(), path, nil, 0); file != nil {
 			files = append(files, file)
 		}

@@ -97,14 +97,8 @@ func init() {
 // findMainPrograms lists the Go files in every directory named main in dir or one of its ancestors.
 func findMainPrograms(dir string) []string {
 	var all []string
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		programs := filepath.Join(dir, "main")
-		entries, _ := os.ReadDir(programs)
-		for _, entry := range entries {
-			if strings.HasSuffix(entry.Name(), ".go") {
-				all = append(all, filepath.Join(programs, entry.Name()))
-			}
-		}
+	for _, parent := range ancestors(dir) {
+		all = append(all, goFilesIn(filepath.Join(parent, "main"))...)
 	}
 	return all
 }

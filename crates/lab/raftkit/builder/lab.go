@@ -97,15 +97,12 @@ func (l *lab) kitDir() string { return filepath.Join(l.temp, "src", "raftkit") }
 
 // findModuleRoot returns the nearest enclosing directory with a go.mod, or "".
 func findModuleRoot(dir string) string {
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir
+	for _, root := range ancestors(dir) {
+		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
+			return root
 		}
-		if dir == filepath.Dir(dir) {
-			return ""
-		}
-		dir = filepath.Dir(dir)
 	}
+	return ""
 }
 
 // kitGoMod is the kit's go.mod. It must not require a newer Go than the student's go.mod.
@@ -121,10 +118,8 @@ func (l *lab) useModule(module string) error {
 		return err
 	}
 	original := filepath.Join(module, "go.mod")
-	for _, flag := range strings.Fields(l.flags) {
-		if name := strings.TrimLeft(flag, "-"); strings.HasPrefix(name, "modfile=") {
-			original = strings.TrimPrefix(name, "modfile=")
-		}
+	for _, path := range goFlagValues(l.flags, "modfile") {
+		original = path
 	}
 	text, err := os.ReadFile(original)
 	if err != nil {
@@ -168,12 +163,7 @@ func (l *lab) useGOPATH() error {
 }
 
 func hasRelativeImports(dir string) bool {
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		if !strings.HasSuffix(entry.Name(), ".go") {
-			continue
-		}
-		path := filepath.Join(dir, entry.Name())
+	for _, path := range goFilesIn(dir) {
 		file, _ := parser.ParseFile(token.NewFileSet(), path, nil, parser.ImportsOnly)
 		if file == nil {
 			continue

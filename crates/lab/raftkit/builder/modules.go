@@ -44,7 +44,8 @@ func (l *lab) applyNextWorkaround(module string) bool {
 		return false
 	case !l.usesPortableTags:
 		l.usesPortableTags = true
-		l.arguments = append(l.arguments, "-tags="+portableTags+extractBuildTags(l.flags))
+		tags := append([]string{portableTags}, goFlagValues(l.flags, "tags")...)
+		l.arguments = append(l.arguments, "-tags="+strings.Join(tags, ","))
 	case l.modfile != "" && !l.isUpgraded[module]:
 		l.isUpgraded[module] = true
 		command := exec.Command(l.command, "get", "-modfile="+l.modfile, module+"@latest")
@@ -56,14 +57,4 @@ func (l *lab) applyNextWorkaround(module string) bool {
 		return false
 	}
 	return l.listPackages() == nil
-}
-
-// extractBuildTags returns the student's own build tags, each preceded by a comma.
-func extractBuildTags(flags string) (tags string) {
-	for _, flag := range strings.Fields(flags) {
-		if name := strings.TrimLeft(flag, "-"); strings.HasPrefix(name, "tags=") {
-			tags += "," + strings.TrimPrefix(name, "tags=")
-		}
-	}
-	return tags
 }

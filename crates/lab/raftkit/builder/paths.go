@@ -58,5 +58,24 @@ func displayPath(dir string) string {
 	return "." + string(filepath.Separator) + relative
 }
 
+// ancestors returns dir and the directories that contain it, innermost first.
+func ancestors(dir string) []string {
+	if parent := filepath.Dir(dir); parent != dir {
+		return append([]string{dir}, ancestors(parent)...)
+	}
+	return []string{dir}
+}
+
+// goFilesIn returns the paths of a directory's Go files. An unreadable directory has none.
+func goFilesIn(dir string) (paths []string) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if strings.HasSuffix(entry.Name(), ".go") {
+			paths = append(paths, filepath.Join(dir, entry.Name()))
+		}
+	}
+	return paths
+}
+
 // normalizeNewlines converts CRLF line endings to LF.
 func normalizeNewlines(text string) string { return strings.Replace(text, "\r\n", "\n", -1) }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"go/ast"
 	"go/token"
@@ -96,9 +97,6 @@ func encodeCustomSection(name string, content []byte) []byte {
 
 // encodeLEB128 encodes n as unsigned LEB128.
 func encodeLEB128(n int) []byte {
-	var all []byte
-	for ; n >= 0x80; n >>= 7 {
-		all = append(all, byte(n)|0x80)
-	}
-	return append(all, byte(n))
+	buffer := make([]byte, binary.MaxVarintLen64)
+	return buffer[:binary.PutUvarint(buffer, uint64(n))]
 }

@@ -27,15 +27,12 @@ func findTinyKVRoot(path string) string {
 	if dir, err = filepath.EvalSymlinks(dir); err != nil {
 		return ""
 	}
-	for {
-		if hasSubdir(dir, raftTestPackage) && hasSubdir(dir, storeTestPackage) {
-			return dir
+	for _, root := range ancestors(dir) {
+		if hasSubdir(root, raftTestPackage) && hasSubdir(root, storeTestPackage) {
+			return root
 		}
-		if dir == filepath.Dir(dir) {
-			return ""
-		}
-		dir = filepath.Dir(dir)
 	}
+	return ""
 }
 
 func hasSubdir(parent, path string) bool {

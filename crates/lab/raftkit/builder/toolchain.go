@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 )
 
@@ -69,14 +68,8 @@ func minorVersion(version string) int {
 	if at < 0 {
 		return 1 << 30
 	}
-	digits := version[at+len("go1."):]
-	for i, c := range digits {
-		if c < '0' || c > '9' {
-			digits = digits[:i]
-			break
-		}
-	}
-	minor, _ := strconv.Atoi(digits)
+	minor := 0
+	_, _ = fmt.Sscanf(version[at:], "go1.%d", &minor)
 	return minor
 }
 
@@ -91,4 +84,14 @@ func supportedGoFlags(flags string) string {
 		}
 	}
 	return strings.Join(kept, " ")
+}
+
+// goFlagValues returns the value of each occurrence of the named flag in GOFLAGS.
+func goFlagValues(flags, name string) (values []string) {
+	for _, flag := range strings.Fields(flags) {
+		if flag = strings.TrimLeft(flag, "-"); strings.HasPrefix(flag, name+"=") {
+			values = append(values, flag[len(name)+1:])
+		}
+	}
+	return values
 }
