@@ -1,9 +1,9 @@
-//! Interactive control of the user's servers. Translates UI actions into [`Order`]s.
+//! Interactive control of the user's servers.
 
-use lab::{Begin, Live, Machine, MessageOrder, Order, Program, Stopped};
+use lab::{Begin, Live, Machine, Program, Stopped};
 use types::{
-    action::{Action, ActionOutcome, MessageAction, Misuse, OperationId},
-    event::{EventId, OutputId},
+    action::{Action, ActionOutcome, Misuse, OperationId},
+    event::EventId,
     raft::{LogIndex, Term},
     time::VirtualTime,
     verdict::{Moment, Violation},
@@ -123,13 +123,11 @@ impl Session {
             *run = TraceRun::default();
             self.run_until(run, now);
         }
-        let order = action_to_order(run, action)?;
-        let is_command = matches!(action, Action::Submit { .. });
-        self.live.submit_order(order)?;
+        self.live.submit(action, run.rpc_id_of(action))?;
         self.live.ignore_violation();
         self.run_until(run, self.now().plus(SETTLE_US));
         self.wait_for_stores(run, |run| run.is_store_change_pending(action));
-        if !is_command {
+        if !matches!(action, Action::Submit { .. }) {
             return Ok(ActionOutcome::Done);
         }
         self.commands += 1;
@@ -161,35 +159,12 @@ pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Vi
     })
 }
 
-/// Translates a UI action into an [`Order`], the command format of the user's servers.
-pub(crate) fn action_to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
-    Ok(match action {
-        Action::Message {
-            id,
-            duplicate: false,
-            action,
-        } => Order::Message {
-            request: run
-                .rpc_id_of(*id)
-                .ok_or(Misuse::NoSuchMessage { id: *id })?,
-            order: match action {
-                MessageAction::Hold => MessageOrder::Hold,
-                MessageAction::Release => MessageOrder::Release,
-                MessageAction::Drop => MessageOrder::Drop,
-                MessageAction::Delay { ms } => {
-                    let us = u32::try_from(ms.saturating_mul(1_000));
-                    MessageOrder::Delay(us.unwrap_or(u32::MAX))
-                }
-                MessageAction::Double => return Err(Misuse::OwnServers),
-            },
-        },
-        _ => Order::from_action(action, run.is_tinykv())?,
-    })
-}
-
 impl TraceRun {
-    /// Returns the RPC ID of the message `id`, or `None` if it is not in flight.
-    fn rpc_id_of(&self, id: OutputId) -> Option<u64> {
+    /// Returns the RPC ID of the message that `action` refers to, if that message is in flight.
+    fn rpc_id_of(&self, action: &Action) -> Option<u64> {
+        let Action::Message { id, .. } = action else {
+            return None;
+        };
         let place = usize::try_from(id.event.seq).ok()?;
         let record = &self.records[self.record_sent_at(place)?];
         let request = self.request_of(record).filter(|_| record.end.is_none());

@@ -1,7 +1,7 @@
 //! Handles the page's playback requests for a trace, using the same protocol as the simulated
 //! cluster.
 
-use lab::{Begin, Plan, Schedule};
+use lab::{Begin, Plan, Schedule, encode_order};
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
     watched::MAX_PLAYBACK_STEP_US,
@@ -129,7 +129,7 @@ impl Player {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
         // Validate the action first, because taking over requires a slow rerun of the test. Message
         // IDs can be checked only after that rerun.
-        match live::action_to_order(run, action) {
+        match encode_order(action, run.is_tinykv(), 0, None) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
         }

@@ -2,11 +2,11 @@
 //! commands.
 //!
 //! A run is determined by its starting point and the user's timestamped control commands
-//! ([`Order`]), so rewinding is implemented by replaying from the start.
+//! (orders), so rewinding is implemented by replaying from the start.
 
 use log_check::trace::{TraceChecker, TraceViolation};
 use trace::{Line, OperationStep};
-use types::action::Misuse;
+use types::action::{Action, Misuse};
 use wasi_host::{End, Settings};
 
 use crate::generated::Driver;
@@ -17,7 +17,7 @@ use crate::{Plan, Program, Schedule};
 mod order;
 
 pub(crate) use self::order::too_long;
-pub use self::order::{MAX_COMMAND_LEN, MessageOrder, Order};
+pub use self::order::{MAX_COMMAND_LEN, encode_order};
 
 /// User commands execute at multiples of this interval, in microseconds, so that a run does not
 /// depend on how often it is polled.
@@ -36,7 +36,7 @@ pub trait Machine: std::fmt::Debug {
     /// it is still running.
     fn step(&mut self, us: u32) -> Option<End>;
 
-    /// Sends encoded control commands ([`Order`]) to raftkit's runtime inside the program. Returns
+    /// Sends encoded control commands (orders) to raftkit's runtime inside the program. Returns
     /// how the program ended, if it did.
     fn send_orders(&mut self, lines: &str) -> Option<End>;
 
@@ -109,8 +109,8 @@ pub struct Live<M: ?Sized> {
     machine: Box<M>,
     program: Program,
     begin: Begin,
-    /// The user's control commands with their times in microseconds, in chronological order.
-    orders: Vec<(u64, Order)>,
+    /// The user's encoded control commands with their times in microseconds, oldest first.
+    orders: Vec<(u64, String)>,
     /// Number of control commands executed so far.
     executed: usize,
     run: Run,
@@ -222,16 +222,19 @@ impl<M: Machine + ?Sized> Live<M> {
         }
     }
 
-    /// Submits a control command, which takes effect when the run continues.
+    /// Submits an action, which takes effect when the run continues. See [`encode_order`] for
+    /// `rpc`.
     ///
     /// # Errors
     ///
-    /// Fails if the test still controls the servers, the run has ended, or the command is invalid.
-    pub fn submit_order(&mut self, order: Order) -> Result<(), Misuse> {
+    /// Fails if the test still controls the servers, the run has ended, or the action is invalid.
+    pub fn submit(&mut self, action: &Action, rpc: Option<u64>) -> Result<(), Misuse> {
+        let is_tinykv = self.program.is_tinykv();
+        let order = encode_order(action, is_tinykv, self.run.is_up.len(), rpc)?;
         if !self.run.is_taken_over || self.run.stopped == Some(Stopped::Ended) {
             return Err(Misuse::RunEnded);
         }
-        order.validate(&self.run.is_up)?;
+        order::check_servers(action, is_tinykv, &self.run.is_up)?;
         self.orders.push((self.now_us(), order));
         self.execute_due_orders();
         Ok(())
@@ -282,10 +285,9 @@ impl<M: Machine + ?Sized> Live<M> {
     fn execute_due_orders(&mut self) {
         let now = self.now_us();
         while self.run.is_taken_over
-            && let Some((at, order)) = self.orders.get(self.executed)
-            && *at <= now
+            && let Some((at, lines)) = self.orders.get(self.executed).cloned()
+            && at <= now
         {
-            let lines = order.encode(self.run.is_up.len());
             self.executed += 1;
             self.send_lines(&lines);
         }

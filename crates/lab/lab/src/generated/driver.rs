@@ -13,7 +13,7 @@ use wasi_host::Settings;
 
 use super::plan::{BASE_LATENCY_MS, DROPPED_KIND, KEYS, LEADER, LOST_SERVER, SNAPSHOT_INTERVAL};
 use super::{Part, Plan, Story};
-use crate::{Machine, Order, SLICE_US, schedule::generated_settings};
+use crate::{Machine, SLICE_US, encode_order, schedule::generated_settings};
 
 /// The time between the last step and the end of all faults. It exceeds an election timeout.
 const REST_US: u64 = 1_500_000;
@@ -255,7 +255,7 @@ impl Driver {
         }
         let is_tinykv = self.story.plan.part.is_tinykv();
         let ids = self.story.plan.servers as usize + usize::from(is_tinykv);
-        Some(Order::from_action(action, is_tinykv).ok()?.encode(ids))
+        encode_order(action, is_tinykv, ids, None).ok()
     }
 
     /// Ends all faults, and asks the kit to check that the cluster recovers.

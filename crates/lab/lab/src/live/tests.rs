@@ -74,6 +74,21 @@ fn start_servers(machine: FakeMachine) -> Live<FakeMachine> {
     Live::new(Box::new(machine), Program::default(), SERVERS)
 }
 
+pub(super) fn crash(server: u64) -> Action {
+    let store = StoreId::new(server);
+    Action::Crash { store }
+}
+
+pub(super) fn start(server: u64) -> Action {
+    let store = StoreId::new(server);
+    Action::Start { store }
+}
+
+pub(super) fn set_latency(value: u64) -> Action {
+    let name = "latency_ms_max".to_owned();
+    Action::Set { name, value }
+}
+
 /// Runs until `us` and returns the new output.
 fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
     while live.now_us() < us && live.step() {}
@@ -84,24 +99,24 @@ fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
 fn rewind_replays_earlier_commands_and_discards_later_ones() {
     let mut live = start_servers(FakeMachine::default());
     let mut before = run_until(&mut live, 5_000);
-    assert_eq!(live.submit_order(Order::Crash(0)), Ok(()));
+    assert_eq!(live.submit(&crash(0), None), Ok(()));
     before += &run_until(&mut live, 8_000);
     let store = StoreId::new(0);
     assert_eq!(
-        live.submit_order(Order::Crash(0)),
+        live.submit(&crash(0), None),
         Err(Misuse::NotRunning { store })
     );
-    assert_eq!(live.submit_order(Order::Start(0)), Ok(()));
+    assert_eq!(live.submit(&start(0), None), Ok(()));
     before += &run_until(&mut live, 12_000);
     live.rewind(12_000);
     assert_eq!(run_until(&mut live, 12_000), before);
     live.rewind(6_500);
     let earlier = run_until(&mut live, 6_500);
     assert!(before.starts_with(&earlier) && earlier.contains("crash 0"));
-    assert_eq!(live.submit_order(Order::Delay(9)), Ok(()));
+    assert_eq!(live.submit(&set_latency(9), None), Ok(()));
     let other = run_until(&mut live, 12_000);
     assert!(
-        other.contains("delay 9") && !other.contains("restart"),
+        other.contains("delay 9000") && !other.contains("restart"),
         "{other}"
     );
 }
@@ -121,7 +136,7 @@ fn live_run_matches_search_run_until_takeover() {
     let mut live = Live::new(Box::<FakeMachine>::default(), program, begin);
     let begin = run_until(&mut live, 200_000);
     assert!(begin.contains("TestPersist3C"));
-    assert_eq!(live.submit_order(Order::Crash(0)), Err(Misuse::RunEnded));
+    assert_eq!(live.submit(&crash(0), None), Err(Misuse::RunEnded));
     let lines = run_until(&mut live, 253_000);
     let moment = lines.find("\"us\":250007,\"order\":\"take-over\"");
     assert!(live.is_taken_over() && moment.is_some(), "{lines}");
@@ -153,9 +168,9 @@ fn first_violation_stops_run() {
 fn exited_program_rejects_commands() {
     let mut live = start_servers(FakeMachine::default());
     run_until(&mut live, 2_000);
-    assert_eq!(live.submit_order(Order::Crash(2)), Ok(()));
+    assert_eq!(live.submit(&crash(2), None), Ok(()));
     assert_eq!(live.stop_reason(), Some(&Stopped::Ended));
-    assert_eq!(live.submit_order(Order::Crash(1)), Err(Misuse::RunEnded));
+    assert_eq!(live.submit(&crash(1), None), Err(Misuse::RunEnded));
 }
 
 #[test]
@@ -180,7 +195,7 @@ fn stale_read_stops_run() {
     assert_eq!(live.stop_reason(), None);
     let store = StoreId::new(4);
     assert_eq!(
-        live.submit_order(Order::Start(4)),
+        live.submit(&start(4), None),
         Err(Misuse::AlreadyRunning { store })
     );
     run_until(&mut live, 9_000);
