@@ -55,7 +55,7 @@ impl<M: Machine, F: FnMut(u64)> Executor<'_, M, F> {
     ) -> RunResult {
         let mut observer = Observer::new(self.program, schedule, lines);
         self.machine.start(&match &driver {
-            Some(driver) => driver.settings(false),
+            Some(driver) => driver.settings(),
             None => schedule.settings(self.program),
         });
         loop {

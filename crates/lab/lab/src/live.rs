@@ -11,7 +11,7 @@ use wasi_host::{End, Settings};
 
 use crate::generated::Driver;
 use crate::run::SLICE_US;
-use crate::schedule::settings_without_test;
+use crate::schedule::{settings_for_takeover, settings_without_test};
 use crate::{Plan, Program, Schedule};
 
 mod order;
@@ -177,10 +177,10 @@ impl<M: Machine + ?Sized> Live<M> {
                 servers,
                 delay_us,
             } => settings_without_test(seed, servers, delay_us),
-            Begin::Test { schedule, plan, .. } => match plan {
-                Some(plan) => driver.insert(Driver::new(plan)).settings(true),
-                None => schedule.live_settings(&self.program),
-            },
+            Begin::Test { schedule, plan, .. } => settings_for_takeover(match plan {
+                Some(plan) => driver.insert(Driver::new(plan)).settings(),
+                None => schedule.settings(&self.program),
+            }),
         };
         self.machine.start(&settings);
         self.executed = 0;

@@ -114,86 +114,61 @@ impl Schedule {
                 false => &DELAY_PROFILES,
             };
             let index = (self.number / 2).wrapping_sub(1) as usize % all.len();
-            let DelayProfile {
-                delay_us,
-                pause_us,
-                late_us,
-            } = all[index];
-            let mut set = |name: &str, value: u32| {
-                environment.push((name.to_owned(), value.to_string()));
-            };
-            set("RAFTKIT_DELAY", delay_us);
-            set("RAFTKIT_PAUSE", pause_us);
-            set("RAFTKIT_LATE", late_us);
-            set("RAFTKIT_SHUFFLE", YIELD_PERCENT);
+            let profile = &all[index];
+            environment.extend([
+                ("RAFTKIT_DELAY", profile.delay_us),
+                ("RAFTKIT_PAUSE", profile.pause_us),
+                ("RAFTKIT_LATE", profile.late_us),
+                ("RAFTKIT_SHUFFLE", YIELD_PERCENT),
+            ]);
         }
         if program.is_tinykv() && self.has_fast_writes() {
-            environment.push(("RAFTKIT_WRITE".to_owned(), FAST_WRITE_US.to_string()));
+            environment.push(("RAFTKIT_WRITE", FAST_WRITE_US));
         }
         let test = program.tests.get(usize::from(self.test));
         let name = test.map_or("", String::as_str);
-        build_settings(self.number, name, timeout_secs, environment)
+        build_settings(self.number, name, timeout_secs, &environment)
     }
+}
 
-    /// Settings for taking over this run interactively. The run is identical until the takeover.
-    pub(crate) fn live_settings(self, program: &Program) -> Settings {
-        let settings = self.settings(program);
-        let mut arguments = settings.arguments;
-        arguments.pop();
-        arguments.push(timeout_flag(LIVE_TIMEOUT_SECS));
-        Settings {
-            arguments,
-            time_limit_ns: u64::MAX,
-            ..settings
-        }
-    }
+/// Adapts the settings of a run for taking it over. The run is identical until the takeover.
+pub(crate) fn settings_for_takeover(mut settings: Settings) -> Settings {
+    settings.arguments.pop();
+    settings.arguments.push(timeout_flag(LIVE_TIMEOUT_SECS));
+    settings.time_limit_ns = u64::MAX;
+    settings
 }
 
 /// Settings for running servers without a test.
 pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> Settings {
-    let environment = vec![
-        ("RAFTKIT_SERVERS".to_owned(), servers.to_string()),
-        ("RAFTKIT_DELAY".to_owned(), delay_us.to_string()),
-    ];
+    let environment = [("RAFTKIT_SERVERS", servers), ("RAFTKIT_DELAY", delay_us)];
     Settings {
         time_limit_ns: u64::MAX,
         // A timeout of 0 disables Go's test timeout.
-        ..build_settings(seed, LIVE_TEST_NAME, 0, environment)
+        ..build_settings(seed, LIVE_TEST_NAME, 0, &environment)
     }
 }
 
-/// Settings for a generated run, or for taking over such a run if `is_live`.
-pub(crate) fn generated_settings(
-    seed: u32,
-    servers: u32,
-    delay_us: u64,
-    is_live: bool,
-) -> Settings {
+/// Settings for a generated run.
+pub(crate) fn generated_settings(seed: u32, servers: u32, delay_us: u32) -> Settings {
     let environment = [
         ("RAFTKIT_GENERATED", 1),
-        ("RAFTKIT_SERVERS", servers.into()),
+        ("RAFTKIT_SERVERS", servers),
         ("RAFTKIT_DELAY", delay_us),
-        ("RAFTKIT_SHUFFLE", YIELD_PERCENT.into()),
+        ("RAFTKIT_SHUFFLE", YIELD_PERCENT),
     ];
-    let environment = environment.map(|(name, value)| (name.to_owned(), value.to_string()));
-    let (timeout_secs, time_limit_ns) = match is_live {
-        true => (LIVE_TIMEOUT_SECS, u64::MAX),
-        false => (DELAYED_TEST_TIMEOUT_SECS, MAX_RUN_TIME_NS),
-    };
-    Settings {
-        time_limit_ns,
-        ..build_settings(seed, LIVE_TEST_NAME, timeout_secs, environment.into())
-    }
+    build_settings(
+        seed,
+        LIVE_TEST_NAME,
+        DELAYED_TEST_TIMEOUT_SECS,
+        &environment,
+    )
 }
 
-fn build_settings(
-    seed: u32,
-    test: &str,
-    timeout_secs: u32,
-    disturbances: Vec<(String, String)>,
-) -> Settings {
+fn build_settings(seed: u32, test: &str, timeout_secs: u32, variables: &[(&str, u32)]) -> Settings {
+    let variable = |(name, value): &(&str, u32)| ((*name).to_owned(), value.to_string());
     let mut environment = vec![("PWD".to_owned(), "/src/raft".to_owned())];
-    environment.extend(disturbances);
+    environment.extend(variables.iter().map(variable));
     Settings {
         seed: seed.into(),
         arguments: vec![

@@ -73,10 +73,10 @@ impl Driver {
         }
     }
 
-    /// The sandbox settings. With `is_live`, the run has no time limit but is otherwise identical.
-    pub(crate) fn settings(&self, is_live: bool) -> Settings {
+    /// The sandbox settings.
+    pub(crate) fn settings(&self) -> Settings {
         let Plan { seed, servers, .. } = self.story.plan;
-        generated_settings(seed, servers, BASE_LATENCY_MS * US_PER_MS, is_live)
+        generated_settings(seed, servers, (BASE_LATENCY_MS * US_PER_MS) as u32)
     }
 
     /// Returns the story, and the number of steps that suffice to repeat the run. That includes the
