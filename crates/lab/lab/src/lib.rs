@@ -40,7 +40,7 @@ pub use self::generated::{GENERATED_TEST_PREFIX, Plan, Story};
 pub use self::go_output::{Crash, Waiting};
 pub use self::kit::{KitLink, KitProgram, KitStatus, kit_for_page};
 pub use self::length::Length;
-pub use self::live::{Begin, Live, MAX_COMMAND_LEN, Machine, Stopped, encode_order};
+pub use self::live::{Begin, Live, MAX_COMMAND_LEN, Stopped, encode_order};
 pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
 #[cfg(target_arch = "wasm32")]
@@ -55,3 +55,4 @@ pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChan
 pub use self::topic::Topic;
 pub use self::verdict::Verdict;
 pub use trace::Outcome;
+pub use wasi_host::Machine;

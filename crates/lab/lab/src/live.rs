@@ -7,7 +7,7 @@
 use log_check::trace::{TraceChecker, TraceViolation};
 use trace::{Line, OperationStep};
 use types::action::{Action, Misuse};
-use wasi_host::{End, Settings};
+use wasi_host::Machine;
 
 use crate::generated::Driver;
 use crate::run::SLICE_US;
@@ -26,49 +26,6 @@ const ORDER_INTERVAL_US: u64 = 1_000;
 const MAX_SERVERS: u32 = 16;
 /// Maximum trace size in bytes, about half an hour of virtual time.
 const MAX_TRACE_BYTES: usize = 64 << 20;
-
-/// Executes the program. Implemented by `wasi_host::Program` and by test doubles.
-pub trait Machine: std::fmt::Debug {
-    /// Starts a new run, discarding the previous one.
-    fn start(&mut self, settings: &Settings);
-
-    /// Runs the program for at least `us` virtual microseconds. Returns how it ended, or `None` if
-    /// it is still running.
-    fn step(&mut self, us: u32) -> Option<End>;
-
-    /// Sends encoded control commands (orders) to raftkit's runtime inside the program. Returns
-    /// how the program ended, if it did.
-    fn send_orders(&mut self, lines: &str) -> Option<End>;
-
-    /// Virtual time since the start, in microseconds.
-    fn now_us(&self) -> u64;
-
-    /// Returns the output lines that the program has written since the last call.
-    fn take_output(&mut self) -> Vec<u8>;
-}
-
-#[cfg(target_arch = "wasm32")]
-impl Machine for wasi_host::Program {
-    fn start(&mut self, settings: &Settings) {
-        self.start(settings);
-    }
-
-    fn step(&mut self, us: u32) -> Option<End> {
-        self.step(us)
-    }
-
-    fn send_orders(&mut self, lines: &str) -> Option<End> {
-        self.send_commands(lines)
-    }
-
-    fn now_us(&self) -> u64 {
-        self.now_ns() / 1_000
-    }
-
-    fn take_output(&mut self) -> Vec<u8> {
-        self.take_output()
-    }
-}
 
 /// The starting point of an interactive session.
 #[derive(Debug, Clone, PartialEq, Eq)]

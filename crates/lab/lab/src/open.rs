@@ -15,7 +15,7 @@ use crate::{Program, Refusal, SECTION_NAME};
 pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
     let executor = wasi_host::Program::new(module.clone()).map_err(|error| match error {
         ImportError::NoKit => Refusal::NoKit,
-        ImportError::Forbidden { module, name } => Refusal::Forbidden(format!("{module}.{name}")),
+        ImportError::Forbidden(function) => Refusal::Forbidden(function),
     })?;
     let section = Module::custom_sections(module, SECTION_NAME).get(0);
     let section = section

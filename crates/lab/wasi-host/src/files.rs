@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-/// A file system error. The discriminants are WASI `errno` values.
+/// The error of a host call. The discriminants are WASI `errno` values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u32)]
 pub enum FileError {
@@ -29,8 +29,8 @@ pub enum FileError {
 
 type Result<T> = std::result::Result<T, FileError>;
 
-/// File descriptor of the preopened root directory.
-const ROOT_FD: u32 = 3;
+/// File descriptor of `/`, the only preopened directory.
+pub(crate) const ROOT_FD: u32 = 3;
 /// Directories that exist initially. The labs' testers expect to find their source directory.
 const INITIAL_DIRS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
 /// Capacity of the file system in bytes, including directory entries.

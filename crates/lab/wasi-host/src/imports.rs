@@ -59,48 +59,32 @@ const WASI_FUNCTIONS: [&str; 46] = [
     "sock_shutdown",
 ];
 
-/// A function that a module imports.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Import {
-    /// The import module, such as [`WASI`].
-    pub module: String,
-    /// The function name within that module.
-    pub name: String,
-}
-
 /// The reason why a module is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ImportError {
-    /// The module imports a function that is not allowed.
-    #[error("the program imports `{module}.{name}`, which is not allowed")]
-    Forbidden {
-        /// The import module.
-        module: String,
-        /// The function name.
-        name: String,
-    },
+    /// The module imports this function, given as `module.name`, which is not allowed.
+    #[error("the program imports `{0}`, which is not allowed")]
+    Forbidden(String),
     /// The module imports none of the kit's functions, so it was not built by the kit.
     #[error("the program was not built by raftkit.go")]
     NoKit,
 }
 
-/// Validates the imports of a module.
+/// Validates the imports of a module, each given as an import module and a function name.
 ///
 /// # Errors
 ///
 /// Returns [`ImportError::Forbidden`] for the first import that is not allowed, or
 /// [`ImportError::NoKit`] if the module imports none of the kit's functions.
-pub fn check_imports(imports: &[Import]) -> Result<(), ImportError> {
-    let is_allowed = |import: &&Import| match import.module.as_str() {
-        WASI => WASI_FUNCTIONS.contains(&import.name.as_str()),
-        KIT => KIT_FUNCTIONS.contains(&import.name.as_str()),
-        _ => false,
-    };
-    if let Some(Import { module, name }) = imports.iter().find(|import| !is_allowed(import)) {
-        let (module, name) = (module.clone(), name.clone());
-        return Err(ImportError::Forbidden { module, name });
+pub fn check_imports(imports: &[(String, String)]) -> Result<(), ImportError> {
+    for (module, name) in imports {
+        match module.as_str() {
+            WASI if WASI_FUNCTIONS.contains(&name.as_str()) => {}
+            KIT if KIT_FUNCTIONS.contains(&name.as_str()) => {}
+            _ => return Err(ImportError::Forbidden(format!("{module}.{name}"))),
+        }
     }
-    let has_kit = imports.iter().any(|import| import.module == KIT);
+    let has_kit = imports.iter().any(|(module, _)| module == KIT);
     has_kit.then_some(()).ok_or(ImportError::NoKit)
 }
 
@@ -109,10 +93,7 @@ mod tests {
     use super::*;
 
     fn check_import_names(imports: &[(&str, &str)]) -> Result<(), ImportError> {
-        let import = |(module, name): &(&str, &str)| Import {
-            module: (*module).to_owned(),
-            name: (*name).to_owned(),
-        };
+        let import = |&(module, name): &(&str, &str)| (module.to_owned(), name.to_owned());
         check_imports(&imports.iter().map(import).collect::<Vec<_>>())
     }
 

@@ -11,6 +11,7 @@
 mod clock;
 mod files;
 mod imports;
+mod machine;
 mod memory;
 #[cfg(target_arch = "wasm32")]
 mod program;
@@ -18,8 +19,9 @@ mod system;
 
 pub use self::clock::Clock;
 pub use self::files::FileError;
-pub use self::imports::{Import, ImportError, KIT, WASI, check_imports};
+pub use self::imports::{ImportError, KIT, WASI, check_imports};
+pub use self::machine::Machine;
 pub use self::memory::Memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::program::Program;
-pub use self::system::{End, List, Settings, System};
+pub use self::system::{End, Settings, StringList, System};

@@ -8,10 +8,13 @@ use js_sys::{Array, DataView, Function, Object, Proxy, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 
 use crate::files::FileError;
-use crate::imports::{Import, ImportError, KIT, WASI, check_imports};
+use crate::imports::{ImportError, KIT, WASI, check_imports};
+use crate::machine::Machine;
 use crate::memory::Memory;
-use crate::system::{ERRNO_NOSYS, End, List, Settings, System};
+use crate::system::{End, Settings, System};
 
+/// `ENOSYS`, returned by every function that is not implemented.
+const ERRNO_NOSYS: u32 = 52;
 /// Number of host calls between checks of the resource limits.
 const LIMIT_CHECK_INTERVAL: u32 = 256;
 
@@ -62,12 +65,8 @@ impl Program {
                 .and_then(|value| value.as_string())
                 .unwrap_or_default()
         };
-        let imports = Module::imports(&module);
-        let import = |object: JsValue| Import {
-            module: text(&object, "module"),
-            name: text(&object, "name"),
-        };
-        let all: Vec<Import> = imports.iter().map(import).collect();
+        let import = |object: JsValue| (text(&object, "module"), text(&object, "name"));
+        let all: Vec<_> = Module::imports(&module).iter().map(import).collect();
         check_imports(&all)?;
         let host = Rc::new(RefCell::new(Host::new(&Settings::default())));
         let imports = build_imports(&host, &all);
@@ -77,18 +76,6 @@ impl Program {
             host,
             exports: None,
         })
-    }
-
-    /// Starts a new run, discarding the previous one.
-    pub fn start(&mut self, settings: &Settings) {
-        *self.host.borrow_mut() = Host::new(settings);
-        self.exports = None;
-        if let Err(error) = self.instantiate() {
-            self.host
-                .borrow_mut()
-                .system
-                .finish(trap_from_error(&error));
-        }
     }
 
     fn instantiate(&mut self) -> Result<(), JsValue> {
@@ -105,22 +92,6 @@ impl Program {
         let take_orders = names.flat_map(get).find_map(|it| it.dyn_into().ok());
         self.exports = Some(Exports { step, take_orders });
         Ok(())
-    }
-
-    /// Runs the program for at least `us` microseconds of virtual time. Returns how it ended, or
-    /// `None` if it is still running.
-    pub fn step(&mut self, us: u32) -> Option<End> {
-        self.call_export(|exports| exports.step.call1(&JsValue::NULL, &JsValue::from(us)))
-    }
-
-    /// Sends commands to the kit, which executes them at the start of the next step. Returns how
-    /// the program ended, or `None` if it is still running.
-    pub fn send_commands(&mut self, lines: &str) -> Option<End> {
-        self.system().push_stdin(lines.as_bytes());
-        self.call_export(|exports| match &exports.take_orders {
-            Some(take_orders) => take_orders.call0(&JsValue::NULL),
-            None => Ok(JsValue::UNDEFINED),
-        })
     }
 
     fn call_export(&self, function: impl Fn(&Exports) -> Result<JsValue, JsValue>) -> Option<End> {
@@ -141,19 +112,38 @@ impl Program {
         self.system().end_reason().cloned()
     }
 
-    /// Virtual time since the start, in nanoseconds.
-    #[must_use]
-    pub fn now_ns(&self) -> u64 {
-        self.system().now_ns()
-    }
-
-    /// Takes all lines that were written since the last call.
-    pub fn take_output(&mut self) -> Vec<u8> {
-        self.system().take_output()
-    }
-
     fn system(&self) -> RefMut<'_, System> {
         RefMut::map(self.host.borrow_mut(), |host| &mut host.system)
+    }
+}
+
+impl Machine for Program {
+    fn start(&mut self, settings: &Settings) {
+        *self.host.borrow_mut() = Host::new(settings);
+        self.exports = None;
+        if let Err(error) = self.instantiate() {
+            self.system().finish(trap_from_error(&error));
+        }
+    }
+
+    fn step(&mut self, us: u32) -> Option<End> {
+        self.call_export(|exports| exports.step.call1(&JsValue::NULL, &JsValue::from(us)))
+    }
+
+    fn send_orders(&mut self, lines: &str) -> Option<End> {
+        self.system().push_stdin(lines.as_bytes());
+        self.call_export(|exports| match &exports.take_orders {
+            Some(take_orders) => take_orders.call0(&JsValue::NULL),
+            None => Ok(JsValue::UNDEFINED),
+        })
+    }
+
+    fn now_us(&self) -> u64 {
+        self.system().clock.now_ns() / 1_000
+    }
+
+    fn take_output(&mut self) -> Vec<u8> {
+        self.system().take_output()
     }
 }
 
@@ -169,7 +159,7 @@ fn trap_from_error(error: &JsValue) -> End {
 }
 
 /// Builds the import object for a module.
-fn build_imports(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
+fn build_imports(host: &Rc<RefCell<Host>>, imports: &[(String, String)]) -> Object {
     let all = Object::new();
     let set = |object: &Object, name: &str, value: &JsValue| {
         // `Reflect::set` fails only for frozen objects, so the result can be ignored.
@@ -179,10 +169,10 @@ fn build_imports(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
     let unsupported = Closure::<dyn Fn() -> u32>::new(|| ERRNO_NOSYS).into_js_value();
     for module in [WASI, KIT] {
         let group = Object::new();
-        for import in imports.iter().filter(|import| import.module == module) {
-            let found = implemented.iter().find(|(name, _)| *name == import.name);
+        for (_, name) in imports.iter().filter(|(from, _)| from == module) {
+            let found = implemented.iter().find(|(known, _)| known == name);
             let function = found.map_or(&unsupported, |(_, function)| function);
-            set(&group, &import.name, function);
+            set(&group, name, function);
         }
         set(&all, module, &group);
     }
@@ -264,12 +254,6 @@ impl Memory for GuestMemory {
 /// function that has no result.
 trait ReturnCode {
     fn return_code(self) -> u32;
-}
-
-impl ReturnCode for u32 {
-    fn return_code(self) -> u32 {
-        self
-    }
 }
 
 impl ReturnCode for () {
@@ -355,33 +339,32 @@ fn host_functions(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
 fn process_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
     [
         ("trace", function!(host, [at, size], |system, memory| system.trace(memory, at, size))),
-        ("spin", function!(host, [], |system, _| system.spin())),
-        ("save", function!(host, [bytes], |system, _| system.save(bytes))),
+        ("spin", function!(host, [], |system, _| system.clock.charge_spin())),
+        ("save", function!(host, [bytes], |system, _| system.clock.charge_persist(bytes))),
         ("args_sizes_get", function!(host, [count, size], |system, memory| {
-            system.write_list_sizes(List::Arguments, memory, count, size)
+            system.arguments.write_sizes(memory, count, size);
         })),
         ("args_get", function!(host, [pointers, buffer], |system, memory| {
-            system.write_list_strings(List::Arguments, memory, pointers, buffer)
+            system.arguments.write_strings(memory, pointers, buffer);
         })),
         ("environ_sizes_get", function!(host, [count, size], |system, memory| {
-            system.write_list_sizes(List::Environment, memory, count, size)
+            system.environment.write_sizes(memory, count, size);
         })),
         ("environ_get", function!(host, [pointers, buffer], |system, memory| {
-            system.write_list_strings(List::Environment, memory, pointers, buffer)
+            system.environment.write_strings(memory, pointers, buffer);
         })),
         ("clock_time_get", function!(host, [clock, _precision: u64, at], |system, memory| {
-            system.clock_time_get(memory, clock, at)
+            system.clock_time_get(memory, clock, at);
         })),
-        ("clock_res_get", function!(host, [_clock, at], |system, memory| {
-            system.clock_res_get(memory, at)
-        })),
+        // Every clock has a resolution of one nanosecond.
+        ("clock_res_get", function!(host, [_clock, at], |_, memory| memory.write_u64(at, 1))),
         ("random_get", function!(host, [at, size], |system, memory| {
             system.random_get(memory, at, size)
         })),
         ("poll_oneoff", function!(host, [from, to, count, out_ptr], |system, memory| {
             system.poll_oneoff(memory, [from, to, count], out_ptr)
         })),
-        ("sched_yield", function!(host, [], |system, _| system.sched_yield())),
+        ("sched_yield", function!(host, [], |system, _| system.clock.yield_now())),
         ("proc_exit", function!(host, [code], |system, _| system.finish(End::Exit(code)))),
     ]
 }
@@ -410,7 +393,7 @@ fn fd_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] 
         ("fd_fdstat_get", function!(host, [file, at], |system, memory| {
             system.fd_fdstat_get(memory, file, at)
         })),
-        ("fd_fdstat_set_flags", function!(host, [], |_, _| 0_u32)),
+        ("fd_fdstat_set_flags", function!(host, [], |_, _| ())),
         ("fd_filestat_get", function!(host, [file, at], |system, memory| {
             system.fd_filestat_get(memory, file, at)
         })),

@@ -6,17 +6,12 @@ use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 use crate::clock::Clock;
-use crate::files::Files;
+use crate::files::{FileError, Files};
 use crate::memory::Memory;
 
 mod file_calls;
 
-/// WASI `errno` values.
-const ERRNO_SUCCESS: u32 = 0;
-const ERRNO_INVAL: u32 = 28;
-/// `ENOSYS`, returned by every function that is not implemented.
-#[cfg(target_arch = "wasm32")]
-pub(crate) const ERRNO_NOSYS: u32 = 52;
+type Result<T = ()> = std::result::Result<T, FileError>;
 
 /// The base wall-clock time of a run: 2024-01-01, in nanoseconds since the Unix epoch.
 const BASE_TIME_NS: u64 = 1_704_067_200_000_000_000;
@@ -59,12 +54,12 @@ pub enum End {
 /// The simulated operating system of one run.
 #[derive(Debug)]
 pub struct System {
-    clock: Clock,
+    pub clock: Clock,
     random: Xoshiro256PlusPlus,
     /// The wall-clock time at virtual time zero.
     start_ns: u64,
-    arguments: Vec<Vec<u8>>,
-    environment: Vec<Vec<u8>>,
+    pub arguments: StringList,
+    pub environment: StringList,
     time_limit_ns: u64,
     memory_limit: u64,
     /// Unterminated lines of standard output and standard error.
@@ -85,17 +80,13 @@ impl System {
         // Many programs seed their RNG with the current time, so make the start time depend on the
         // seed.
         let start_ns = BASE_TIME_NS + random.next_u64() % 1_000_000_000;
-        let variable = |(name, value): &(String, String)| to_c_string(&format!("{name}={value}"));
+        let variable = |(name, value): &(String, String)| format!("{name}={value}");
         Self {
             clock: Clock::new(random.next_u64()),
             random,
             start_ns,
-            arguments: settings
-                .arguments
-                .iter()
-                .map(|text| to_c_string(text))
-                .collect(),
-            environment: settings.environment.iter().map(variable).collect(),
+            arguments: StringList::new(settings.arguments.iter().cloned()),
+            environment: StringList::new(settings.environment.iter().map(variable)),
             time_limit_ns: settings.time_limit_ns,
             memory_limit: settings.memory_limit,
             partial: [Vec::new(), Vec::new()],
@@ -104,12 +95,6 @@ impl System {
             output: Vec::new(),
             end: None,
         }
-    }
-
-    /// Virtual time since the start, in nanoseconds.
-    #[must_use]
-    pub const fn now_ns(&self) -> u64 {
-        self.clock.now_ns()
     }
 
     /// How the run ended, or `None` if it is still running.
@@ -178,66 +163,11 @@ impl System {
         }
     }
 
-    /// Implements `raftkit.spin`, which reports a busy-wait loop. See [`Clock::charge_spin`].
-    pub fn spin(&mut self) {
-        self.clock.charge_spin();
-    }
-
-    /// Implements `raftkit.save`, which reports persisted bytes. See [`Clock::charge_persist`].
-    pub fn save(&mut self, bytes: u32) {
-        self.clock.charge_persist(bytes);
-    }
-
-    /// Implements `args_sizes_get` and `environ_sizes_get`.
-    pub fn write_list_sizes(
-        &self,
-        which: List,
-        memory: &mut impl Memory,
-        count: u32,
-        size: u32,
-    ) -> u32 {
-        let list = self.strings_in_list(which);
-        memory.write_u32(count, saturating_u32(list.len()));
-        memory.write_u32(size, saturating_u32(list.iter().map(Vec::len).sum()));
-        ERRNO_SUCCESS
-    }
-
-    /// Implements `args_get` and `environ_get`.
-    pub fn write_list_strings(
-        &self,
-        which: List,
-        memory: &mut impl Memory,
-        pointers: u32,
-        buffer: u32,
-    ) -> u32 {
-        let mut at = buffer;
-        for (nth, text) in (0..).zip(self.strings_in_list(which)) {
-            memory.write_u32(pointers.wrapping_add(4 * nth), at);
-            memory.write(at, text);
-            at = at.wrapping_add(saturating_u32(text.len()));
-        }
-        ERRNO_SUCCESS
-    }
-
-    fn strings_in_list(&self, which: List) -> &[Vec<u8>] {
-        match which {
-            List::Arguments => &self.arguments,
-            List::Environment => &self.environment,
-        }
-    }
-
     /// Reads a clock. Clock 0 is the wall clock, and all others count from the start of the run.
-    pub fn clock_time_get(&mut self, memory: &mut impl Memory, clock: u32, at: u32) -> u32 {
+    pub fn clock_time_get(&mut self, memory: &mut impl Memory, clock: u32, at: u32) {
         let now = self.clock.read();
         let base = if clock == 0 { self.start_ns } else { 0 };
         memory.write_u64(at, base.saturating_add(now));
-        ERRNO_SUCCESS
-    }
-
-    /// Reports a resolution of one nanosecond for every clock.
-    pub fn clock_res_get(&self, memory: &mut impl Memory, at: u32) -> u32 {
-        memory.write_u64(at, 1);
-        ERRNO_SUCCESS
     }
 
     /// The wall-clock time in nanoseconds since the Unix epoch.
@@ -246,14 +176,14 @@ impl System {
     }
 
     /// Fills a buffer from the seeded RNG.
-    pub fn random_get(&mut self, memory: &mut impl Memory, at: u32, size: u32) -> u32 {
+    pub fn random_get(&mut self, memory: &mut impl Memory, at: u32, size: u32) -> Result {
         if u64::from(size) > memory.size() {
-            return ERRNO_INVAL;
+            return Err(FileError::Invalid);
         }
         let mut bytes = vec![0; size as usize];
         self.random.fill_bytes(&mut bytes);
         memory.write(at, &bytes);
-        ERRNO_SUCCESS
+        Ok(())
     }
 
     /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked.
@@ -263,10 +193,10 @@ impl System {
         memory: &mut impl Memory,
         request: [u32; 3],
         result_ptr: u32,
-    ) -> u32 {
+    ) -> Result {
         let [subscriptions, events, count] = request;
         if count > MAX_ARRAY_LEN {
-            return ERRNO_INVAL;
+            return Err(FileError::Invalid);
         }
         let mut wait: Option<u64> = None;
         for nth in 0..count {
@@ -288,29 +218,36 @@ impl System {
             self.clock.sleep(ns);
         }
         memory.write_u32(result_ptr, count);
-        ERRNO_SUCCESS
-    }
-
-    /// Implements `sched_yield`. See [`Clock::yield_now`].
-    pub fn sched_yield(&mut self) -> u32 {
-        self.clock.yield_now();
-        ERRNO_SUCCESS
+        Ok(())
     }
 }
 
-/// A list of strings that the program receives at startup.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum List {
-    /// The command-line arguments.
-    Arguments,
-    /// The environment variables.
-    Environment,
-}
+/// The arguments or the environment variables, as NUL-terminated strings.
+#[derive(Debug)]
+pub struct StringList(Vec<Vec<u8>>);
 
-/// Encodes a NUL-terminated string, dropping any interior NUL bytes.
-fn to_c_string(text: &str) -> Vec<u8> {
-    let bytes = text.bytes().filter(|byte| *byte != 0);
-    bytes.chain([0]).collect()
+impl StringList {
+    /// Encodes the strings, dropping any interior NUL bytes.
+    fn new(strings: impl Iterator<Item = String>) -> Self {
+        let encode = |text: String| (text.replace('\0', "") + "\0").into_bytes();
+        Self(strings.map(encode).collect())
+    }
+
+    /// Implements `args_sizes_get` and `environ_sizes_get`.
+    pub fn write_sizes(&self, memory: &mut impl Memory, count: u32, size: u32) {
+        memory.write_u32(count, saturating_u32(self.0.len()));
+        memory.write_u32(size, saturating_u32(self.0.iter().map(Vec::len).sum()));
+    }
+
+    /// Implements `args_get` and `environ_get`.
+    pub fn write_strings(&self, memory: &mut impl Memory, pointers: u32, buffer: u32) {
+        let mut at = buffer;
+        for (nth, text) in (0..).zip(&self.0) {
+            memory.write_u32(pointers.wrapping_add(4 * nth), at);
+            memory.write(at, text);
+            at = at.wrapping_add(saturating_u32(text.len()));
+        }
+    }
 }
 
 fn saturating_u32(bytes: usize) -> u32 {
@@ -341,11 +278,11 @@ mod tests {
     #[test]
     fn program_receives_arguments_and_environment() {
         let (system, mut memory) = new_system();
-        system.write_list_sizes(List::Arguments, &mut memory, 0, 4);
+        system.arguments.write_sizes(&mut memory, 0, 4);
         assert_eq!((memory.read_u32(0), memory.read_u32(4)), (2, 18));
-        system.write_list_strings(List::Arguments, &mut memory, 8, 100);
+        system.arguments.write_strings(&mut memory, 8, 100);
         assert_eq!(read_c_string(&memory, memory.read_u32(12)), "-test.v");
-        system.write_list_strings(List::Environment, &mut memory, 8, 200);
+        system.environment.write_strings(&mut memory, 8, 200);
         assert_eq!(read_c_string(&memory, 200), "RAFTKIT_DELAY=20000");
     }
 
@@ -384,8 +321,8 @@ mod tests {
             memory.write_u64(48 * nth, u64::from(nth) + 70);
             memory.write_u64(48 * nth + 24, ns);
         }
-        system.poll_oneoff(&mut memory, [0, 200, 2], 400);
-        assert!((2_000_000..2_050_000).contains(&system.now_ns()));
+        assert_eq!(system.poll_oneoff(&mut memory, [0, 200, 2], 400), Ok(()));
+        assert!((2_000_000..2_050_000).contains(&system.clock.now_ns()));
         assert_eq!((memory.read_u32(400), memory.read_u32(200)), (2, 70));
         assert_eq!(memory.read_u32(232), 71);
     }
@@ -414,14 +351,17 @@ mod tests {
         for at in [500, u32::MAX] {
             system.trace(&memory, at, 40);
             system.clock_time_get(&mut memory, 0, at);
-            system.write_list_strings(List::Arguments, &mut memory, at, at);
+            system.arguments.write_strings(&mut memory, at, at);
             let _ = system.fd_write(&mut memory, 1, [at, 2], at);
-            system.poll_oneoff(&mut memory, [at, at, 3], at);
+            let _ = system.poll_oneoff(&mut memory, [at, at, 3], at);
         }
-        assert_eq!(system.random_get(&mut memory, 0, u32::MAX), ERRNO_INVAL);
+        assert_eq!(
+            system.random_get(&mut memory, 0, u32::MAX),
+            Err(FileError::Invalid)
+        );
         assert_eq!(
             system.poll_oneoff(&mut memory, [0, 0, u32::MAX], 0),
-            ERRNO_INVAL
+            Err(FileError::Invalid)
         );
     }
 
@@ -439,7 +379,7 @@ mod tests {
                 };
                 system = System::new(&settings);
             }
-            system.random_get(&mut memory, 0, 100);
+            assert_eq!(system.random_get(&mut memory, 0, 100), Ok(()));
             memory
         };
         assert_eq!(bytes(7), bytes(7));

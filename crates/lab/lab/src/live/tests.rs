@@ -1,4 +1,5 @@
 use types::id::StoreId;
+use wasi_host::{End, Settings};
 
 use super::*;
 

@@ -1,17 +1,13 @@
 //! WASI calls for the standard streams and the in-memory file system.
 
-use super::{MAX_ARRAY_LEN, System, saturating_u32};
-use crate::files::{FileError, Node, Stat};
+use super::{MAX_ARRAY_LEN, Result, System, saturating_u32};
+use crate::files::{FileError, Node, ROOT_FD, Stat};
 use crate::memory::Memory;
-
-type Result = std::result::Result<(), FileError>;
 
 /// File descriptors of standard output and standard error.
 const OUTPUT_FDS: [u32; 2] = [1, 2];
 /// File descriptor of standard input; see [`System::push_stdin`].
 const STDIN_FD: u32 = 0;
-/// File descriptor of `/`, the only preopened directory.
-const ROOT_FD: u32 = 3;
 
 /// WASI `filetype` values.
 const FILETYPE_CHARACTER_DEVICE: u8 = 2;
@@ -257,12 +253,7 @@ impl System {
     }
 
     /// Reads a name from the program's memory and resolves it to a full path.
-    fn resolve_path(
-        &self,
-        memory: &impl Memory,
-        dir: u32,
-        name: [u32; 2],
-    ) -> std::result::Result<Vec<u8>, FileError> {
+    fn resolve_path(&self, memory: &impl Memory, dir: u32, name: [u32; 2]) -> Result<Vec<u8>> {
         let [at, size] = name;
         let mut name = Vec::new();
         memory.read(at, size, &mut name);
@@ -290,10 +281,7 @@ fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
 
 /// Reads an `iovec` array as pairs of address and length. Fails if their total length exceeds the
 /// memory size.
-fn read_iovecs(
-    memory: &impl Memory,
-    list: [u32; 2],
-) -> std::result::Result<Vec<[u32; 2]>, FileError> {
+fn read_iovecs(memory: &impl Memory, list: [u32; 2]) -> Result<Vec<[u32; 2]>> {
     let [at, count] = list;
     if count > MAX_ARRAY_LEN {
         return Err(FileError::Invalid);
