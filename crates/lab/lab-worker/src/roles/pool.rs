@@ -60,6 +60,7 @@ struct State {
     is_stopped: bool,
     /// A run that the page wants to show. It takes priority over the runs of the search.
     wanted: Option<Schedule>,
+    /// Ordered by ID.
     workers: Vec<Worker>,
     watchdog: Option<Interval>,
 }
@@ -203,6 +204,17 @@ impl State {
         }
     }
 
+    /// Records the result of a run of the search. Returns the event that announces the result.
+    fn finish_run(&mut self, run: Running, result: RunResult) -> Event {
+        if run.is_shown {
+            return Event::Shown(Box::new(result));
+        }
+        if let Some(search) = &mut self.search {
+            search.record(result, (Date::now() - run.started_ms).max(0.0) as u64);
+        }
+        Event::Progress
+    }
+
     /// Reports slow runs to the search, and returns whether to add workers for them.
     fn mark_slow_runs(&mut self) -> bool {
         let (Some(search), Some(program)) = (&mut self.search, &self.program) else {
@@ -227,12 +239,13 @@ impl Inner {
     fn dispatch_runs(self: &Rc<Self>) {
         let wanted = self.state.borrow().worker_limit();
         while self.state.borrow().workers.len() < wanted && self.add_worker() {}
-        let idle: Vec<u32> = {
-            let state = self.state.borrow();
-            let idle = state.workers.iter().filter(|worker| worker.run.is_none());
-            idle.map(|worker| worker.id).collect()
-        };
-        idle.into_iter().for_each(|id| self.assign_run(id));
+        self.assign_runs();
+    }
+
+    /// Assigns work to all idle workers.
+    fn assign_runs(&self) {
+        let ids: Vec<u32> = self.state.borrow().workers.iter().map(|it| it.id).collect();
+        ids.into_iter().for_each(|id| self.assign_run(id));
     }
 
     /// Spawns a worker and returns whether that succeeded.
@@ -248,12 +261,7 @@ impl Inner {
             }
         };
         let mut state = self.state.borrow_mut();
-        let id = state
-            .workers
-            .iter()
-            .map(|worker| worker.id + 1)
-            .max()
-            .unwrap_or(0);
+        let id = state.workers.last().map_or(0, |worker| worker.id + 1);
         let inner = Rc::downgrade(self);
         let client = Client::new(worker, move |message| {
             if let Some(inner) = inner.upgrade() {
@@ -346,31 +354,17 @@ impl Inner {
     }
 
     fn on_run_finished(self: &Rc<Self>, id: u32, result: RunResult) {
-        let event = {
-            let state = &mut *self.state.borrow_mut();
-            let worker = state.workers.iter_mut().find(|worker| worker.id == id);
-            let Some(run) = worker.and_then(|worker| worker.run.take()) else {
-                return;
-            };
-            if run.is_shown {
-                Event::Shown(Box::new(result))
-            } else {
-                let real_ms = (Date::now() - run.started_ms).max(0.0) as u64;
-                if let Some(search) = &mut state.search {
-                    search.record(result, real_ms);
-                }
-                Event::Progress
-            }
+        let mut state = self.state.borrow_mut();
+        let worker = state.workers.iter_mut().find(|worker| worker.id == id);
+        let Some(run) = worker.and_then(|worker| worker.run.take()) else {
+            return;
         };
-        let search = self
-            .state
-            .borrow_mut()
-            .search
-            .as_mut()
-            .map(Search::plan_shorter_runs);
-        match search {
-            Some(true) => self.dispatch_runs(),
-            _ => self.assign_run(id),
+        let event = state.finish_run(run, result);
+        let has_more_runs = state.search.as_mut().is_some_and(Search::plan_shorter_runs);
+        drop(state);
+        match has_more_runs {
+            true => self.dispatch_runs(),
+            false => self.assign_run(id),
         }
         (self.emit)(event);
     }
@@ -378,36 +372,29 @@ impl Inner {
     /// Removes a crashed worker and requeues its run. The crash is assumed to mean that the browser
     /// ran out of memory.
     fn on_worker_crashed(self: &Rc<Self>, id: u32) {
-        let remaining: Vec<u32> = {
-            let state = &mut *self.state.borrow_mut();
-            let Some(index) = state.workers.iter().position(|worker| worker.id == id) else {
-                return;
-            };
-            state.is_memory_full = true;
-            match (state.workers.remove(index).run, &mut state.search) {
-                (Some(run), _) if run.is_shown => {
-                    state.wanted = Some(run.schedule);
-                }
-                (Some(run), Some(search)) => search.requeue(run.schedule),
-                _ => {}
-            }
-            state.workers.iter().map(|worker| worker.id).collect()
+        let mut state = self.state.borrow_mut();
+        let Some(index) = state.workers.iter().position(|worker| worker.id == id) else {
+            return;
         };
+        state.is_memory_full = true;
+        match (state.workers.remove(index).run, &mut state.search) {
+            (Some(run), _) if run.is_shown => state.wanted = Some(run.schedule),
+            (Some(run), Some(search)) => search.requeue(run.schedule),
+            _ => {}
+        }
+        let is_page_waiting = state.wanted.is_some() || state.search.is_none();
+        let is_stuck = state.workers.is_empty() && is_page_waiting;
+        drop(state);
         // A replacement would probably crash too, so only the remaining workers continue.
-        remaining.iter().for_each(|id| self.assign_run(*id));
+        self.assign_runs();
         (self.emit)(Event::Progress);
-        let is_page_waiting = {
-            let state = self.state.borrow();
-            state.wanted.is_some() || state.search.is_none()
-        };
-        if remaining.is_empty() && is_page_waiting {
+        if is_stuck {
             (self.emit)(Event::NoWorker("out of memory".to_owned()));
         }
     }
 
     /// Terminates workers whose program never yields, and records those runs as hangs.
     fn terminate_hung_workers(self: &Rc<Self>) {
-        let now = Date::now();
         let silent: Vec<Running> = {
             let state = &mut *self.state.borrow_mut();
             let silent = state.workers.extract_if(.., |worker| {
@@ -423,11 +410,8 @@ impl Inner {
         }
         for run in silent {
             let result = RunResult::hung(run.schedule, run.virtual_ms);
-            if run.is_shown {
-                (self.emit)(Event::Shown(Box::new(result)));
-            } else if let Some(search) = &mut self.state.borrow_mut().search {
-                search.record(result, (now - run.started_ms).max(0.0) as u64);
-            }
+            let event = self.state.borrow_mut().finish_run(run, result);
+            (self.emit)(event);
         }
         (self.emit)(Event::Progress);
         self.dispatch_runs();

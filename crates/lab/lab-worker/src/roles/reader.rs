@@ -3,7 +3,7 @@
 use js_sys::{Array, ArrayBuffer, Date, Reflect, Uint8Array};
 use log_check::{Answer, LogCheck, Place};
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
-use web_sys::Blob;
+use web_sys::{Blob, File};
 
 /// The port to the page. Requests arrive as plain arrays, because files cannot be serialized.
 const PAGE_PORT: port::Server<(), Answer> = port::Server::NEW;
@@ -35,23 +35,17 @@ pub(crate) fn run() {
         let files = list.iter();
         let files = files.filter_map(|file| file.dyn_into::<Blob>().ok());
         match files.collect::<Vec<_>>().as_slice() {
-            [] => check_example(),
+            [] => check_files(&[example_file()?]),
             files => check_files(files),
         }
         Ok(())
     });
 }
 
-fn check_example() {
-    let mut check = LogCheck::new();
-    check.start_file("example.log");
-    check.read(EXAMPLE_LOG.as_bytes());
-    check.finish_file();
-    send_report(100, &check, |place: Place| {
-        let from = usize::try_from(place.at).unwrap_or(0);
-        let line = EXAMPLE_LOG.as_bytes().iter().skip(from);
-        line.take(place.length as usize).copied().collect()
-    });
+fn example_file() -> Result<Blob, port::Error> {
+    let file = File::new_with_str_sequence(&Array::of1(&EXAMPLE_LOG.into()), "example.log");
+    let file = file.map_err(|error| port::Error::Unreadable(format!("{error:?}")))?;
+    Ok(file.into())
 }
 
 /// Reads all files and reports progress periodically.
@@ -67,14 +61,14 @@ fn check_files(logs: &[Blob]) {
             at += CHUNK_BYTES;
             if Date::now() - last_report > PROGRESS_INTERVAL_MS {
                 let percent = (100.0 * (done + at) / total).min(99.0) as u8;
-                send_report(percent, &check, |place| read_line(logs, place));
+                send_report(percent, &check, logs);
                 last_report = Date::now();
             }
         }
         done += log.size();
     }
     check.finish_file();
-    send_report(100, &check, |place| read_line(logs, place));
+    send_report(100, &check, logs);
 }
 
 fn file_name(file: &Blob) -> String {
@@ -97,7 +91,7 @@ fn read_line(logs: &[Blob], place: Place) -> Vec<u8> {
     })
 }
 
-fn send_report(percent: u8, check: &LogCheck, mut line: impl FnMut(Place) -> Vec<u8>) {
-    let report = check.report(&mut line);
+fn send_report(percent: u8, check: &LogCheck, logs: &[Blob]) {
+    let report = check.report(&mut |place| read_line(logs, place));
     PAGE_PORT.send(&Answer { percent, report });
 }

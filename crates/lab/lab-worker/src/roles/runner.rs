@@ -2,18 +2,12 @@
 //! a Node process in `cargo xtask check-raft`.
 
 use js_sys::{Date, WebAssembly::Module};
-use lab::{Executor, FromRunner, Program, RunResult, ToRunner, open};
+use lab::{Executor, FromRunner, Program, ToRunner, open};
 use wasm_bindgen::JsCast;
 
 const PARENT_PORT: port::Server<ToRunner, FromRunner> = port::Server::NEW;
 /// Heartbeat interval during a run, in wall-clock milliseconds.
 const HEARTBEAT_INTERVAL_MS: f64 = 500.0;
-
-/// A loaded program.
-struct Opened {
-    module: wasi_host::Program,
-    program: Program,
-}
 
 /// Starts the runner, which receives the student's WebAssembly module and then runs its tests on
 /// request.
@@ -21,13 +15,12 @@ pub(crate) fn run() {
     let mut opened = None;
     port::listen(move |data| {
         if let Some(module) = data.dyn_ref::<Module>() {
-            let result = open(module)
-                .map(|(module, program)| opened.insert(Opened { module, program }).program.clone());
+            let result = open(module).map(|both| opened.insert(both).1.clone());
             PARENT_PORT.send(&FromRunner::Opened(result));
         } else {
             let request = PARENT_PORT.decode(data)?;
             match &mut opened {
-                Some(opened) => PARENT_PORT.send(&FromRunner::Done(Box::new(opened.run(request)))),
+                Some((machine, program)) => execute(machine, program, request),
                 None => port::report_failure("no program is open"),
             }
         }
@@ -35,19 +28,18 @@ pub(crate) fn run() {
     });
 }
 
-impl Opened {
-    fn run(&mut self, request: ToRunner) -> RunResult {
-        let mut last_heartbeat = Date::now();
-        let mut executor = Executor {
-            machine: &mut self.module,
-            program: &self.program,
-            on_progress: |virtual_ms| {
-                if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
-                    last_heartbeat = Date::now();
-                    PARENT_PORT.send(&FromRunner::Alive(virtual_ms));
-                }
-            },
-        };
-        executor.execute(request)
-    }
+/// Executes `request`, and sends heartbeats and then the result.
+fn execute(machine: &mut wasi_host::Program, program: &Program, request: ToRunner) {
+    let mut last_heartbeat = Date::now();
+    let mut executor = Executor {
+        machine,
+        program,
+        on_progress: |virtual_ms| {
+            if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
+                last_heartbeat = Date::now();
+                PARENT_PORT.send(&FromRunner::Alive(virtual_ms));
+            }
+        },
+    };
+    PARENT_PORT.send(&FromRunner::Done(Box::new(executor.execute(request))));
 }
