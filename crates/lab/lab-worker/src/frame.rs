@@ -51,7 +51,11 @@ impl TraceRun {
         let world = self.world_at(at.place);
         let mut frame = self.build_base_frame(&world, at, group);
         self.add_messages(&mut frame, &world, at, since);
-        self.add_log_entries(&mut frame, &world, group);
+        for (id, store) in self.stores().iter().zip(&mut frame.stores) {
+            if let Some(server) = world.server(group, *id) {
+                store.entries = summarize_entries(server, self.entry);
+            }
+        }
         // The page interpolates a message's position between its send and arrival times, so a
         // message with almost no latency needs an artificial duration.
         for message in &mut frame.messages {
@@ -81,18 +85,6 @@ impl TraceRun {
         frame.arrived = self.arrivals_between(since, at.place);
     }
 
-    fn add_log_entries(&self, frame: &mut Frame, world: &World, group: u32) {
-        let servers = world
-            .groups
-            .get(&group)
-            .map_or(&[][..], |group| &group.servers);
-        for (id, store) in self.stores().iter().zip(&mut frame.stores) {
-            let server = servers.get(*id as usize);
-            store.entries =
-                server.map_or_else(Vec::new, |server| summarize_entries(server, self.entry));
-        }
-    }
-
     /// Builds a frame from the cluster state `world`, without messages or log entries.
     pub(crate) fn build_base_frame(&self, world: &World, at: PlaybackPoint, group: u32) -> Frame {
         let regions: Vec<RegionFrame> = world
@@ -103,23 +95,10 @@ impl TraceRun {
             .collect();
         let shown = regions.iter().find(|one| one.region.id == region_id(group));
         let region = shown.map_or_else(|| placeholder_region(group), |one| one.region.clone());
-        let servers = world.groups.get(&group).map(|group| &group.servers);
-        let stores = self.stores().iter().map(|id| {
-            let server = servers.and_then(|servers| servers.get(*id as usize));
-            let mut frame = store_frame(*id, server.unwrap_or(&Server::default()));
-            frame.regions = count_peers(world, *id, |server| server.starts > 0);
-            frame.roles = peer_roles(world, *id);
-            if frame.life == ProcessStatus::Starting && frame.regions > 0 {
-                // The store is running but has no peer of this region.
-                frame.peer = None;
-                frame.life = match count_peers(world, *id, |server| server.is_up) {
-                    0 => ProcessStatus::Crashed,
-                    _ => ProcessStatus::Up,
-                };
-            }
-            frame
-        });
-
+        let stores = self
+            .stores()
+            .iter()
+            .map(|id| store_frame(world, group, *id));
         let ways = world.blocked.iter();
         let mut frame = Frame {
             event: event_id(at.place),
@@ -198,13 +177,6 @@ impl TraceRun {
     }
 }
 
-/// Counts the peers on `store` that match a predicate.
-fn count_peers(world: &World, store: u32, is_match: impl Fn(&Server) -> bool) -> u64 {
-    let groups = world.groups.values();
-    let peers = groups.filter_map(|group| group.servers.get(store as usize));
-    peers.filter(|server| is_match(server)).count() as u64
-}
-
 /// Maps a Raft group to a region ID. The single Raft group of a 6.824 lab is shown as region 1.
 pub(crate) fn region_id(group: u32) -> RegionId {
     RegionId::new(u64::from(group.max(1)))
@@ -263,21 +235,18 @@ fn raft_role(server: &Server) -> Role {
     }
 }
 
-/// The regions with a peer on a store, and the role of each peer.
-fn peer_roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
-    let peers = world.groups.iter().filter_map(|(id, group)| {
-        let server = group.servers.get(store as usize)?;
-        (server.starts > 0).then(|| (region_id(*id), raft_role(server)))
-    });
-    peers.collect()
-}
-
-fn store_frame(id: u32, server: &Server) -> StoreFrame {
-    let role = raft_role(server);
-    let life = match (server.starts, server.is_up) {
-        (0, _) => ProcessStatus::Starting,
-        (_, true) => ProcessStatus::Up,
-        (_, false) => ProcessStatus::Crashed,
+/// Describes store `id` and its peer of `group`.
+fn store_frame(world: &World, group: u32, id: u32) -> StoreFrame {
+    let absent = Server::default();
+    let server = world.server(group, id).unwrap_or(&absent);
+    let role = |(group, peer)| (region_id(group), raft_role(peer));
+    let roles: Vec<_> = world.peers_on(id).map(role).collect();
+    let has_only_other_peers = server.starts == 0 && !roles.is_empty();
+    let life = match server.is_up {
+        _ if roles.is_empty() => ProcessStatus::Starting,
+        true => ProcessStatus::Up,
+        false if has_only_other_peers && world.runs_peer_on(id) => ProcessStatus::Up,
+        false => ProcessStatus::Crashed,
     };
     let last_term = server.state.log.reported_term(server.state.log.last);
     let first = server.first_index();
@@ -285,9 +254,10 @@ fn store_frame(id: u32, server: &Server) -> StoreFrame {
         id: store_id(id),
         life,
         incarnation: Incarnation::new(server.starts),
-        peer: Some(peer_meta(id).id),
-        regions: 1,
-        role,
+        peer: (!has_only_other_peers).then_some(peer_meta(id).id),
+        regions: roles.len() as u64,
+        roles,
+        role: raft_role(server),
         term: Term::new(clamp_for_js(server.state.term)),
         vote: server.voted_for.map(store_id),
         leader: server.leader().map(store_id),

@@ -96,7 +96,6 @@ impl Player {
                 run.entry = entry;
                 self.at = run.playback_point_after_step(at, server);
                 self.group = run.group_at(self.at.place);
-                Ok(initial_replay_result(run, self.at, self.group))
             }
             OtherRun::Servers {
                 servers,
@@ -117,10 +116,22 @@ impl Player {
                 }
                 self.at = session.latest_playback_point(run);
                 self.group = u32::from(run.is_tinykv());
-                Ok(initial_replay_result(run, self.at, self.group))
             }
-            _ => Err(replay_error("unsupported kind of run")),
+            _ => return Err(replay_error("unsupported kind of run")),
         }
+        self.overview()
+    }
+
+    /// Everything the page needs to show a newly opened run.
+    fn overview(&self) -> Result<ReplayResult, ReplayError> {
+        let run = self.run.as_ref();
+        let (run, at) = (run.ok_or_else(|| replay_error("no run is open"))?, self.at);
+        Ok(ReplayResult {
+            frames: run.timeline_frames(at.place, self.group),
+            happenings: run.timeline_actions(),
+            frame: Some(Box::new(run.build_frame(at, at.place, self.group))),
+            ..ReplayResult::default()
+        })
     }
 
     /// Applies a user action at the current playback time. From then on, the user controls the
@@ -155,13 +166,7 @@ impl Player {
     fn run_replay_job(&mut self, job: &ReplayJob) -> Result<ReplayResult, ReplayError> {
         let (to, region) = match job {
             ReplayJob::Go { to, region } => (to, region),
-            ReplayJob::Frames => {
-                let run = self
-                    .run
-                    .as_ref()
-                    .ok_or_else(|| replay_error("no run is open"))?;
-                return Ok(initial_replay_result(run, self.at, self.group));
-            }
+            ReplayJob::Frames => return self.overview(),
             _ => return Err(replay_error("not supported for your own servers")),
         };
         if self.group > 0 {
@@ -246,16 +251,6 @@ impl Player {
 fn replay_error(reason: &str) -> ReplayError {
     ReplayError::Prepared {
         reason: reason.to_owned(),
-    }
-}
-
-/// Everything the page needs to show a newly opened run.
-fn initial_replay_result(run: &TraceRun, at: PlaybackPoint, group: u32) -> ReplayResult {
-    ReplayResult {
-        frames: run.timeline_frames(at.place, group),
-        happenings: run.timeline_actions(),
-        frame: Some(Box::new(run.build_frame(at, at.place, group))),
-        ..ReplayResult::default()
     }
 }
 

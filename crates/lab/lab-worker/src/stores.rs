@@ -11,7 +11,7 @@ use types::{
 use crate::{
     message::{INSTANT_LATENCY_US, clamp_for_js, event_id, store_id},
     run::{MessageRecord, TraceRun},
-    world::{Group, World},
+    world::World,
 };
 
 impl TraceRun {
@@ -33,11 +33,7 @@ impl TraceRun {
         let regions = &mut frame.regions;
         regions.sort_by(|a, b| a.region.start.cmp(&b.region.start));
         for (id, shown) in self.stores().iter().zip(&mut frame.stores) {
-            let runs_peer = |group: &Group| {
-                let peer = group.servers.get(*id as usize);
-                peer.is_some_and(|peer| peer.is_up)
-            };
-            let is_up = match world.groups.values().any(runs_peer) {
+            let is_up = match world.runs_peer_on(*id) {
                 true => Some(true),
                 false => self.history.is_up(*id, frame.now.get()),
             };

@@ -373,13 +373,11 @@ impl State {
             .rev()
             .find_map(|one| one.as_ref()?.entry);
         let end = VirtualTime::new(result.virtual_ms * 1_000);
-        let steps = shown.cause.as_ref().map(|cause| {
-            let steps = steps::build_steps(cause);
-            (steps::initial_step_index(&steps, cause), steps)
-        });
-        shown.result = Some(result);
-        let (first, steps) = steps.unwrap_or_default();
+        let cause = shown.cause.as_ref();
+        let steps = cause.map(steps::build_steps).unwrap_or_default();
+        let first = cause.and_then(|cause| steps::initial_step_index(&steps, cause));
         let first = first.and_then(|nth| steps::timeline_markers(&steps[nth..=nth]).pop());
+        shown.result = Some(result);
         let is_own = shown.saved.is_none();
         let build = self.build.as_ref().filter(|_| is_own);
         let is_interactive = build.is_some_and(|build| build.program.is_interactive);

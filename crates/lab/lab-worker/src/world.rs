@@ -139,6 +139,22 @@ impl World {
         servers.map(role)
     }
 
+    /// The peer of `group` on `store`. It may never have started.
+    pub(crate) fn server(&self, group: u32, store: u32) -> Option<&Server> {
+        self.groups.get(&group)?.servers.get(store as usize)
+    }
+
+    /// The peers on `store` that have started, with their groups.
+    pub(crate) fn peers_on(&self, store: u32) -> impl Iterator<Item = (u32, &Server)> {
+        let groups = self.groups.keys();
+        let peers = groups.filter_map(move |group| Some((*group, self.server(*group, store)?)));
+        peers.filter(|(_, server)| server.starts > 0)
+    }
+
+    pub(crate) fn runs_peer_on(&self, store: u32) -> bool {
+        self.peers_on(store).any(|(_, peer)| peer.is_up)
+    }
+
     fn server_mut(&mut self, group: u32, id: u32) -> &mut Server {
         let store = store_of(id) as usize;
         let servers = &mut self.groups.entry(group).or_default().servers;

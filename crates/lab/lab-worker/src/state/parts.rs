@@ -43,6 +43,7 @@ pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
             continue;
         }
         let title = match name.chars().last() {
+            None => Some("part-other"),
             _ if program.is_tinykv() => project_title_key(name),
             _ if !is_raft => snapshots.map(|part| match part == name {
                 true => "part-snapshots",
@@ -60,12 +61,7 @@ pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
             tests: vec![nth],
         });
     }
-    let others = parts.iter().position(|part| part.name.is_empty());
-    if let Some(others) = others {
-        let mut others = parts.remove(others);
-        others.title = Some("part-other");
-        parts.push(others);
-    }
+    parts.sort_by_key(|part| part.name.is_empty());
     if let Some(added) = added {
         parts.push(Part {
             name: "+".to_owned(),

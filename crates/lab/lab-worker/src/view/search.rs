@@ -292,20 +292,11 @@ const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
 
 /// The row of a test. `runs` is `None` if the test is skipped.
 fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
-    let Some(runs) = runs else {
-        return view::Test {
-            status: new_status(
-                SKIPPED_STYLE,
-                short_test_name(name).into(),
-                t("test-skipped"),
-            ),
-            icon_suffices: false,
-            passed: 0,
-        };
-    };
+    let (is_skipped, runs) = (runs.is_none(), runs.unwrap_or_default());
     let counted = |key, runs| tr(key, [("count", count_arg(runs))]);
     let verdict = runs.verdict();
     let summary = match verdict {
+        _ if is_skipped => t("test-skipped"),
         Verdict::NotRun => t("test-waits"),
         Verdict::Inconclusive => t("test-inconclusive"),
         Verdict::Passed if runs.inconclusive > 0 => {
@@ -315,12 +306,12 @@ fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
         Verdict::Failed if runs.failed == 0 => counted("test-breaks", runs.broken),
         Verdict::Failed => counted("test-fails", runs.failed),
     };
+    let style = match is_skipped {
+        true => SKIPPED_STYLE,
+        false => verdict_style(verdict),
+    };
     view::Test {
-        status: new_status(
-            verdict_style(verdict),
-            short_test_name(name).into(),
-            summary,
-        ),
+        status: new_status(style, short_test_name(name).into(), summary),
         icon_suffices: verdict == Verdict::Passed && runs.inconclusive == 0,
         passed: runs.passed,
     }
