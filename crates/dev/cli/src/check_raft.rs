@@ -9,16 +9,17 @@ mod runner;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, format::format_seconds};
+use indicatif::ProgressBar;
 use lab::{
-    Bug, Cause, GENERATED_TEST_PREFIX, Program, Progress, Refusal, RunResult, SavedRun, Schedule,
-    Search, ToRunner, Verdict,
+    Bug, Cause, GENERATED_TEST_PREFIX, Program, Progress, RunResult, SavedRun, Schedule, Search,
+    ToRunner, Verdict,
 };
 use log_check::trace::Code;
 use serde::Serialize;
@@ -103,7 +104,7 @@ struct JsonReport<'a> {
     verdicts: Vec<Verdict>,
     progress: &'a Progress,
     bugs: Vec<BugSummary>,
-    runs: Vec<RunSummary>,
+    runs: &'a [RunSummary],
 }
 
 /// The JSON summary of one run.
@@ -149,29 +150,9 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
     })))
 }
 
-/// Starts a runner process for the student's program, and returns it with the program's metadata.
-fn open_program(options: &CheckRaft) -> Result<(Runner, Program)> {
-    let CheckRaft { program: path, .. } = options;
-    let runner = Runner::start(&options.runner, path)?;
-    let name = path.display();
-    match runner.opened.clone() {
-        Ok(program) => Ok((runner, program)),
-        Err(Refusal::NoModule) => bail!("{name} is not a WebAssembly module"),
-        Err(Refusal::NoKit) => {
-            bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
-        }
-        Err(Refusal::OtherKit) => {
-            bail!("{name} was built by another version of raftkit.go: download it again")
-        }
-        Err(Refusal::Forbidden(function)) => {
-            bail!("{name} imports `{function}`, which is not allowed")
-        }
-    }
-}
-
 /// Runs a single schedule and prints the program's output.
 fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
-    let (mut runner, program) = open_program(options)?;
+    let (mut runner, program) = Runner::start(&options.runner, &options.program)?;
     let filter = options.test.as_deref().unwrap_or_default();
     let test = program.tests.iter().position(|name| name.contains(filter));
     let test = test.with_context(|| format!("no test has `{filter}` in its name"))?;
@@ -235,64 +216,39 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
 
 /// Searches for failures by running the selected tests under many schedules.
 fn run_search(options: &CheckRaft) -> Result<Verdict> {
-    let (first, mut program) = open_program(options)?;
+    let (first, mut program) = Runner::start(&options.runner, &options.program)?;
     let limit = options.time_limit.map(|it| Duration::from_secs(it.into()));
     let deadline = limit.map(|limit| Instant::now() + limit);
+    let all_tests = program.tests.clone();
     options.select_tests(&mut program)?;
     let planned = options.generated.unwrap_or(options.schedules);
-    let all_tests = first
-        .opened
-        .as_ref()
-        .map_or(&program, |program| program)
-        .tests
-        .clone();
     let mut search = Search::new(&program, None);
     if options.skip_unstarted {
         search.skip_tests(program.unstarted_tests());
     }
     search.set_planned_runs(planned);
-    let search = Mutex::new(search);
     let cores = thread::available_parallelism().map_or(1, usize::from);
-    let jobs = options.jobs.unwrap_or(cores).max(1);
-    let bar = indicatif::ProgressBar::new(planned.into());
-    let runs = Mutex::new(Vec::new());
-    let mut first = Some(first);
     let worker = Worker {
         options,
         program: &program,
-        all_tests: &all_tests,
-        search: &search,
+        all_tests,
+        results: Mutex::new((search, Vec::new())),
+        bar: ProgressBar::new(planned.into()),
         deadline,
     };
+    let mut first = Some(first);
     thread::scope(|scope| {
-        for _ in 0..jobs {
+        for _ in 0..options.jobs.unwrap_or(cores).max(1) {
             let runner = first.take();
             scope.spawn(|| {
-                let on_result = |result: &RunResult, spent_ms: u64| {
-                    bar.inc(1);
-                    lock_ignoring_poison(&runs).push(RunSummary {
-                        test: result.schedule.test,
-                        schedule: result.schedule.number,
-                        verdict: result.verdict(),
-                        has_passed: result.has_passed,
-                        cause: result
-                            .cause
-                            .as_ref()
-                            .map(|it| options.locale().translate(&it.title())),
-                        virtual_ms: result.virtual_ms,
-                        spent_ms,
-                        hash: format!("{:016x}", result.hash),
-                    });
-                };
-                if let Err(error) = worker.run(runner, on_result) {
+                if let Err(error) = worker.run(runner) {
                     eprintln!("{error:#}");
                 }
             });
         }
     });
-    bar.finish_and_clear();
-    let search = search.into_inner().unwrap_or_else(PoisonError::into_inner);
-    let runs = runs.into_inner().unwrap_or_else(PoisonError::into_inner);
+    worker.bar.finish_and_clear();
+    let (search, runs) = &*worker.lock();
     let progress = search.progress();
     print_results(options, &program, progress, runs)?;
     if progress.runs < progress.planned && progress.bugs.is_empty() && !is_expired(deadline) {
@@ -310,7 +266,7 @@ fn print_results(
     options: &CheckRaft,
     program: &Program,
     progress: &Progress,
-    runs: Vec<RunSummary>,
+    runs: &[RunSummary],
 ) -> Result<()> {
     let locale = &options.locale();
     if options.json {
@@ -382,28 +338,33 @@ struct Worker<'a> {
     /// The program with only the selected tests.
     program: &'a Program,
     /// The names of all tests, in the order in which the runner indexes them.
-    all_tests: &'a [String],
-    search: &'a Mutex<Search>,
+    all_tests: Vec<String>,
+    /// The search and its finished runs.
+    results: Mutex<(Search, Vec<RunSummary>)>,
+    bar: ProgressBar,
     deadline: Option<Instant>,
 }
 
 impl Worker<'_> {
+    /// Locks the results, ignoring poisoning so that those of the other threads are kept.
+    fn lock(&self) -> MutexGuard<'_, (Search, Vec<RunSummary>)> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Runs schedules until none remain or the deadline passes.
-    fn run(&self, mut runner: Option<Runner>, on_result: impl Fn(&RunResult, u64)) -> Result<()> {
-        let Self {
-            options, search, ..
-        } = self;
+    fn run(&self, mut runner: Option<Runner>) -> Result<()> {
+        let options = self.options;
         loop {
-            let Some(schedule) = lock_ignoring_poison(search).next_run() else {
+            let Some(schedule) = self.lock().0.next_run() else {
                 return Ok(());
             };
             let mut current = match runner.take() {
                 Some(runner) => runner,
-                None => Runner::start(&options.runner, &options.program)?,
+                None => Runner::start(&options.runner, &options.program)?.0,
             };
             let name = &self.program.tests[usize::from(schedule.test)];
             let test = self.all_tests.iter().position(|other| other == name);
-            let mut request = lock_ignoring_poison(search).request(schedule, false);
+            let mut request = self.lock().0.request(schedule, false);
             request.schedule.test = u16::try_from(test.unwrap_or(0))?;
             let is_shrinking = request.shrink;
             request.shrink &= !options.no_shrink;
@@ -417,18 +378,29 @@ impl Worker<'_> {
                 None => RunResult::hung(schedule, 0),
             };
             let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
-            if !is_shrinking {
-                on_result(&result, elapsed_ms);
-            }
-            let mut search = lock_ignoring_poison(search);
+            let cause = result.cause.as_ref();
+            let title = cause.map(|it| options.locale().translate(&it.title()));
+            let (search, runs) = &mut *self.lock();
             let bugs = &search.progress().bugs;
             let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
-            let cause = result.cause.as_ref();
-            if let Some(cause) = cause.filter(|it| !is_shrinking && is_new(it)) {
-                let title = options.locale().translate(&cause.title());
+            let new_cause = cause.filter(|it| !is_shrinking && is_new(it));
+            if let (Some(cause), Some(title)) = (new_cause, &title) {
                 let line = cause.code().map(format_location).unwrap_or_default();
                 // A search takes minutes, so report new bugs immediately.
                 eprintln!("{name} #{}: {title}  {line}", schedule.number);
+            }
+            if !is_shrinking {
+                self.bar.inc(1);
+                runs.push(RunSummary {
+                    test: schedule.test,
+                    schedule: schedule.number,
+                    verdict: result.verdict(),
+                    has_passed: result.has_passed,
+                    cause: title,
+                    virtual_ms: result.virtual_ms,
+                    spent_ms: elapsed_ms,
+                    hash: format!("{:016x}", result.hash),
+                });
             }
             search.record(result, elapsed_ms);
         }
@@ -437,11 +409,6 @@ impl Worker<'_> {
 
 fn is_expired(deadline: Option<Instant>) -> bool {
     deadline.is_some_and(|deadline| Instant::now() >= deadline)
-}
-
-/// Locks a mutex, ignoring poisoning so that the results of the other threads are kept.
-fn lock_ignoring_poison<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl CheckRaft {
@@ -491,10 +458,6 @@ fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, St
 fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
     let related = bug.related_failures(all);
     related.iter().map(|it| locale.translate(it)).collect()
-}
-
-fn format_seconds(us: u64) -> String {
-    format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }
 
 /// Formats one of `all` bugs for the terminal.

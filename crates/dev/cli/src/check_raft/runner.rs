@@ -23,13 +23,12 @@ pub(super) struct Runner {
     process: Child,
     stdin: ChildStdin,
     responses: Receiver<FromRunner>,
-    /// The program's metadata, or the reason why it was rejected.
-    pub(super) opened: Result<Program, Refusal>,
 }
 
 impl Runner {
-    /// Starts Node with the runner in `dir` and the user's `program`.
-    pub(super) fn start(dir: &Path, program: &Path) -> Result<Self> {
+    /// Starts Node with the runner in `dir` and the user's `program`, and returns the program's
+    /// metadata too.
+    pub(super) fn start(dir: &Path, program: &Path) -> Result<(Self, Program)> {
         let bytes = std::fs::read(program);
         let bytes = bytes.with_context(|| format!("cannot read {}", program.display()))?;
         let mut command = Command::new("node");
@@ -57,12 +56,25 @@ impl Runner {
             // The runner failed to start. Node has already printed the reason to stderr.
             _ => Err(Refusal::NoModule),
         };
-        Ok(Self {
+        let runner = Self {
             process,
             stdin,
             responses,
-            opened,
-        })
+        };
+        let name = program.display();
+        match opened {
+            Ok(program) => Ok((runner, program)),
+            Err(Refusal::NoModule) => bail!("{name} is not a WebAssembly module"),
+            Err(Refusal::NoKit) => {
+                bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
+            }
+            Err(Refusal::OtherKit) => {
+                bail!("{name} was built by another version of raftkit.go: download it again")
+            }
+            Err(Refusal::Forbidden(function)) => {
+                bail!("{name} imports `{function}`, which is not allowed")
+            }
+        }
     }
 
     /// Runs one test under one schedule. Returns `None` if the process hung or exited, or if
