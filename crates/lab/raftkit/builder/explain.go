@@ -33,7 +33,7 @@ func explainBuildError(dir, module, out string) string {
 	}
 	for _, pattern := range []*regexp.Regexp{missingPackagePattern, missingSumPattern} {
 		if name := pattern.FindStringSubmatch(out); name != nil {
-			if own, isOwn := strings.CutPrefix(name[1], module+"/"); isOwn {
+			if own := strings.TrimPrefix(name[1], module+"/"); own != name[1] {
 				return fmt.Sprintf("The directory %s is missing next to go.mod. Copy it from the "+
 					"course's code and try again.", own)
 			}
