@@ -10,7 +10,7 @@ use trace::Call;
 
 use crate::describe::message;
 
-use super::outcome::{Event, Moment, TraceViolation};
+use super::outcome::{Event, Moment, TraceViolation, ViolationKind};
 use super::request::{ClientRequest, Outcome};
 
 /// A response that violates linearizability.
@@ -106,7 +106,7 @@ pub(super) fn explain_invalid_response<'a>(
         version: wrong.version.unwrap_or(0),
         other: proof.map_or(0, |proof| proof.client),
     };
-    TraceViolation::from_response(response, moments)
+    TraceViolation::new(ViolationKind::Answer(response), moments)
 }
 
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
@@ -316,13 +316,6 @@ fn format_value(text: &[u8]) -> String {
 
 impl InvalidResponse {
     pub(super) fn title(&self) -> Message {
-        let call = match self.call {
-            Call::Get => "Get",
-            Call::Put => "Put",
-            Call::Append => "Append",
-            Call::Delete => "Delete",
-            Call::Scan => "Scan",
-        };
         let text = match self.flaw {
             Flaw::MissesPut if self.call == Call::Scan => "rule-client-scan-misses",
             Flaw::MissesPut => "rule-client-misses-put",
@@ -335,7 +328,7 @@ impl InvalidResponse {
             Flaw::PutFits => "rule-client-valid-put-rejected",
             Flaw::NoOrder => "rule-client-not-linearizable",
         };
-        let request = format!("{call}({})", self.key);
+        let request = format!("{:?}({})", self.call, self.key);
         let (client, other) = (self.client.to_string(), self.other.to_string());
         let (version, key) = (self.version.to_string(), self.key.as_str());
         message!(text, request, client, other, version, key)

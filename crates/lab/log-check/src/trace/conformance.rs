@@ -8,7 +8,7 @@ use trace::{Code, Field, Fields, Kind};
 use super::cluster::Cluster;
 use super::deviation::Deviation;
 use super::messages::Message;
-use super::outcome::{Event, Moment, TraceViolation};
+use super::outcome::{Event, Moment, TraceViolation, ViolationKind};
 use super::server::Observation;
 
 /// Occurrences of a deviation that are further apart, in microseconds, are unrelated. The latest
@@ -167,25 +167,24 @@ pub(super) struct NewerTerm {
     arrival: Moment,
 }
 
-fn moment(us: u64, server: usize, code: Option<Code>, event: Event) -> Moment {
-    Moment {
-        us,
-        server: server as u32,
-        is_proof: true,
-        code,
-        event,
-    }
-}
-
 impl Message {
     /// An event of the receiver at the time of its response.
     fn handler_moment(&self, event: Event) -> Moment {
         let us = self.exchange.states[1].map_or(self.exchange.sent_us, |after| after.us);
-        moment(us, self.to, Code::from_function(&self.call), event)
+        Moment::proof(us, self.to as u32, Code::from_function(&self.call), event)
     }
 }
 
 impl Cluster {
+    /// Records a deviation in the request `message`, which is blamed on the code that built it.
+    fn blame_sender(&mut self, deviation: Deviation, message: &Message, event: Event) {
+        let (us, code) = (message.exchange.sent_us, message.code.clone());
+        let moment = Moment::proof(us, message.from as u32, code, event);
+        self.record_deviation(deviation, message.to, moment, &message.call);
+    }
+
+    /// Records a deviation at `moment`. `call` is the RPC method if `moment` is the sending of a
+    /// faulty request, and empty otherwise.
     fn record_deviation(&mut self, deviation: Deviation, other: usize, moment: Moment, call: &str) {
         let streaks = &mut self.conformance.streaks;
         let is_same = |it: &Streak| discriminant(&it.deviation) == discriminant(&deviation);
@@ -194,9 +193,12 @@ impl Cluster {
         if let Some(streak) = streaks.iter_mut().find(|it| is_same(it)) {
             (streak.count, streak.last_us) = (streak.count.saturating_add(1), self.now);
         } else if self.shard_group.is_none() {
+            let kind = ViolationKind::Deviation(deviation, (moment.server, other as u32));
+            let mut first = TraceViolation::new(kind, vec![moment]);
+            (first.blamed, first.call) = (Some(0), call.to_owned());
             streaks.push(Streak {
                 deviation,
-                first: TraceViolation::from_deviation(deviation, other as u32, moment, call),
+                first,
                 count: 1,
                 last_us: self.now,
             });
@@ -270,13 +272,7 @@ impl Cluster {
             && self.is_confirmed[0]
         {
             let event = Event::LogEndsAt { last: index };
-            let moment = moment(us, from, message.code.clone(), event);
-            self.record_deviation(
-                Deviation::WrongLastTerm { term: sent },
-                to,
-                moment,
-                &message.call,
-            );
+            self.blame_sender(Deviation::WrongLastTerm { term: sent }, message, event);
         }
     }
 
@@ -352,12 +348,8 @@ impl Cluster {
                 from: to as u32,
                 term: Some(term),
             };
-            let arrival = moment(
-                self.now,
-                from,
-                message.code.clone().map(Code::into_caller),
-                event,
-            );
+            let code = message.code.clone().map(Code::into_caller);
+            let arrival = Moment::proof(self.now, from as u32, code, event);
             let newer = NewerTerm {
                 term: newer,
                 from: to,
@@ -405,31 +397,16 @@ impl Cluster {
 
     /// Checks that a leader does not resend a snapshot that the follower has acknowledged.
     fn check_snapshot(&mut self, message: &Message, after: Receiver) -> Option<()> {
-        let (leader, sent_us) = (
-            self.servers[message.from].current()?,
-            message.exchange.sent_us,
-        );
+        let leader = self.servers[message.from].current()?;
         let (index, term) = (leader.snapshot_index(), leader.term);
-        let acknowledged_us = &mut self
-            .conformance
-            .replication
-            .get_mut(&message.to)?
-            .snapshot_us;
-        *acknowledged_us =
-            (index > 0 && after.snapshot == index).then(|| acknowledged_us.unwrap_or(self.now));
-        acknowledged_us.filter(|us| *us < sent_us)?;
-        let moment = moment(
-            sent_us,
-            message.from,
-            message.code.clone(),
-            Event::Sends { term },
-        );
-        self.record_deviation(
-            Deviation::RepeatsSnapshot { index },
-            message.to,
-            moment,
-            &message.call,
-        );
+        let replication = self.conformance.replication.get_mut(&message.to)?;
+        let acknowledged_us = replication.snapshot_us.unwrap_or(self.now);
+        replication.snapshot_us = (index > 0 && after.snapshot == index).then_some(acknowledged_us);
+        replication
+            .snapshot_us
+            .filter(|us| *us < message.exchange.sent_us)?;
+        let deviation = Deviation::RepeatsSnapshot { index };
+        self.blame_sender(deviation, message, Event::Sends { term });
         Some(())
     }
 
@@ -540,8 +517,7 @@ impl Cluster {
             let (term, us) = (after.previous_term, self.now);
             replication.on_rejected(Rejection { index, term, us }, exchange.sent_us)?
         };
-        let moment = moment(exchange.sent_us, message.from, message.code.clone(), event);
-        self.record_deviation(deviation, message.to, moment, &message.call);
+        self.blame_sender(deviation, message, event);
         Some(())
     }
 
@@ -551,45 +527,31 @@ impl Cluster {
         let now = self.servers[id]
             .current()
             .filter(|now| now.members.is_none())?;
-        let event = Event::EntersTerm {
-            term: now.term,
-            by: None,
+        let (deviation, leader) = match old.is_leader() {
+            true => (Deviation::LeaderCampaigns { term: old.term }, id),
+            false => self.find_needless_timeout(id, old.term)?,
         };
-        let moment = self.build_moment(now.step, event, Field::Term, true);
         let term = now.term;
-        if old.is_leader() {
-            let deviation = Deviation::LeaderCampaigns { term: old.term };
-            self.conformance
-                .campaigns
-                .insert(id, (term, deviation, id, moment));
-            return Some(());
-        }
-        let replication = self
-            .conformance
-            .replication
-            .get(&id)
-            .filter(|it| it.term == old.term)?;
-        let (leader, silence_us) = (replication.leader, self.now - replication.sent_us);
-        let server = &self.servers[leader];
-        let is_connected = [(leader, id), (id, leader)]
-            .iter()
-            .all(|it| !self.cut.contains_key(it));
-        let deviation = match replication.delivered_us.map(|us| self.now - us) {
-            Some(us @ ..MIN_TIMEOUT_US) => Deviation::EarlyElection { ms: us / 1_000 },
-            _ if server.is_up
-                && server.leads == Some(old.term)
-                && is_connected
-                && silence_us >= MIN_TIMEOUT_US =>
-            {
-                Deviation::SilentLeader {
-                    ms: silence_us / 1_000,
-                }
-            }
-            _ => return None,
-        };
-        self.conformance
-            .campaigns
-            .insert(id, (term, deviation, leader, moment));
+        let event = Event::EntersTerm { term, by: None };
+        let moment = self.build_moment(now.step, event, Field::Term, true);
+        let campaign = (term, deviation, leader, moment);
+        self.conformance.campaigns.insert(id, campaign);
         Some(())
+    }
+
+    /// Returns the reason why follower `id` should not have timed out in `term`, and its leader.
+    fn find_needless_timeout(&self, id: usize, term: u64) -> Option<(Deviation, usize)> {
+        let replication = self.conformance.replication.get(&id);
+        let replication = replication.filter(|it| it.term == term)?;
+        let (leader, silence_us) = (replication.leader, self.now - replication.sent_us);
+        if let Some(us @ ..MIN_TIMEOUT_US) = replication.delivered_us.map(|us| self.now - us) {
+            return Some((Deviation::EarlyElection { ms: us / 1_000 }, leader));
+        }
+        let server = &self.servers[leader];
+        let is_cut = self.cut.contains_key(&(leader, id)) || self.cut.contains_key(&(id, leader));
+        let can_send = server.is_up && server.leads == Some(term) && !is_cut;
+        let ms = silence_us / 1_000;
+        (can_send && silence_us >= MIN_TIMEOUT_US)
+            .then_some((Deviation::SilentLeader { ms }, leader))
     }
 }

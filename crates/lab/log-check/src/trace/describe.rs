@@ -5,68 +5,70 @@ use trace::Kind;
 
 use crate::describe::message;
 
-use super::outcome::{Cause, Event, StallKind, server_name};
+use super::outcome::{Cause, Event, Moment, Stall, StallKind, server_name};
 
-impl Event {
-    /// Describes the action of server or client `id`.
-    pub(super) fn title(&self, id: u32) -> Message {
+impl Moment {
+    /// Describes the action, such as "S3 votes for S0".
+    #[must_use]
+    pub fn title(&self) -> Message {
+        let id = self.server;
         let subject = |by: Option<Cause>| by.map_or_else(|| server_name(id).into(), Cause::title);
-        let message = match *self {
-            Self::Votes { to } => message!("event-votes", to = server_name(to)),
-            Self::ClearsVote { by } => message!("event-clears-vote", subject = subject(by)),
-            Self::LostVote { term } => message!("event-lost-vote", term),
-            Self::Acknowledges { to } => message!("event-responds-unsaved", to = server_name(to)),
-            Self::Accepts { to } => message!("event-accepts", to = server_name(to)),
-            Self::Leads { term } => message!("event-leads", term),
-            Self::StaysLeader { term, by: None } => message!("event-still-leads", term),
-            Self::StaysLeader { term, by } => {
+        let message = match self.event {
+            Event::Votes { to } => message!("event-votes", to = server_name(to)),
+            Event::ClearsVote { by } => message!("event-clears-vote", subject = subject(by)),
+            Event::LostVote { term } => message!("event-lost-vote", term),
+            Event::Acknowledges { to } => message!("event-responds-unsaved", to = server_name(to)),
+            Event::Accepts { to } => message!("event-accepts", to = server_name(to)),
+            Event::Leads { term } => message!("event-leads", term),
+            Event::StaysLeader { term, by: None } => message!("event-still-leads", term),
+            Event::StaysLeader { term, by } => {
                 message!("event-ignores-newer-term", subject = subject(by), term)
             }
-            Self::StepsDown { by: None } => message!("event-steps-down"),
-            Self::StepsDown { by } => message!("event-deposes", subject = subject(by)),
-            Self::Sends { term } => message!("event-sends", term),
-            Self::HasAnswer { from, term } => match term {
+            Event::StepsDown { by: None } => message!("event-steps-down"),
+            Event::StepsDown { by } => message!("event-deposes", subject = subject(by)),
+            Event::Sends { term } => message!("event-sends", term),
+            Event::HasAnswer { from, term } => match term {
                 Some(term) => message!("event-has-response-of", from = server_name(from), term),
                 None => message!("event-has-response", from = server_name(from)),
             },
-            Self::SetsMatchIndex { of, index } => {
+            Event::SetsMatchIndex { of, index } => {
                 message!("event-sets-match-index", of = server_name(of), index)
             }
-            Self::RefusesVote { to } => message!("event-rejects-vote", to = server_name(to)),
-            Self::EntersTerm { term, by } => {
+            Event::RefusesVote { to } => message!("event-rejects-vote", to = server_name(to)),
+            Event::EntersTerm { term, by } => {
                 message!("event-enters-term", subject = subject(by), term)
             }
-            Self::HasOwnTerm { term } => message!("event-has-own-term", term),
-            Self::Rejoins { term } => message!("event-rejoins", term),
-            Self::RestartsTimer => message!("event-restarts-timer"),
-            Self::Restarts => message!("event-restarts"),
-            Self::Loses { index, by: None } => message!("event-loses", index),
-            Self::Loses { index, by } => message!("event-removes", subject = subject(by), index),
-            Self::LogEnds { index: 0, .. } => message!("event-log-empty"),
-            Self::LogEnds { term, index } => message!("event-log-ends", index, term),
-            Self::LogEndsAt { last } => message!("event-log-ends-at", index = last),
-            Self::HasTerm { term } => message!("event-has-term", term),
-            Self::HasEntry { index, term } => message!("event-has-entry", index, term),
-            Self::LowersCommit { to: 0 } => message!("event-commit-decreases-to-none"),
-            Self::LowersCommit { to } => message!("event-commit-decreases", to),
-            Self::LowersApplied { to } => message!("event-applied-decreases", to),
-            Self::ResumesAt { applied } => message!("event-resumes-at", applied),
-            Self::TakesSnapshot { index } => message!("event-takes-snapshot", index),
-            Self::Commits { index } => message!("event-commits", index),
-            Self::Applies { index } => message!("event-applies", index),
-            Self::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
-            Self::Refuses { from, previous } => match previous.map(|index| index.to_string()) {
+            Event::HasOwnTerm { term } => message!("event-has-own-term", term),
+            Event::Rejoins { term } => message!("event-rejoins", term),
+            Event::RestartsTimer => message!("event-restarts-timer"),
+            Event::Restarts => message!("event-restarts"),
+            Event::Loses { index, by: None } => message!("event-loses", index),
+            Event::Loses { index, by } => message!("event-removes", subject = subject(by), index),
+            Event::LogEnds { index: 0, .. } => message!("event-log-empty"),
+            Event::LogEnds { term, index } => message!("event-log-ends", index, term),
+            Event::LogEndsAt { last } => message!("event-log-ends-at", index = last),
+            Event::HasTerm { term } => message!("event-has-term", term),
+            Event::HasEntry { index, term } => message!("event-has-entry", index, term),
+            Event::LowersCommit { to: 0 } => message!("event-commit-decreases-to-none"),
+            Event::LowersCommit { to } => message!("event-commit-decreases", to),
+            Event::LowersApplied { to } => message!("event-applied-decreases", to),
+            Event::ResumesAt { applied } => message!("event-resumes-at", applied),
+            Event::TakesSnapshot { index } => message!("event-takes-snapshot", index),
+            Event::Commits { index } => message!("event-commits", index),
+            Event::Applies { index } => message!("event-applies", index),
+            Event::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
+            Event::Refuses { from, previous } => match previous.map(|index| index.to_string()) {
                 Some(previous) => {
                     message!("event-rejects-after", from = server_name(from), previous)
                 }
                 None => message!("event-rejects", from = server_name(from)),
             },
-            Self::Saves {
+            Event::Saves {
                 violation,
                 is_first,
             } => violation.event_title(is_first),
-            Self::Client(ref exchange) => return exchange.title(id),
-            Self::Shard(step) => return step.title(id),
+            Event::Client(ref exchange) => return exchange.title(id),
+            Event::Shard(step) => return step.title(id),
         };
         message.with("server", server_name(id))
     }
@@ -86,78 +88,81 @@ impl Cause {
     }
 }
 
-impl StallKind {
-    /// Returns the message key of a generic summary of this kind of stall.
-    pub(super) const fn summary_key(&self) -> &'static str {
-        match self {
-            Self::NoCandidate => "summary-stall-no-candidate",
-            Self::VotersNeverCampaign { .. } => "summary-stall-voters-never-campaign",
-            Self::NoWinner { .. } => "summary-stall-no-winner",
-            Self::WinnerInactive { .. } => "summary-stall-winner-inactive",
-            Self::LeadersChange { .. } => "summary-stall-leaders-change",
-            Self::LeaderRefused { .. } => "summary-stall-leader-rejected",
-            Self::NoResponses { .. } => "summary-stall-no-responses",
-            Self::NothingCommitted { .. } => "summary-stall-nothing-committed",
-            Self::NotApplied { .. } => "summary-stall-not-applied",
-            Self::WorkerWaits { .. } => "summary-stall-worker-blocked",
-            Self::Unserved(outage) => outage.summary_key(),
-            Self::Lagging(_) => "summary-stall-lagging",
-            Self::NeedsRemoved { .. } => "summary-stall-needs-removed",
-        }
+impl Stall {
+    /// Returns a summary that is the same for every run with this bug.
+    #[must_use]
+    pub fn summary(&self) -> Message {
+        Message::new(match &self.kind {
+            StallKind::NoCandidate => "summary-stall-no-candidate",
+            StallKind::VotersNeverCampaign { .. } => "summary-stall-voters-never-campaign",
+            StallKind::NoWinner { .. } => "summary-stall-no-winner",
+            StallKind::WinnerInactive { .. } => "summary-stall-winner-inactive",
+            StallKind::LeadersChange { .. } => "summary-stall-leaders-change",
+            StallKind::LeaderRefused { .. } => "summary-stall-leader-rejected",
+            StallKind::NoResponses { .. } => "summary-stall-no-responses",
+            StallKind::NothingCommitted { .. } => "summary-stall-nothing-committed",
+            StallKind::NotApplied { .. } => "summary-stall-not-applied",
+            StallKind::WorkerWaits { .. } => "summary-stall-worker-blocked",
+            StallKind::Unserved(outage) => outage.summary_key(),
+            StallKind::Lagging(_) => "summary-stall-lagging",
+            StallKind::NeedsRemoved { .. } => "summary-stall-needs-removed",
+        })
     }
 
-    /// Describes the stall.
-    pub(super) fn title(&self) -> Message {
-        match *self {
-            Self::NoCandidate
-            | Self::VotersNeverCampaign { .. }
-            | Self::NoWinner { .. }
-            | Self::NeedsRemoved { .. } => message!("stall-no-leader"),
-            Self::LeadersChange { count } => message!("stall-leaders-change", count),
-            Self::LeaderRefused { leader, .. }
-            | Self::NoResponses { leader }
-            | Self::NothingCommitted { leader, .. } => {
+    /// Describes this specific stall, for example that leader S2 commits no entries.
+    #[must_use]
+    pub fn title(&self) -> Message {
+        match self.kind {
+            StallKind::NoCandidate
+            | StallKind::VotersNeverCampaign { .. }
+            | StallKind::NoWinner { .. }
+            | StallKind::NeedsRemoved { .. } => message!("stall-no-leader"),
+            StallKind::LeadersChange { count } => message!("stall-leaders-change", count),
+            StallKind::LeaderRefused { leader, .. }
+            | StallKind::NoResponses { leader }
+            | StallKind::NothingCommitted { leader, .. } => {
                 message!("stall-commits-nothing", leader = server_name(leader))
             }
-            Self::NotApplied { server, .. } => {
+            StallKind::NotApplied { server, .. } => {
                 message!("stall-not-applied", server = server_name(server))
             }
-            Self::WorkerWaits { store, .. } => {
+            StallKind::WorkerWaits { store, .. } => {
                 message!("stall-worker-blocked", store = server_name(store))
             }
-            Self::WinnerInactive { candidate, term } => {
+            StallKind::WinnerInactive { candidate, term } => {
                 message!(
                     "stall-winner-inactive",
                     candidate = server_name(candidate),
                     term
                 )
             }
-            Self::Unserved(ref outage) => outage.title(),
-            Self::Lagging(ref lagging) => lagging.title(),
+            StallKind::Unserved(ref outage) => outage.title(),
+            StallKind::Lagging(ref lagging) => lagging.title(),
         }
     }
 
     /// Returns the details of the stall, such as the servers involved and how often a request was
     /// rejected.
-    pub(super) fn detail(&self) -> Message {
+    #[must_use]
+    pub fn detail(&self) -> Message {
         let with_servers = |key: &'static str, ids: &[u32]| {
             let servers = Arg::join("text-list", ids.iter().copied().map(server_name));
             message!(key, servers, count = ids.len())
         };
-        match *self {
-            Self::NoCandidate => message!("stall-no-candidate"),
-            Self::VotersNeverCampaign {
+        match self.kind {
+            StallKind::NoCandidate => message!("stall-no-candidate"),
+            StallKind::VotersNeverCampaign {
                 candidate,
                 times,
                 ref voters,
             } => with_servers("stall-voters-never-campaign", voters)
                 .with("candidate", server_name(candidate))
                 .with("times", times),
-            Self::NoWinner { ref by, terms } => {
+            StallKind::NoWinner { ref by, terms } => {
                 with_servers("stall-no-winner", by).with("terms", terms)
             }
-            Self::LeadersChange { .. } => message!("stall-leaders-detail"),
-            Self::LeaderRefused {
+            StallKind::LeadersChange { .. } => message!("stall-leaders-detail"),
+            StallKind::LeaderRefused {
                 ref by,
                 previous,
                 times,
@@ -169,17 +174,17 @@ impl StallKind {
                 None => with_servers("stall-same-entries", by),
             }
             .with("times", times),
-            Self::NoResponses { leader } => {
+            StallKind::NoResponses { leader } => {
                 message!("stall-no-responses", leader = server_name(leader))
             }
-            Self::NothingCommitted { ref by, commit, .. } => match by.is_empty() {
+            StallKind::NothingCommitted { ref by, commit, .. } => match by.is_empty() {
                 true => message!("stall-commit-stays", commit),
                 false => with_servers("stall-accepted-only", by).with("commit", commit),
             },
-            Self::NotApplied {
+            StallKind::NotApplied {
                 applied, commit, ..
             } => message!("stall-not-applied-detail", commit, applied),
-            Self::WorkerWaits {
+            StallKind::WorkerWaits {
                 ref state,
                 ref calls,
                 ..
@@ -187,19 +192,19 @@ impl StallKind {
                 blocked_worker_message_key(state, calls),
                 state = state.as_str()
             ),
-            Self::WinnerInactive { candidate, term } => {
+            StallKind::WinnerInactive { candidate, term } => {
                 message!(
                     "stall-sends-nothing",
                     candidate = server_name(candidate),
                     term
                 )
             }
-            Self::NeedsRemoved { candidate, removed } => {
+            StallKind::NeedsRemoved { candidate, removed } => {
                 let (candidate, removed) = (server_name(candidate), server_name(removed));
                 message!("stall-needs-removed", candidate, removed)
             }
-            Self::Unserved(ref outage) => outage.detail(),
-            Self::Lagging(ref lagging) => lagging.detail(),
+            StallKind::Unserved(ref outage) => outage.detail(),
+            StallKind::Lagging(ref lagging) => lagging.detail(),
         }
     }
 }

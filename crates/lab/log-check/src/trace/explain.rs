@@ -86,21 +86,13 @@ impl Cluster {
             blamed: violation.steps.1,
         };
         builder.explain_violation(violation);
-        builder.moments.sort_by_key(|(number, _)| *number);
-        let blamed = builder.blamed;
-        let blamed = builder
-            .moments
-            .iter()
-            .rposition(|(number, _)| *number == blamed);
+        let (mut moments, blamed) = (builder.moments, builder.blamed);
+        moments.sort_by_key(|(number, _)| *number);
+        let (numbers, moments): (Vec<u32>, _) = moments.into_iter().unzip();
         let servers = (to_id(violation.servers.0), to_id(violation.servers.1));
-        let moments = builder
-            .moments
-            .into_iter()
-            .map(|(_, moment)| moment)
-            .collect();
         // If the blamed step is a request, keep its RPC method so that the code that builds the
         // request can be located later.
-        let request = self.steps.get(builder.blamed).and_then(Step::line);
+        let request = self.steps.get(blamed).and_then(Step::line);
         let call = match request {
             Some(Line::Request(request)) => request.call.to_owned(),
             _ => String::new(),
@@ -113,7 +105,12 @@ impl Cluster {
             None if is_peers => ViolationKind::Peers(violation.anomaly, servers),
             None => ViolationKind::Servers(violation.anomaly, servers),
         };
-        TraceViolation::new(violation.anomaly.invariant(), kind, moments, blamed, call)
+        let blamed = numbers.iter().rposition(|number| *number == blamed);
+        TraceViolation {
+            blamed: blamed.map(|nth| nth as u32),
+            call,
+            ..TraceViolation::new(kind, moments)
+        }
     }
 }
 

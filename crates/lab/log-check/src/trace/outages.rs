@@ -61,16 +61,9 @@ impl Outages {
         group.find_stall().or_else(|| {
             let leader = group.progress.latest_leader();
             let leader = leader.filter(|_| !group.has_unchecked);
-            let leader = leader.and_then(|id| u32::try_from(id).ok()).map(store_of);
-            Some(Stall {
-                since_us: *since_us,
-                moments: Vec::new(),
-                kind: StallKind::Unserved(Outage {
-                    leader,
-                    ..outage.clone()
-                }),
-                code: None,
-            })
+            let mut outage = outage.clone();
+            outage.leader = leader.map(|id| store_of(id as u32));
+            Some(Stall::new(*since_us, StallKind::Unserved(outage)))
         })
     }
 }

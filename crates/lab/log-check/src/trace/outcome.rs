@@ -45,9 +45,9 @@ pub struct TraceViolation {
     #[serde(rename = "what")]
     pub(super) kind: ViolationKind,
     /// The index in `moments` of the event that most likely caused the violation.
-    blamed: Option<u32>,
+    pub(super) blamed: Option<u32>,
     /// The RPC method of the blamed request, or empty if no request is blamed.
-    call: String,
+    pub(super) call: String,
 }
 
 /// The kind of violation.
@@ -67,46 +67,23 @@ pub(super) enum ViolationKind {
 }
 
 impl TraceViolation {
-    /// Creates a linearizability violation, which has no source location to blame.
-    pub(super) const fn from_response(response: InvalidResponse, moments: Vec<Moment>) -> Self {
-        Self {
-            rule: Invariant::Linearizable,
-            moments,
-            kind: ViolationKind::Answer(response),
-            blamed: None,
-            call: String::new(),
-        }
-    }
-
-    /// Creates the report of a deviation at `moment`. `call` is the RPC method if `moment` is the
-    /// sending of a faulty request, and empty otherwise.
-    pub(super) fn from_deviation(
-        deviation: Deviation,
-        other: u32,
-        moment: Moment,
-        call: &str,
-    ) -> Self {
-        let rule = match deviation.corrupts_logs() {
-            true => Invariant::LogMatching,
-            false => Invariant::Liveness,
+    /// Creates a violation that blames none of its `moments`.
+    pub(super) const fn new(kind: ViolationKind, moments: Vec<Moment>) -> Self {
+        let rule = match kind {
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => anomaly.invariant(),
+            ViolationKind::Answer(_) => Invariant::Linearizable,
+            ViolationKind::Shard(violation) => violation.invariant(),
+            ViolationKind::Deviation(it, _) if it.corrupts_logs() => Invariant::LogMatching,
+            ViolationKind::Deviation(..) => Invariant::Liveness,
         };
-        let kind = ViolationKind::Deviation(deviation, (moment.server, other));
-        Self::new(rule, kind, vec![moment], Some(0), call.to_owned())
-    }
-
-    pub(super) fn new(
-        rule: Invariant,
-        kind: ViolationKind,
-        moments: Vec<Moment>,
-        blamed: Option<usize>,
-        call: String,
-    ) -> Self {
         Self {
             rule,
             moments,
             kind,
-            blamed: blamed.and_then(|nth| u32::try_from(nth).ok()),
-            call,
+            blamed: None,
+            call: String::new(),
         }
     }
 
@@ -124,7 +101,7 @@ impl TraceViolation {
                 return title.with("other", server_name(*other));
             }
         };
-        let mut title = anomaly.title(|id| server_name(u32::try_from(id).unwrap_or(u32::MAX)));
+        let mut title = anomaly.title(|id| server_name(id as u32));
         match anomaly {
             Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
                 title.key = "rule-term-twice-in-log".into();
@@ -513,6 +490,17 @@ pub(super) enum Event {
 }
 
 impl Moment {
+    /// Creates an event that proves a violation.
+    pub(super) const fn proof(us: u64, server: u32, code: Option<Code>, event: Event) -> Self {
+        Self {
+            us,
+            server,
+            is_proof: true,
+            code,
+            event,
+        }
+    }
+
     /// Returns the server ID (the store ID in TinyKV), or `None` if the event belongs to a client.
     #[must_use]
     pub const fn store(&self) -> Option<u32> {
@@ -520,12 +508,6 @@ impl Moment {
             Event::Client(_) | Event::Shard(_) => None,
             _ => Some(store_of(self.server)),
         }
-    }
-
-    /// Describes the action, such as "S3 votes for S0".
-    #[must_use]
-    pub fn title(&self) -> Message {
-        self.event.title(self.server)
     }
 }
 
@@ -600,18 +582,26 @@ pub(super) enum StallKind {
 }
 
 impl Stall {
+    /// Creates a stall without events or a source location.
+    pub(super) const fn new(since_us: u64, kind: StallKind) -> Self {
+        Self {
+            since_us,
+            moments: Vec::new(),
+            kind,
+            code: None,
+        }
+    }
+
     /// Creates a stall for a blocked store worker.
     pub(super) fn from_blocked_worker(us: u64, worker: &WaitingWorker<'_>) -> Self {
-        Self {
-            since_us: us.saturating_sub(worker.since),
-            moments: Vec::new(),
-            kind: StallKind::WorkerWaits {
-                store: worker.store,
-                state: worker.state.to_owned(),
-                calls: worker.calls.to_owned(),
-            },
-            code: worker.causes.location(),
-        }
+        let kind = StallKind::WorkerWaits {
+            store: worker.store,
+            state: worker.state.to_owned(),
+            calls: worker.calls.to_owned(),
+        };
+        let mut stall = Self::new(us.saturating_sub(worker.since), kind);
+        stall.code = worker.causes.location();
+        stall
     }
 
     /// Whether this stall is certainly a bug, because no message delay could cause it in a correct
@@ -619,25 +609,6 @@ impl Stall {
     #[must_use]
     pub const fn is_certain(&self) -> bool {
         matches!(self.kind, StallKind::WorkerWaits { .. })
-    }
-
-    /// Describes this specific stall, for example that leader S2 commits no entries.
-    #[must_use]
-    pub fn title(&self) -> Message {
-        self.kind.title()
-    }
-
-    /// Returns a summary that is the same for every run with this bug.
-    #[must_use]
-    pub fn summary(&self) -> Message {
-        Message::new(self.kind.summary_key())
-    }
-
-    /// Returns the details of the stall, such as the servers involved and how often a request was
-    /// rejected.
-    #[must_use]
-    pub fn detail(&self) -> Message {
-        self.kind.detail()
     }
 
     /// Returns the source location associated with the stall, if known.

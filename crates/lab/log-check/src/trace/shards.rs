@@ -71,18 +71,11 @@ impl ShardViolation {
         }
     }
 
-    fn with_moments(self, moments: Vec<Moment>) -> TraceViolation {
-        let rule = match self {
+    pub(super) const fn invariant(self) -> Invariant {
+        match self {
             Self::ConfigsDiffer { .. } => Invariant::StateMachineSafety,
             Self::TwoOwners { .. } => Invariant::ServedInRange,
-        };
-        TraceViolation::new(
-            rule,
-            ViolationKind::Shard(self),
-            moments,
-            None,
-            String::new(),
-        )
+        }
     }
 }
 
@@ -105,13 +98,7 @@ impl ShardStep {
     }
 
     const fn at(self, us: u64, client: u32, code: Option<Code>) -> Moment {
-        Moment {
-            us,
-            server: client,
-            is_proof: true,
-            code,
-            event: Event::Shard(self),
-        }
+        Moment::proof(us, client, code, Event::Shard(self))
     }
 }
 
@@ -190,7 +177,8 @@ impl Shards {
         let (shard, (old, new)) = pairs.find(|(_, (old, new))| old != new)?;
         let assigns = |us, gid| ShardStep::Assigns { config, shard, gid }.at(us, 0, None);
         let moments = vec![assigns(*first_us, *old), assigns(us, *new)];
-        Some(ShardViolation::ConfigsDiffer { config, shard }.with_moments(moments))
+        let kind = ViolationKind::Shard(ShardViolation::ConfigsDiffer { config, shard });
+        Some(TraceViolation::new(kind, moments))
     }
 
     fn check_owner(
@@ -237,6 +225,7 @@ impl Shards {
             .chain([taken.clone(), response])
             .collect();
         moments.sort_by_key(|moment| moment.us);
-        Some(ShardViolation::TwoOwners { shard, gid, owner }.with_moments(moments))
+        let kind = ViolationKind::Shard(ShardViolation::TwoOwners { shard, gid, owner });
+        Some(TraceViolation::new(kind, moments))
     }
 }

@@ -212,9 +212,7 @@ impl Progress {
 }
 
 fn to_server_ids(servers: impl Iterator<Item = usize>) -> Vec<u32> {
-    servers
-        .map(|id| u32::try_from(id).unwrap_or(u32::MAX))
-        .collect()
+    servers.map(|id| id as u32).collect()
 }
 
 impl Cluster {
@@ -295,15 +293,10 @@ impl Cluster {
         if count < 8 {
             return None;
         }
-        let moments = late
-            .take(3)
-            .map(|leader| self.build_leader_moment(leader))
-            .collect();
+        let moments = late.take(3).map(|leader| self.build_leader_moment(leader));
         Some(Stall {
-            since_us: since,
-            kind: StallKind::LeadersChange { count },
-            moments,
-            code: None,
+            moments: moments.collect(),
+            ..Stall::new(since, StallKind::LeadersChange { count })
         })
     }
 
@@ -385,32 +378,27 @@ impl Cluster {
 
     /// Detects a server that does not apply its committed entries.
     fn detect_apply_stall(&self) -> Option<Stall> {
-        let servers = self.servers.iter().enumerate();
-        servers.into_iter().find_map(|(id, server)| {
-            let commit = server.current()?.commit?;
+        self.servers.iter().enumerate().find_map(|(id, server)| {
             // Blocked TinyKV stores are reported separately.
-            server.current().filter(|now| now.members.is_none())?;
+            let now = server.current().filter(|now| now.members.is_none())?;
+            let commit = now.commit?;
             let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
             // Count the snapshot as applied, because after a restart the tester loads it directly,
             // without an apply message.
             let applied = if applied > 0 {
                 applied
             } else {
-                server.current()?.snapshot_index()
+                now.snapshot_index()
             };
-            let updated_us = server.current()?.us.max(since);
+            let updated_us = now.us.max(since);
             let waits = self.last_running_us(id)?.saturating_sub(updated_us) >= STALL_THRESHOLD_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
-            is_stuck.then(|| Stall {
-                since_us: updated_us,
-                kind: StallKind::NotApplied {
-                    server: u32::try_from(id).unwrap_or(u32::MAX),
-                    applied,
-                    commit,
-                },
-                moments: Vec::new(),
-                code: None,
-            })
+            let kind = StallKind::NotApplied {
+                server: id as u32,
+                applied,
+                commit,
+            };
+            is_stuck.then(|| Stall::new(updated_us, kind))
         })
     }
 
@@ -474,7 +462,7 @@ impl Cluster {
             _ if !has_candidate => (StallKind::NoCandidate, None),
             Some((candidate, campaign_terms)) if !passive_voters(*candidate).is_empty() => {
                 let kind = StallKind::VotersNeverCampaign {
-                    candidate: u32::try_from(*candidate).unwrap_or(u32::MAX),
+                    candidate: *candidate as u32,
                     times: terms(campaign_terms),
                     voters: passive_voters(*candidate),
                 };
@@ -489,10 +477,8 @@ impl Cluster {
             }
         };
         Some(Stall {
-            since_us: since,
-            kind,
-            moments: Vec::new(),
             code,
+            ..Stall::new(since, kind)
         })
     }
 }
