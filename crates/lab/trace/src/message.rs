@@ -35,7 +35,7 @@ pub enum Value {
 }
 
 /// The type of a request.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     /// A vote request.
     Vote,
@@ -44,6 +44,7 @@ pub enum Kind {
     /// A request to install a snapshot.
     Snapshot,
     /// A request of any other type.
+    #[default]
     Other,
 }
 

@@ -24,49 +24,22 @@ const MIN_TIMEOUT_US: u64 = 150_000;
 /// For this many microseconds after an append, a server may ignore vote requests (paper §6).
 const LEASE_US: u64 = 1_000_000;
 
-/// The parts of a request that only this module needs, and the states of its receiver.
-#[derive(Debug)]
-pub(super) struct Exchange {
-    sent_us: u64,
-    /// The request's `prevLogTerm` or `lastLogTerm`.
-    log_term: Option<u64>,
-    /// The term of the request's last entry.
-    entry_term: Option<u64>,
-    leader_commit: Option<u64>,
-    last_log_index: Option<u64>,
-    /// The sender's state when it sent the request.
-    sender_step: u32,
-    /// The receiver when the request arrived, and when it responded.
-    states: [Option<Receiver>; 2],
-}
-
-impl Exchange {
-    pub(super) fn new(fields: &Fields<'_>, sent_us: u64, sender_step: u32) -> Self {
-        Self {
-            sent_us,
-            log_term: fields.log_term(),
-            entry_term: fields.entries().last().map(|(_, term)| *term),
-            leader_commit: fields.leader_commit(),
-            last_log_index: fields.last_log_index(),
-            sender_step,
-            states: [None; 2],
-        }
-    }
-}
-
 /// The state of a request's receiver, relative to that request.
 #[derive(Debug, Clone, Copy)]
-struct Receiver {
+pub(super) struct Receiver {
     us: u64,
     step: u32,
-    term: u64,
+    pub(super) incarnation: u64,
+    pub(super) term: u64,
+    /// The step at which the receiver entered `term`.
+    pub(super) term_step: u32,
     commit: Option<u64>,
     snapshot: u64,
     /// The term of the entry at the request's `prevLogIndex`.
     previous_term: Option<u64>,
     last: Option<u64>,
     log_end: Option<(u64, u64)>,
-    voted: Option<usize>,
+    pub(super) voted: Option<usize>,
     /// Whether the log has the entry before the request's entries, and the last of those entries.
     has_previous: Option<bool>,
     has_last: Option<bool>,
@@ -170,7 +143,7 @@ pub(super) struct NewerTerm {
 impl Message {
     /// An event of the receiver at the time of its response.
     fn handler_moment(&self, event: Event) -> Moment {
-        let us = self.exchange.states[1].map_or(self.exchange.sent_us, |after| after.us);
+        let us = self.at_response.map_or(self.sent_us, |after| after.us);
         Moment::proof(us, self.to as u32, Code::from_function(&self.call), event)
     }
 }
@@ -178,7 +151,7 @@ impl Message {
 impl Cluster {
     /// Records a deviation in the request `message`, which is blamed on the code that built it.
     fn blame_sender(&mut self, deviation: Deviation, message: &Message, event: Event) {
-        let (us, code) = (message.exchange.sent_us, message.code.clone());
+        let (us, code) = (message.sent_us, message.code.clone());
         let moment = Moment::proof(us, message.from as u32, code, event);
         self.record_deviation(deviation, message.to, moment, &message.call);
     }
@@ -267,7 +240,7 @@ impl Cluster {
         if let Some((_, deviation, leader, start)) = campaign.filter(|it| it.0 == term) {
             self.record_deviation(deviation, leader, start, "");
         }
-        if let (Some(sent), Some(index @ 1..), false) = (message.exchange.log_term, last, is_over)
+        if let (Some(sent), Some(index @ 1..), false) = (message.log_term, last, is_over)
             && end.map_or(sent == 0, |(actual, _)| sent != actual)
             && self.is_confirmed[0]
         {
@@ -286,7 +259,9 @@ impl Cluster {
         let state = Receiver {
             us: self.now,
             step: now.step,
+            incarnation: self.servers[to].incarnation,
             term: now.term,
+            term_step: self.servers[to].term_step,
             commit: now
                 .commit
                 .filter(|_| self.has_commits && self.has_commit_field),
@@ -295,8 +270,8 @@ impl Cluster {
             last: now.last,
             log_end: now.log_end(),
             voted: self.current_vote(to),
-            has_previous: self.holds(now, previous, message.exchange.log_term),
-            has_last: self.holds(now, message.last, message.exchange.entry_term),
+            has_previous: self.holds(now, previous, message.log_term),
+            has_last: self.holds(now, message.last, message.entry_term),
             has_leader: now.is_leader() || delivered_us.is_some_and(|us| self.now - us < LEASE_US),
         };
         let is_from_leader = matches!(message.kind, Kind::Append | Kind::Snapshot);
@@ -306,7 +281,10 @@ impl Cluster {
             replication.delivered_us = is_from_leader.then_some(self.now).or(delivered_us);
         }
         let message = self.messages.get_mut(&rpc)?;
-        message.exchange.states[usize::from(is_response)] = Some(state);
+        match is_response {
+            true => message.at_response = Some(state),
+            false => message.at_arrival = Some(state),
+        }
         let must_adopt = is_response && (is_from_leader || is_vote && !state.has_leader);
         let term = message
             .term
@@ -341,7 +319,7 @@ impl Cluster {
     /// Checks a request and its `reply`, which has just arrived.
     pub(super) fn check_exchange(&mut self, message: &Message, reply: &Fields<'_>) -> Option<()> {
         let (from, to, term) = (message.from, message.to, message.term?);
-        let (before, after) = message.exchange.states[0].zip(message.exchange.states[1])?;
+        let (before, after) = message.at_arrival.zip(message.at_response)?;
         let is_current = self.servers[from].current()?.term == term;
         if let Some(newer) = reply.term().filter(|it| *it > term && is_current) {
             let event = Event::HasAnswer {
@@ -367,8 +345,11 @@ impl Cluster {
                 let is_contested =
                     after.voted.is_some_and(|it| it != from) && after.voted != before.voted;
                 let is_free = before.term < term && after.term <= term && !is_contested;
-                let (end, sent) = (message.candidate.0?, &message.exchange);
-                let is_reported = end.1 == 0 || sent.log_term.zip(sent.last_log_index) == Some(end);
+                let (end, sent) = (
+                    message.candidate.0?,
+                    message.log_term.zip(message.last_log_index),
+                );
+                let is_reported = end.1 == 0 || sent == Some(end);
                 (is_free && is_reported && end >= after.log_end?).then_some(())?;
                 (
                     Deviation::RejectsVote { term },
@@ -402,9 +383,7 @@ impl Cluster {
         let replication = self.conformance.replication.get_mut(&message.to)?;
         let acknowledged_us = replication.snapshot_us.unwrap_or(self.now);
         replication.snapshot_us = (index > 0 && after.snapshot == index).then_some(acknowledged_us);
-        replication
-            .snapshot_us
-            .filter(|us| *us < message.exchange.sent_us)?;
+        replication.snapshot_us.filter(|us| *us < message.sent_us)?;
         let deviation = Deviation::RepeatsSnapshot { index };
         self.blame_sender(deviation, message, Event::Sends { term });
         Some(())
@@ -417,7 +396,7 @@ impl Cluster {
         is_success: bool,
         (before, after): (Receiver, Receiver),
     ) -> Option<Deviation> {
-        let (term, exchange) = (message.term?, &message.exchange);
+        let term = message.term?;
         // If the state changed more than once, another request may have been handled in between.
         let is_alone =
             after.step == before.step || self.steps.get(after.step)?.before == before.step;
@@ -444,7 +423,7 @@ impl Cluster {
         if has_stored && before.has_previous == Some(false) {
             return Some(Deviation::AcceptsMismatch {
                 index,
-                term: exchange.log_term?,
+                term: message.log_term?,
             });
         }
         if let (Some(old), Some(new)) = (before.last, after.last)
@@ -461,10 +440,10 @@ impl Cluster {
         if is_new && is_alone && before.has_last == Some(false) {
             return Some(Deviation::OmitsEntry {
                 index: last,
-                term: exchange.entry_term?,
+                term: message.entry_term?,
             });
         }
-        let commit = exchange.leader_commit?.min(last);
+        let commit = message.leader_commit?.min(last);
         let own = after
             .commit
             .filter(|own| *own < commit && after.has_previous == Some(true));
@@ -480,14 +459,14 @@ impl Cluster {
 
     /// Checks the sender of an append.
     fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
-        let (exchange, index) = (&message.exchange, u64::try_from(message.previous?).ok()?);
+        let index = u64::try_from(message.previous?).ok()?;
         let leader = self.servers[message.from]
             .current()
             .filter(|now| now.is_leader())?;
         // The state line can lag behind the request, and the log can change before the reply.
         let earlier = || {
             Some(Observation::new(
-                &self.steps.state(exchange.sender_step)?.state,
+                &self.steps.state(message.sender_step)?.state,
                 0,
                 0,
             ))
@@ -496,8 +475,8 @@ impl Cluster {
             let lacks = |state: &Observation| self.holds(state, index, term) == Some(false);
             term.filter(|_| lacks(leader) && earlier().is_some_and(|it| lacks(&it)))
         };
-        let wrong_previous = lacks(Some(index), exchange.log_term).filter(|_| !is_success);
-        let wrong_entry = lacks(message.last, exchange.entry_term);
+        let wrong_previous = lacks(Some(index), message.log_term).filter(|_| !is_success);
+        let wrong_entry = lacks(message.last, message.entry_term);
         let missing = after
             .last
             .filter(|_| message.is_empty && after.last < leader.last);
@@ -515,7 +494,7 @@ impl Cluster {
             return None;
         } else {
             let (term, us) = (after.previous_term, self.now);
-            replication.on_rejected(Rejection { index, term, us }, exchange.sent_us)?
+            replication.on_rejected(Rejection { index, term, us }, message.sent_us)?
         };
         self.blame_sender(deviation, message, event);
         Some(())

@@ -5,7 +5,7 @@ use trace::{Code, Fields, Kind, Request, Step};
 use crate::finding::Anomaly;
 
 use super::cluster::Cluster;
-use super::conformance::Exchange;
+use super::conformance::Receiver;
 use super::server::{Observation, StaleResponse};
 use super::steps::HandledRpc;
 
@@ -16,7 +16,7 @@ const MAX_IN_FLIGHT_REQUESTS: usize = 50_000;
 const TINYKV_HANDLER: &str = "Step";
 
 /// An in-flight request.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Message {
     pub(super) from: usize,
     pub(super) to: usize,
@@ -29,6 +29,15 @@ pub(super) struct Message {
     pub(super) previous: Option<i64>,
     /// The index of the last entry in the request, if known.
     pub(super) last: Option<u64>,
+    /// The request's `prevLogTerm` or `lastLogTerm`.
+    pub(super) log_term: Option<u64>,
+    /// The term of the request's last entry.
+    pub(super) entry_term: Option<u64>,
+    pub(super) leader_commit: Option<u64>,
+    pub(super) last_log_index: Option<u64>,
+    pub(super) sent_us: u64,
+    /// The sender's state when it sent the request.
+    pub(super) sender_step: u32,
     /// The source location that sent the request.
     pub(super) code: Option<Code>,
     /// Whether the request has a Boolean field. A vote request with such a field may be a pre-vote.
@@ -41,8 +50,6 @@ pub(super) struct Message {
     vote_term: Option<u64>,
     /// The step at which the receiver reset its election timer while handling the request.
     restart: u32,
-    /// Whether the receiver was in an earlier term when the request arrived.
-    is_newer: bool,
     /// The violation to report if the receiver voted for a candidate with a less up-to-date log.
     older: Option<Anomaly>,
     /// The last entry that the receiver accepted, as `(index, term, step)`.
@@ -50,20 +57,11 @@ pub(super) struct Message {
     /// Whether the receiver has not yet persisted the vote or entry that it accepted from this
     /// request.
     pub(super) is_unsaved: bool,
-    /// The receiver's incarnation and state when it responded.
-    response: Option<ResponderState>,
-    pub(super) exchange: Exchange,
-}
-
-/// The state of a server when it sent a response.
-#[derive(Debug, Clone, Copy)]
-struct ResponderState {
-    incarnation: u64,
-    term: u64,
-    term_step: u32,
-    voted: Option<usize>,
+    /// The receiver's state when the request arrived, and when it responded.
+    pub(super) at_arrival: Option<Receiver>,
+    pub(super) at_response: Option<Receiver>,
     /// The step of the response, or 0 if it was not recorded.
-    step: u32,
+    response_step: u32,
 }
 
 impl Message {
@@ -111,18 +109,16 @@ impl Cluster {
             is_empty: entries.is_empty(),
             previous,
             last: before.map(|before| before.saturating_add(count)),
+            log_term: fields.log_term(),
+            entry_term: entries.last().map(|(_, term)| *term),
+            leader_commit: fields.leader_commit(),
+            last_log_index: fields.last_log_index(),
+            sent_us: self.now,
+            sender_step: server.current().map_or(0, |now| now.step),
             code: request.causes.location(),
             has_boolean_field: fields.has_boolean_field(),
             candidate: (server.log_end.filter(|_| is_current), server.term_step),
-            vote: 0,
-            vote_term: None,
-            restart: 0,
-            is_newer: false,
-            older: None,
-            accepted: None,
-            is_unsaved: false,
-            response: None,
-            exchange: Exchange::new(fields, self.now, server.current().map_or(0, |now| now.step)),
+            ..Message::default()
         };
         self.check_sent_request(&message);
         if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {
@@ -143,7 +139,7 @@ impl Cluster {
             self.on_leader_request(from, kind, term, text);
             let newest = entries.iter().map(|(_, term)| *term).max();
             if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
-                let step = self.steps.push((self.now, from), state, None, text);
+                let step = self.record_step(from, None, text);
                 let anomaly = Anomaly::SentNewerEntry { term, of };
                 self.report_violation(anomaly, (state, step), (from, from));
             }
@@ -164,7 +160,7 @@ impl Cluster {
             && term == now.term
             && server.suspect_send.is_none()
         {
-            let step = self.steps.push((self.now, from), now.step, None, text);
+            let step = self.record_step(from, None, text);
             self.servers[from].suspect_send = Some((term, step));
         }
     }
@@ -184,12 +180,9 @@ impl Cluster {
         match step {
             Step::Delivered => {
                 self.observe_receiver(rpc, false);
-                if let Some(message) = self.messages.get_mut(&rpc) {
+                if let Some(message) = self.messages.get(&rpc) {
                     let server = &mut self.servers[message.to];
                     server.open.push(rpc);
-                    let own = server.current().map(|now| now.term);
-                    message.is_newer =
-                        own.is_none() || message.term.is_none_or(|term| Some(term) > own);
                     if let Some(term) = message.term.filter(|_| message.kind == Kind::Vote) {
                         server.add_vote_request(term, message.from);
                     }
@@ -222,35 +215,26 @@ impl Cluster {
             return;
         };
         let (to, handled) = (message.to, Some(message.to_handled_rpc()));
-        let server = &self.servers[to];
         // Store the line now, because explanations need the time at which the response was sent.
         // Its contents are only traced when it arrives.
-        let state = server.current().map_or(0, |now| now.step);
         let step = match message.kind == Kind::Vote || message.is_unsaved {
-            true => self.steps.push((self.now, to), state, handled, text),
+            true => self.record_step(to, handled, text),
             false => 0,
         };
-        let response = server.current().map(|now| ResponderState {
-            incarnation: server.incarnation,
-            term: now.term,
-            term_step: server.term_step,
-            voted: self.current_vote(to),
-            step,
-        });
         self.servers[to].open.retain(|open| *open != rpc);
         if let Some(message) = self.messages.get_mut(&rpc) {
-            message.response = response;
+            message.response_step = step;
         }
     }
 
     /// Returns the step at which the response to `message` was sent. If that step was not recorded,
     /// stores the current line (the arrival of the response) and returns its step instead.
     fn get_or_record_response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
-        let recorded = message.response.map(|response| response.step);
-        recorded.filter(|step| *step > 0).unwrap_or_else(|| {
-            let handled = Some(message.to_handled_rpc());
-            self.steps.push((self.now, message.to), 0, handled, text)
-        })
+        if message.response_step > 0 {
+            return message.response_step;
+        }
+        let handled = Some(message.to_handled_rpc());
+        self.steps.push((self.now, message.to), 0, handled, text)
     }
 
     /// Handles a lost request or response. A vote that appears in the voter's state is still
@@ -265,7 +249,7 @@ impl Cluster {
     }
 
     fn record_vote(&mut self, message: &Message, step: u32) {
-        let Some(response) = message.response else {
+        let Some(response) = message.at_response else {
             return;
         };
         let term = message.term.or(message.vote_term);
@@ -331,8 +315,11 @@ impl Cluster {
     /// (invariant R17). A reset on entering a new term is allowed, because it is common and mostly
     /// harmless.
     fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
-        let voted = message.response.and_then(|response| response.voted);
-        let may_reset = message.is_newer || voted == Some(message.from);
+        let voted = message.at_response.and_then(|response| response.voted);
+        let is_newer = message
+            .at_arrival
+            .is_none_or(|it| message.term > Some(it.term));
+        let may_reset = is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_reset) {
             let step = self.get_or_record_response_step(message, text);
             let anomaly = Anomaly::TimerRestarted { term };
@@ -402,12 +389,12 @@ impl Cluster {
             }
         } else if success == Some(true)
             && !message.has_boolean_field
-            && let Some(response) = message.response
+            && let Some(response) = message.at_response
             && response.voted != Some(message.from)
             && message.term == Some(response.term)
         {
             // The voter granted the vote without recording it.
-            self.record_vote(message, response.step);
+            self.record_vote(message, message.response_step);
         }
     }
 
@@ -418,7 +405,7 @@ impl Cluster {
         success: Option<bool>,
         reply: &Fields<'_>,
     ) {
-        let Some(response) = message.response else {
+        let Some(response) = message.at_response else {
             return;
         };
         let server = &mut self.servers[message.to];
