@@ -15,7 +15,7 @@ use super::server::Observation;
 /// one must also be this recent to explain a failed test.
 const STREAK_GAP_US: u64 = 3_000_000;
 /// Number of occurrences needed to explain a failed test. A single one can be a harmless race.
-const MIN_STREAK: u32 = 3;
+const MIN_STREAK: u64 = 3;
 /// Number of consecutive rejections after which decreasing `nextIndex` by one counts as slow.
 const SLOW_BACKOFF_STEPS: u64 = 12;
 /// The shortest election timeout that the paper suggests, in microseconds. It is also the time that
@@ -47,12 +47,47 @@ pub(super) struct Receiver {
     has_leader: bool,
 }
 
-/// A rejected append's `prevLogIndex`, the follower's term there, and when the reply arrived.
-#[derive(Debug, Clone, Copy)]
-struct Rejection {
-    index: u64,
-    term: Option<u64>,
-    us: u64,
+/// The appends that a follower has rejected since it last accepted entries.
+#[derive(Debug, Default)]
+pub(super) struct Rejections {
+    /// The `prevLogIndex` of the latest one, and the follower's term there.
+    pub(super) previous: Option<i64>,
+    previous_term: Option<u64>,
+    /// How often in a row `previous` was rejected, and when the first and the last reply arrived.
+    pub(super) count: u64,
+    pub(super) since_us: u64,
+    pub(super) last_us: u64,
+    /// How often in a row `prevLogIndex` has decreased by one.
+    backoff_steps: u64,
+    /// The RPC method of the latest one, and the source location that sent it.
+    pub(super) call: Box<str>,
+    pub(super) code: Option<Code>,
+}
+
+impl Rejections {
+    /// Records the rejection of `message`. `term` is the follower's term at its `prevLogIndex`.
+    fn record(&mut self, message: &Message, term: Option<u64>, us: u64) -> Option<Deviation> {
+        // A request that was sent before the last rejection arrived cannot take it into account.
+        if message.sent_us <= self.last_us {
+            return None;
+        }
+        if self.count == 0 || self.previous != message.previous {
+            let steps_back = self
+                .previous
+                .and_then(|it| it.checked_sub(message.previous?));
+            self.backoff_steps = match steps_back {
+                // Skipping a whole term also moves back by one entry if that term has only one.
+                Some(1) => self.backoff_steps + u64::from(self.previous_term == term),
+                _ => 0,
+            };
+            (self.previous, self.count, self.since_us) = (message.previous, 0, us);
+        }
+        (self.previous_term, self.count, self.last_us) = (term, self.count + 1, us);
+        (self.call, self.code) = (message.call.clone(), message.code.clone());
+        let (index, count) = (self.previous?.try_into().ok()?, self.backoff_steps);
+        let is_slow = (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count });
+        is_slow.or((self.count > MIN_STREAK).then_some(Deviation::RepeatsRejected { index }))
+    }
 }
 
 /// The replication to one follower in one term.
@@ -62,12 +97,7 @@ struct Replication {
     leader: usize,
     sent_us: u64,
     delivered_us: Option<u64>,
-    /// The latest rejection, unless entries have been accepted since.
-    rejected: Option<Rejection>,
-    /// How often in a row `prevLogIndex` has stayed the same, and how often it has decreased by
-    /// one.
-    repeats: u32,
-    backoff_steps: u64,
+    rejections: Rejections,
     /// The follower's commit index, if the latest append should have raised it.
     stale_commit: Option<u64>,
     /// The follower's last index, if the latest append was a heartbeat although it lacks entries.
@@ -81,32 +111,11 @@ impl Replication {
     fn on_accepted(&mut self, is_heartbeat: bool, stale_last: Option<u64>) -> Option<Deviation> {
         // Some solutions accept heartbeats without comparing logs.
         if !is_heartbeat {
-            (self.rejected, self.repeats, self.backoff_steps) = (None, 0, 0);
+            self.rejections = Rejections::default();
         }
         let earlier = std::mem::replace(&mut self.stale_last, stale_last);
-        let last = stale_last.filter(|_| earlier == stale_last && self.rejected.is_none())?;
+        let last = stale_last.filter(|_| earlier == stale_last && self.rejections.count == 0)?;
         Some(Deviation::WithholdsEntries { index: last + 1 })
-    }
-
-    /// Handles the rejection of an append that was sent at `sent_us`.
-    fn on_rejected(&mut self, rejection: Rejection, sent_us: u64) -> Option<Deviation> {
-        // A request that was sent before the last rejection arrived cannot take it into account.
-        if self.rejected.is_some_and(|earlier| sent_us <= earlier.us) {
-            return None;
-        }
-        let earlier = self.rejected.replace(rejection)?;
-        (self.repeats, self.backoff_steps) = match earlier.index.checked_sub(rejection.index) {
-            Some(0) => (self.repeats + 1, self.backoff_steps),
-            // Skipping a whole term also moves back by one entry if that term has only one.
-            Some(1) => (
-                0,
-                self.backoff_steps + u64::from(earlier.term == rejection.term),
-            ),
-            _ => (0, 0),
-        };
-        let (index, count) = (rejection.index, self.backoff_steps);
-        let is_slow = (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count });
-        is_slow.or((self.repeats >= MIN_STREAK).then_some(Deviation::RepeatsRejected { index }))
     }
 }
 
@@ -115,7 +124,7 @@ impl Replication {
 struct Streak {
     deviation: Deviation,
     first: TraceViolation,
-    count: u32,
+    count: u64,
     last_us: u64,
 }
 
@@ -130,6 +139,20 @@ pub(super) struct Conformance {
     /// For each server, a needless election: its term, the deviation, the leader and the start. It
     /// counts only once votes are requested, because a server may just have kept its old vote.
     campaigns: BTreeMap<usize, (u64, Deviation, usize, Moment)>,
+}
+
+impl Conformance {
+    /// Returns the rejections of each follower of the leader of `term`.
+    pub(super) fn rejections(
+        &self,
+        term: u64,
+    ) -> impl Iterator<Item = (usize, &Rejections)> + Clone {
+        let current = self
+            .replication
+            .iter()
+            .filter(move |(_, it)| it.term == term);
+        current.map(|(follower, it)| (*follower, &it.rejections))
+    }
 }
 
 /// A higher term that a server has received but not adopted yet.
@@ -459,23 +482,21 @@ impl Cluster {
 
     /// Checks the sender of an append.
     fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
-        let index = u64::try_from(message.previous?).ok()?;
+        let index = message.previous.and_then(|it| u64::try_from(it).ok());
         let leader = self.servers[message.from]
             .current()
             .filter(|now| now.is_leader())?;
         // The state line can lag behind the request, and the log can change before the reply.
         let earlier = || {
-            Some(Observation::new(
-                &self.steps.state(message.sender_step)?.state,
-                0,
-                0,
-            ))
+            self.steps
+                .state(message.sender_step)
+                .map(|it| Observation::new(&it, 0, 0))
         };
         let lacks = |index, term: Option<u64>| {
             let lacks = |state: &Observation| self.holds(state, index, term) == Some(false);
             term.filter(|_| lacks(leader) && earlier().is_some_and(|it| lacks(&it)))
         };
-        let wrong_previous = lacks(Some(index), message.log_term).filter(|_| !is_success);
+        let wrong_previous = lacks(index, message.log_term).filter(|_| !is_success);
         let wrong_entry = lacks(message.last, message.entry_term);
         let missing = after
             .last
@@ -483,18 +504,20 @@ impl Cluster {
         let missing = missing.filter(|_| earlier().is_some_and(|it| after.last < it.last));
         let event = Event::Sends { term: leader.term };
         let replication = self.conformance.replication.get_mut(&message.to)?;
-        let deviation = if let Some(term) = wrong_previous {
-            Deviation::WrongPrevious { index, term }
-        } else if let Some((index, term)) = message.last.zip(wrong_entry) {
-            Deviation::WrongEntries { index, term }
-        } else if is_success {
-            replication.on_accepted(message.is_empty, missing)?
-        } else if index == 0 || after.has_previous == Some(true) {
+        let is_match = index == Some(0) || after.has_previous == Some(true);
+        let delay = match is_success {
+            true => replication.on_accepted(message.is_empty, missing),
             // Some solutions never report success for a heartbeat.
-            return None;
-        } else {
-            let (term, us) = (after.previous_term, self.now);
-            replication.on_rejected(Rejection { index, term, us }, message.sent_us)?
+            false if is_match && message.is_empty => None,
+            false => replication
+                .rejections
+                .record(message, after.previous_term, self.now),
+        };
+        let deviation = match (index?, wrong_previous, message.last.zip(wrong_entry)) {
+            (index, Some(term), _) => Deviation::WrongPrevious { index, term },
+            (_, _, Some((index, term))) => Deviation::WrongEntries { index, term },
+            // The leader is not at fault if the follower rejects a matching append.
+            _ => delay.filter(|_| is_success || !is_match)?,
         };
         self.blame_sender(deviation, message, event);
         Some(())

@@ -30,18 +30,6 @@ struct Leader {
     step: u32,
 }
 
-/// Repeated rejections of the same request.
-#[derive(Debug, Clone)]
-struct Rejections {
-    term: Option<u64>,
-    previous: Option<i64>,
-    since: u64,
-    last: u64,
-    count: u64,
-    function: Box<str>,
-    code: Option<Code>,
-}
-
 /// Election activity since the last leader was elected.
 #[derive(Debug, Default)]
 struct Election {
@@ -66,8 +54,6 @@ pub(super) struct Progress {
     started_us: Option<u64>,
     leaders: VecDeque<Leader>,
     election: Election,
-    /// Rejected appends, keyed by leader and follower.
-    rejected: BTreeMap<(usize, usize), Rejections>,
     /// Followers that have accepted a request from the leader since the last commit.
     accepted: BTreeSet<usize>,
     /// When the leader last received a response.
@@ -116,7 +102,7 @@ impl Progress {
             step,
         });
         self.election = Election::default();
-        self.rejected.clear();
+
         self.accepted.clear();
     }
 
@@ -179,35 +165,11 @@ impl Progress {
             }
             return;
         }
-        let leader = self
-            .leaders
-            .back()
-            .map(|leader| (leader.server, Some(leader.term)));
-        if leader != Some((from, message.term)) {
-            return;
+        let is_sender = |it: &Leader| it.server == from && Some(it.term) == message.term;
+        if self.leaders.back().is_some_and(is_sender) {
+            self.last_response_us = us;
+            self.accepted.extend((success == Some(true)).then_some(to));
         }
-        self.last_response_us = us;
-        if success != Some(false) {
-            self.rejected.remove(&(from, to));
-            self.accepted.extend(success.map(|_| to));
-            return;
-        }
-        let rejections = self.rejected.entry((from, to)).or_insert(Rejections {
-            term: message.term,
-            previous: message.previous,
-            since: us,
-            last: us,
-            count: 0,
-            function: message.call.clone(),
-            code: None,
-        });
-        if (rejections.term, rejections.previous) != (message.term, message.previous) {
-            (rejections.term, rejections.previous) = (message.term, message.previous);
-            (rejections.since, rejections.count) = (us, 0);
-        }
-        rejections.count += 1;
-        rejections.last = us;
-        rejections.code.clone_from(&message.code);
     }
 }
 
@@ -322,34 +284,28 @@ impl Cluster {
             return None;
         }
         let id = u32::try_from(leader.server).ok()?;
-        let rejected = progress
-            .rejected
-            .iter()
-            .filter(|(_, streak)| streak.count > 2 && self.is_recent(streak.last));
-        let most = rejected.clone().max_by_key(|(_, streak)| streak.count);
+        let rejected = self.conformance.rejections(leader.term);
+        let rejected = rejected.filter(|(_, it)| it.count > 2 && self.is_recent(it.last_us));
+        let most = rejected.clone().max_by_key(|(_, it)| it.count);
         let mut moments = vec![self.build_leader_moment(leader)];
         let (kind, code) = if let Some((_, most)) = most {
             // The stall report shows a single index and count, so keep only the followers that
             // reject the same index.
-            let rejected = rejected.filter(|(_, streak)| streak.previous == most.previous);
-            let times = rejected.clone().map(|(_, streak)| streak.count).min()?;
-            let by = to_server_ids(rejected.clone().map(|((_, follower), _)| *follower));
-            for ((_, follower), streak) in rejected {
-                moments.push(Moment {
-                    us: streak.since,
-                    server: u32::try_from(*follower).unwrap_or(u32::MAX),
-                    is_proof: false,
-                    code: Code::from_function(&streak.function),
-                    event: Event::Refuses {
-                        from: id,
-                        previous: streak.previous,
-                    },
-                });
-            }
+            let previous = most.previous;
+            let rejected = rejected.filter(|(_, it)| it.previous == previous);
+            let times = rejected.clone().map(|(_, it)| it.count).min()?;
+            let by = to_server_ids(rejected.clone().map(|(follower, _)| follower));
+            moments.extend(rejected.map(|(follower, it)| Moment {
+                us: it.since_us,
+                server: follower as u32,
+                is_proof: false,
+                code: Code::from_function(&it.call),
+                event: Event::Refuses { from: id, previous },
+            }));
             let kind = StallKind::LeaderRefused {
                 leader: id,
                 by,
-                previous: most.previous,
+                previous,
                 times,
             };
             (kind, most.code.clone())

@@ -104,6 +104,30 @@ fn rejected_appends_report_stuck_prev_log_index() {
     );
 }
 
+/// Some solutions accept heartbeats without comparing logs, and some never report success for one.
+#[test]
+fn heartbeats_do_not_reset_rejection_count() {
+    for is_success in [true, false] {
+        let mut trace = new_cluster(3);
+        trace.elect(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        (0..2).for_each(|_| trace.propose(0));
+        for _ in 0..20 {
+            let rpc = trace.wait(50).send_append(0, 1, 2);
+            trace.respond(rpc, r#""Term":1,"Success":false"#);
+            let heartbeat = r#""Term":1,"PrevLogIndex":0,"Entries":[]"#;
+            let rpc = trace
+                .wait(50)
+                .send_request((0, 1), "AppendEntries", heartbeat);
+            trace.respond(rpc, &format!(r#""Term":1,"Success":{is_success}"#));
+        }
+        assert_eq!(
+            describe_stall(&trace).1,
+            "S1 rejects the leader's entries 20 times. The previous log index stays at 2."
+        );
+    }
+}
+
 #[test]
 fn healthy_run_has_no_stall() {
     let mut trace = new_cluster(3);
