@@ -123,6 +123,8 @@ impl Replication {
 #[derive(Debug)]
 struct Streak {
     deviation: Deviation,
+    /// The deviating server, or `None` if the occurrences on all servers count together.
+    server: Option<u32>,
     first: TraceViolation,
     count: u64,
     last_us: u64,
@@ -183,7 +185,14 @@ impl Cluster {
     /// faulty request, and empty otherwise.
     fn record_deviation(&mut self, deviation: Deviation, other: usize, moment: Moment, call: &str) {
         let streaks = &mut self.conformance.streaks;
-        let is_same = |it: &Streak| discriminant(&it.deviation) == discriminant(&deviation);
+        // Unrelated races on different servers must not add up. For damage to a log, only the first
+        // occurrence matters.
+        let is_shared = deviation.is_needless_election() || deviation.corrupts_logs();
+        let (kind, server) = (
+            discriminant(&deviation),
+            (!is_shared).then_some(moment.server),
+        );
+        let is_same = |it: &Streak| discriminant(&it.deviation) == kind && it.server == server;
         let is_over = |it: &Streak| self.now.saturating_sub(it.last_us) > STREAK_GAP_US;
         streaks.retain(|it| it.deviation.corrupts_logs() || !is_over(it));
         if let Some(streak) = streaks.iter_mut().find(|it| is_same(it)) {
@@ -194,6 +203,7 @@ impl Cluster {
             (first.blamed, first.call) = (Some(0), call.to_owned());
             streaks.push(Streak {
                 deviation,
+                server,
                 first,
                 count: 1,
                 last_us: self.now,

@@ -64,6 +64,15 @@ impl Deviation {
         )
     }
 
+    /// Whether an election starts needlessly. The cluster then changes leader, so the same bug
+    /// shows on a different server each time.
+    pub(super) const fn is_needless_election(self) -> bool {
+        matches!(
+            self,
+            Self::LeaderCampaigns { .. } | Self::SilentLeader { .. } | Self::EarlyElection { .. }
+        )
+    }
+
     /// Describes this occurrence. The caller adds the two servers as `$server` and `$other`.
     pub(super) fn title(self) -> Message {
         match self {

@@ -133,6 +133,23 @@ fn rejections_are_blamed_on_the_side_that_is_wrong() {
 }
 
 #[test]
+fn races_on_different_servers_do_not_add_up() {
+    let after = |followers: &[usize]| {
+        deviation_after(cluster(), 1, |trace| {
+            for follower in followers {
+                let rpc = trace.wait(50).send_append(0, *follower, 2);
+                trace.respond(rpc, r#""Term":1,"Success":false"#);
+            }
+        })
+    };
+    assert_eq!(after(&[1, 2, 1, 2]), "");
+    assert_eq!(
+        after(&[1, 2, 2, 2]),
+        "S2 rejects the entries that S0 sends after entry 2, although that entry matches"
+    );
+}
+
+#[test]
 fn old_delays_do_not_explain_a_failure() {
     let mut trace = cluster();
     (0..8).for_each(|_| append(&mut trace, (3, 1), 1, |_| {}, false));
