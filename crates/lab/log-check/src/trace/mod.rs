@@ -40,7 +40,7 @@ use self::cluster::Cluster;
 use self::outages::Outages;
 use self::requests::Requests;
 use self::shards::Shards;
-use self::stores::Stores;
+use self::stores::{RawLine, Stores};
 
 // Trace types that appear in verdicts and evidence.
 pub use trace::{Applied, Code};
@@ -179,12 +179,9 @@ impl TraceChecker {
             Line::Store(saved) => self.stores.on_write((number, timed.us), saved, line, group),
             Line::State(state) => self.stores.on_state((number, timed.us), state, line, group),
             Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
-            Line::Skipped { server, index } => {
-                let (violation, at) = (
-                    StoreViolation::Skipped { index: *index },
-                    (line, timed.us, *server),
-                );
-                group.report_store_violation(violation, at, at);
+            &Line::Skipped { server, index } => {
+                let raw = RawLine::new(timed.us, server, line);
+                group.report_store_violation(StoreViolation::Skipped { index }, &raw, &raw);
             }
             // This line is also passed to the group below, because an idle region has no other
             // lines that advance its clock.

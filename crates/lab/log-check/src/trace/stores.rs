@@ -33,12 +33,23 @@ struct Region {
     raw: RawLine,
 }
 
-/// A raw trace line and its timestamp.
+/// A raw trace line, with its timestamp and the peer that logged it.
 #[derive(Debug, Clone)]
-struct RawLine {
+pub(super) struct RawLine {
     us: u64,
+    server: u32,
     text: Box<[u8]>,
 }
+
+impl RawLine {
+    pub(super) fn new(us: u64, server: u32, text: &[u8]) -> Self {
+        let text = text.into();
+        Self { us, server, text }
+    }
+}
+
+/// A violation, and the earlier of the two lines that prove it.
+type Conflict = (StoreViolation, RawLine);
 
 /// A store's persisted state for one region.
 #[derive(Debug, Default)]
@@ -68,7 +79,6 @@ struct SavedPeer {
 /// index.
 #[derive(Debug)]
 struct Data {
-    server: u32,
     epoch: (u64, u64),
     digest: (u64, u64),
     raw: RawLine,
@@ -119,15 +129,24 @@ impl Region {
 }
 
 impl Stores {
-    /// Handles a peer start. A peer that starts after a removal is treated as a new peer.
-    pub(super) fn on_start(&mut self, (region, server): (u32, u32), group: &Cluster) {
+    /// Returns the state of peer `server`, which replaces the region's previous peer on its store.
+    fn peer_mut(&mut self, region: u32, server: u32) -> &mut SavedPeer {
         let peer = self.peers.entry((region, store_of(server))).or_default();
-        if peer.removed.is_some() || peer.server != server {
+        if peer.server != server {
             *peer = SavedPeer {
                 server,
                 ..SavedPeer::default()
             };
         }
+        peer
+    }
+
+    /// Handles a peer start. A peer that starts after a removal is treated as a new peer.
+    pub(super) fn on_start(&mut self, (region, server): (u32, u32), group: &Cluster) {
+        if self.peer_mut(region, server).removed.is_some() {
+            self.peers.remove(&(region, store_of(server)));
+        }
+        let peer = self.peer_mut(region, server);
         peer.replays_until = group.progress.highest_commit();
         peer.has_restarted = true;
         (peer.members_source, peer.differs_since) = (MembersSource::Start, None);
@@ -152,10 +171,7 @@ impl Stores {
                 .filter(|_| had_agreed);
         }
         let violation = peer.compare_members(us, state);
-        let Some(Region {
-            conf, raw: saved, ..
-        }) = &peer.region
-        else {
+        let Some(Region { conf, raw, .. }) = &peer.region else {
             return;
         };
         let is_unchanged = *conf <= 1 && peer.members_source != MembersSource::Snapshot;
@@ -166,8 +182,7 @@ impl Stores {
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
         if let Some(violation) = violation.filter(|_| !self.has_own_members) {
             group.violations.extend(peer.replay.take());
-            let first = (&*saved.text, saved.us, state.server);
-            group.report_store_violation(violation, first, (text, us, state.server));
+            group.report_store_violation(violation, raw, &RawLine::new(us, state.server, text));
         }
     }
 
@@ -180,24 +195,15 @@ impl Stores {
         text: &[u8],
         group: &mut Cluster,
     ) {
-        let raw = RawLine {
-            us: us.saturating_sub(line.ago),
-            text: text.into(),
-        };
+        let raw = RawLine::new(us.saturating_sub(line.ago), line.server, text);
         let Some(flaw) = line.flaw else {
             self.first_response = Some(raw);
             return;
         };
         let first = self.first_response.take();
-        let first = first
-            .filter(|_| flaw == ResponseFlaw::Second)
-            .unwrap_or(raw);
-        let first = (&*first.text, first.us, line.server);
-        group.report_store_violation(
-            StoreViolation::Responds(flaw),
-            first,
-            (text, us, line.server),
-        );
+        let first = first.filter(|_| flaw == ResponseFlaw::Second);
+        let (first, second) = (first.unwrap_or(raw), RawLine::new(us, line.server, text));
+        group.report_store_violation(StoreViolation::Responds(flaw), &first, &second);
     }
 
     /// Processes a write that a store made to disk for `region`.
@@ -209,18 +215,8 @@ impl Stores {
         group: &mut Cluster,
     ) {
         let key = (region, store_of(line.server));
-        let raw = RawLine {
-            us,
-            text: text.into(),
-        };
-        let peer = self.peers.entry(key).or_default();
-        if peer.server != line.server {
-            // The new peer replaces the region's previous peer on this store.
-            *peer = SavedPeer {
-                server: line.server,
-                ..SavedPeer::default()
-            };
-        }
+        let raw = RawLine::new(us, line.server, text);
+        let peer = self.peer_mut(region, line.server);
         let found = match line.saved {
             Saved::Region { is_removed, .. } if is_removed => {
                 (peer.region, peer.removed) = (None, Some(raw));
@@ -242,30 +238,26 @@ impl Stores {
                     stores: stores.as_deref().map(Members::from_ids),
                     raw,
                 };
-                let found = peer
-                    .take_and_compare_region(region, &new)
-                    .map(|(violation, first)| (violation, first, line.server));
+                let found = peer.take_and_compare_region(region, &new);
                 let found = found.or_else(|| self.find_region_conflict(key, &new));
-                self.peers.entry(key).or_default().region = Some(new);
+                self.peer_mut(region, line.server).region = Some(new);
                 found
             }
             Saved::Applied { .. } => self.on_applied(key, line, raw, group),
         };
-        if let Some((violation, first, server)) = found {
-            let second = (text, us, line.server);
-            group.report_store_violation(violation, (&first.text, first.us, server), second);
+        if let Some((violation, first)) = found {
+            group.report_store_violation(violation, &first, &RawLine::new(us, line.server, text));
         }
     }
 
-    /// Processes a write of the applied index or data. On a violation, also returns the earlier of
-    /// the two conflicting lines and the peer that logged it.
+    /// Processes a write of the applied index or data.
     fn on_applied(
         &mut self,
         key: (u32, u32),
         line: &StoreLine<'_>,
         raw: RawLine,
         group: &Cluster,
-    ) -> Option<(StoreViolation, RawLine, u32)> {
+    ) -> Option<Conflict> {
         let Saved::Applied {
             index,
             commit,
@@ -278,14 +270,10 @@ impl Stores {
             return None;
         };
         if has_strays {
-            return Some((StoreViolation::StrayKey { region: key.0 }, raw, line.server));
+            return Some((StoreViolation::StrayKey { region: key.0 }, raw));
         }
         if let Some((index, last)) = index.zip(last) {
-            return Some((
-                StoreViolation::LogBeforeSnapshot { index, last },
-                raw,
-                line.server,
-            ));
+            return Some((StoreViolation::LogBeforeSnapshot { index, last }, raw));
         }
         let peer = self.peers.get_mut(&key)?;
         if commit.is_none() {
@@ -299,9 +287,9 @@ impl Stores {
         let found = found.map(|(violation, first)| match violation {
             // An index of 0 means that the store does not take the index from the snapshot at all.
             StoreViolation::IndexDecreased { from, to } if installs && to > 0 => {
-                (StoreViolation::OldSnapshot { from, to }, first, line.server)
+                (StoreViolation::OldSnapshot { from, to }, first)
             }
-            _ => (violation, first, line.server),
+            _ => (violation, first),
         });
         found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
@@ -314,7 +302,7 @@ impl Stores {
         index: u64,
         digest: (u64, u64),
         raw: RawLine,
-    ) -> Option<(StoreViolation, RawLine, u32)> {
+    ) -> Option<Conflict> {
         let peer = self.peers.get(&key)?;
         let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
         let epoch = region?.epoch();
@@ -322,12 +310,7 @@ impl Stores {
         if known.len() > MAX_RETAINED_INDEXES {
             known.pop_first();
         }
-        let first = known.entry(index).or_insert(Data {
-            server: peer.server,
-            epoch,
-            digest,
-            raw,
-        });
+        let first = known.entry(index).or_insert(Data { epoch, digest, raw });
         let keys = (first.digest.0, digest.0);
         let epochs = [first.epoch, epoch];
         let violation = match (first.epoch == epoch, first.digest == digest) {
@@ -335,16 +318,12 @@ impl Stores {
             (true, false) => StoreViolation::DataDiffer { index, keys },
             (false, _) => StoreViolation::EpochsDiffer { index, epochs },
         };
-        Some((violation, first.raw.clone(), first.server))
+        Some((violation, first.raw.clone()))
     }
 
     /// Checks a region against its replicas on other stores and against the other regions on its
-    /// store. On a violation, also returns the conflicting line and the peer that logged it.
-    fn find_region_conflict(
-        &self,
-        key: (u32, u32),
-        new: &Region,
-    ) -> Option<(StoreViolation, RawLine, u32)> {
+    /// store.
+    fn find_region_conflict(&self, key: (u32, u32), new: &Region) -> Option<Conflict> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
             let differs = new.keys != other.keys || new.members != other.members;
@@ -359,7 +338,7 @@ impl Stores {
                 },
                 _ => return None,
             };
-            Some((violation, other.raw.clone(), peer.server))
+            Some((violation, other.raw.clone()))
         })
     }
 }
@@ -367,11 +346,7 @@ impl Stores {
 impl SavedPeer {
     /// Takes the previously persisted region metadata out of `self` and compares it with the newly
     /// persisted metadata.
-    fn take_and_compare_region(
-        &mut self,
-        id: u32,
-        new: &Region,
-    ) -> Option<(StoreViolation, RawLine)> {
+    fn take_and_compare_region(&mut self, id: u32, new: &Region) -> Option<Conflict> {
         let old = self.region.take();
         self.differs_since = None;
         if let Some(violation) = new.validate(id) {
@@ -422,7 +397,7 @@ impl SavedPeer {
         commit: Option<u64>,
         rows: u64,
         raw: RawLine,
-    ) -> Option<(StoreViolation, RawLine)> {
+    ) -> Option<Conflict> {
         if let Some(removed) = &self.removed {
             return Some((StoreViolation::RemovedApplies, removed.clone()));
         }
@@ -449,9 +424,8 @@ impl SavedPeer {
 impl Cluster {
     /// Returns the commit index from a peer's latest state, or 0 if there is none.
     fn reported_commit(&self, server: u32) -> u64 {
-        let server = usize::try_from(server).ok();
-        let now = server.and_then(|server| self.servers.get(server)?.current());
-        now.and_then(|now| now.commit).unwrap_or(0)
+        let server = self.servers.get(server as usize);
+        server.and_then(|it| it.current()?.commit).unwrap_or(0)
     }
 
     fn has_received_snapshot(&self, server: u32) -> bool {
@@ -463,11 +437,10 @@ impl Cluster {
     pub(super) fn report_store_violation(
         &mut self,
         violation: StoreViolation,
-        (first, first_us, one): (&[u8], u64, u32),
-        (second, us, other): (&[u8], u64, u32),
+        first: &RawLine,
+        second: &RawLine,
     ) {
-        let server = |id: u32| usize::try_from(id).unwrap_or(usize::MAX);
-        let (one, other) = (server(one), server(other));
+        let (one, other, us) = (first.server as usize, second.server as usize, second.us);
         if let StoreViolation::DataAfterIndex { index: late } = violation {
             // Drop any data mismatch at this index, because the comparison ran before all of the
             // data was written.
@@ -485,10 +458,10 @@ impl Cluster {
                     || step.is_none_or(|step| (step.us, step.server) != (us, other))
             });
         }
-        let earlier = self.steps.push((first_us, one), 0, None, first);
-        let later = match first_us == us && first == second {
+        let earlier = self.steps.push((first.us, one), 0, None, &first.text);
+        let later = match first.us == us && first.text == second.text {
             true => earlier,
-            false => self.steps.push((us, other), 0, None, second),
+            false => self.steps.push((us, other), 0, None, &second.text),
         };
         self.report_violation(Anomaly::Store(violation), (earlier, later), (one, other));
     }
