@@ -7,9 +7,10 @@ use trace::{
     Applied, Field, FieldNames, Fields, Line, Request, Saved, StateLine, Step, Value, store_of,
 };
 
-use self::lines::{LineIndex, Lines};
+use self::lines::Lines;
 use super::history::{SavedDifference, diff_saved_state};
 use super::outcome::{Event, Moment};
+use super::rpc::{Position, Rpc};
 
 /// Number of apply messages shown before the one that an event refers to.
 const APPLY_CONTEXT_BEFORE: usize = 2;
@@ -146,7 +147,7 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
     let compares_logs = moments
         .iter()
         .any(|it| matches!(it.event, Event::LogEnds { .. }));
-    let mut shown_arrivals: Vec<LineIndex> = Vec::new();
+    let mut shown_arrivals: Vec<Position> = Vec::new();
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
         let mut evidence = reader.read_evidence(&moment.event);
@@ -242,10 +243,10 @@ struct Reader<'a> {
     names: &'a FieldNames,
     server: u32,
     /// The index of the trace line that records the event.
-    place: LineIndex,
+    place: Position,
     source: Source,
     /// The index of the trace line that records the arrival of the triggering message, if any.
-    arrival: Option<LineIndex>,
+    arrival: Option<Position>,
 }
 
 impl<'a> Reader<'a> {
@@ -358,20 +359,16 @@ impl<'a> Reader<'a> {
                 evidence.entry = newest.map(|(first, ..)| *first);
                 (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
             }
-            Some(Line::Progress { rpc, .. }) if self.source == Source::SentResponse => {
+            Some(Line::Progress { rpc, .. })
+                if self.source == Source::SentResponse
+                    && let Some(rpc) = lines.find_rpc(self.place, rpc) =>
+            {
                 // Use the state that the server had when it sent the response.
-                self.place = lines
-                    .find_response_sent(self.place, rpc)
-                    .unwrap_or(self.place);
-                let responded_us = Some(lines.time_us(self.place));
-                evidence.sent = self
-                    .response_to(rpc)
-                    .map(|it| TracedMessage { responded_us, ..it });
-                evidence.subject = Subject::Sent;
-                evidence.effect = lines
-                    .has_unpersisted_response(self.place, rpc)
-                    .then_some(Effect::HasNotSaved);
-                self.arrival = lines.find_arrival(self.place, rpc);
+                (self.place, self.arrival) = (rpc.responded.unwrap_or(self.place), rpc.arrived);
+                let mut sent = self.response_to(&rpc, rpc.request.from);
+                sent.responded_us = Some(lines.time_us(self.place));
+                (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
+                evidence.effect = rpc.is_unsaved.then_some(Effect::HasNotSaved);
             }
             Some(Line::Progress { .. }) => {
                 (self.arrival, evidence.subject) = (Some(self.place), Subject::Received);
@@ -379,8 +376,10 @@ impl<'a> Reader<'a> {
             Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
             _ => {
                 let responded = lines.rpc_answered_after(self.place, self.server);
-                evidence.sent = responded.and_then(|rpc| self.response_to(rpc));
-                let arrival = responded.and_then(|rpc| lines.find_arrival(self.place, rpc));
+                evidence.sent = responded
+                    .as_ref()
+                    .map(|it| self.response_to(it, it.request.from));
+                let arrival = responded.and_then(|rpc| rpc.arrived.filter(|at| *at <= self.place));
                 self.arrival = arrival.or_else(|| lines.arrival_before(self.place, self.server));
             }
         }
@@ -459,28 +458,22 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the request or response whose arrival is recorded at line `place`.
-    fn received_message(&self, place: LineIndex) -> Option<TracedMessage> {
+    fn received_message(&self, place: Position) -> Option<TracedMessage> {
         let Line::Progress { rpc, step } = self.lines.line(place)? else {
             return None;
         };
-        let (us, request) = self.lines.find_request(place, rpc)?;
+        let rpc = self.lines.find_rpc(place, rpc)?;
         Some(match step {
-            Step::Returned(reply) => build_traced_response(us, &request, request.to, Some(&reply)),
-            _ => build_traced_request(us, &request, request.from),
+            Step::Returned(_) => self.response_to(&rpc, rpc.request.to),
+            _ => build_traced_request(self.lines.time_us(rpc.sent), &rpc.request, rpc.request.from),
         })
     }
 
-    /// Returns the server's response to request `rpc`. The response has no fields if it was lost,
-    /// because the trace only records them on delivery.
-    fn response_to(&self, rpc: u64) -> Option<TracedMessage> {
-        let (us, request) = self.lines.find_request(self.place, rpc)?;
-        let reply = self.lines.find_reply(self.place, rpc);
-        Some(build_traced_response(
-            us,
-            &request,
-            request.from,
-            reply.as_ref(),
-        ))
+    /// Returns the response to `rpc`, with server `other` at the other end. The response has no
+    /// fields if it was lost, because the trace only records them on delivery.
+    fn response_to(&self, rpc: &Rpc<'_>, other: u32) -> TracedMessage {
+        let reply = rpc.reply.as_ref().map(|(_, fields)| fields);
+        build_traced_response(self.lines.time_us(rpc.sent), &rpc.request, other, reply)
     }
 }
 

@@ -23,6 +23,7 @@ mod request;
 mod requests;
 mod rollback;
 mod root_cause;
+mod rpc;
 mod server;
 mod shards;
 mod sources;

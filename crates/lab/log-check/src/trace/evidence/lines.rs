@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
-use trace::{Applied, Disk, FieldNames, Fields, Line, Request, StateLine, Step, Timed};
+use trace::{Applied, Disk, FieldNames, Line, Request, StateLine, Step, Timed};
 
-/// The index of a line in the trace.
-pub(super) type LineIndex = usize;
+use crate::trace::rpc::{Position, Rpc};
 
 /// Maximum number of lines to search for a server's previous or next action, which may be separated
 /// from the current line by lines from other servers.
@@ -57,35 +56,40 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the index one past the last line.
-    pub(super) const fn end(&self) -> LineIndex {
+    pub(super) const fn end(&self) -> Position {
         self.0.len()
     }
 
-    pub(super) fn time_us(&self, place: LineIndex) -> u64 {
+    pub(super) fn time_us(&self, place: Position) -> u64 {
         self.0[place].us
     }
 
     /// Returns the range of lines with timestamp `us`.
-    pub(super) fn range_at_time(&self, us: u64) -> Range<LineIndex> {
+    pub(super) fn range_at_time(&self, us: u64) -> Range<Position> {
         let first = self.0.partition_point(|line| line.us < us);
         first..self.0.partition_point(|line| line.us <= us)
     }
 
-    pub(super) fn line(&self, place: LineIndex) -> Option<Line<'a>> {
+    pub(super) fn line(&self, place: Position) -> Option<Line<'a>> {
         Timed::parse(self.0.get(place)?.text).map(|timed| timed.line)
     }
 
     /// Returns the lines that match `key` and are in the same group as the line `near`.
     fn lines_with_key(
         &self,
-        places: impl Iterator<Item = LineIndex>,
-        near: LineIndex,
+        places: impl Iterator<Item = Position>,
+        near: Position,
         key: Key,
-    ) -> impl Iterator<Item = (LineIndex, Line<'a>)> {
+    ) -> impl Iterator<Item = (Position, Line<'a>)> {
         let wanted = (self.0[near].group, Some(key));
         let places =
             places.filter(move |place| (self.0[*place].group, self.0[*place].key) == wanted);
         places.filter_map(|place| Some((place, self.line(place)?)))
+    }
+
+    fn line_before(&self, place: Position, key: Key) -> Option<Line<'a>> {
+        let (_, line) = self.lines_with_key((0..place).rev(), place, key).next()?;
+        Some(line)
     }
 
     /// Returns the student's field names, which raftkit reports when the first server starts.
@@ -99,7 +103,7 @@ impl<'a> Lines<'a> {
 
     /// Returns the server that performs the action at line `place`: the sender of an outgoing
     /// message, or the receiver of an incoming one.
-    pub(super) fn acting_server(&self, place: LineIndex) -> Option<u32> {
+    pub(super) fn acting_server(&self, place: Position) -> Option<u32> {
         match self.line(place)? {
             Line::State(StateLine { server, .. })
             | Line::Request(Request { from: server, .. })
@@ -119,24 +123,18 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns a server's latest state before `place`.
-    pub(super) fn state_before(&self, place: LineIndex, server: u32) -> Option<StateLine<'a>> {
-        match self
-            .lines_with_key((0..place).rev(), place, Key::State(server))
-            .next()?
-        {
-            (_, Line::State(state)) => Some(state),
+    pub(super) fn state_before(&self, place: Position, server: u32) -> Option<StateLine<'a>> {
+        match self.line_before(place, Key::State(server))? {
+            Line::State(state) => Some(state),
             _ => None,
         }
     }
 
     /// Returns a server's last persisted state before `place`. Returns `None` for TinyKV, which
     /// only reports persisted state when a store stops.
-    pub(super) fn persisted_state_before(&self, place: LineIndex, server: u32) -> Option<Disk> {
-        match self
-            .lines_with_key((0..place).rev(), place, Key::Saved(server))
-            .next()?
-        {
-            (_, Line::Saved { disk, .. }) if self.0[place].group == 0 => Some(disk),
+    pub(super) fn persisted_state_before(&self, place: Position, server: u32) -> Option<Disk> {
+        match self.line_before(place, Key::Saved(server))? {
+            Line::Saved { disk, .. } if self.0[place].group == 0 => Some(disk),
             _ => None,
         }
     }
@@ -144,7 +142,7 @@ impl<'a> Lines<'a> {
     /// Returns the commands and snapshots delivered to a server's service in one incarnation.
     pub(super) fn applied_messages(
         &self,
-        places: impl Iterator<Item = LineIndex>,
+        places: impl Iterator<Item = Position>,
         server: u32,
         wanted: u64,
     ) -> impl Iterator<Item = Applied> {
@@ -160,67 +158,36 @@ impl<'a> Lines<'a> {
         messages.filter(|message| *message != Applied::Other)
     }
 
-    /// Finds request `rpc` before `place` and returns it with its send time.
-    pub(super) fn find_request(&self, place: LineIndex, rpc: u64) -> Option<(u64, Request<'a>)> {
-        let mut lines = self.lines_with_key((0..place).rev(), place, Key::Rpc(rpc));
+    /// Finds the request of RPC `id` before `place`, and returns it with its position.
+    pub(super) fn find_request(&self, place: Position, id: u64) -> Option<(Position, Request<'a>)> {
+        let mut lines = self.lines_with_key((0..place).rev(), place, Key::Rpc(id));
         lines.find_map(|(place, line)| match line {
-            Line::Request(request) => Some((self.time_us(place), request)),
+            Line::Request(request) => Some((place, request)),
             _ => None,
         })
     }
 
-    /// Returns the delivery and response events of request `rpc` among the lines `places`.
-    fn rpc_progress_events(
-        &self,
-        places: impl Iterator<Item = LineIndex>,
-        near: LineIndex,
-        rpc: u64,
-    ) -> impl Iterator<Item = (LineIndex, Step<'a>)> {
-        let lines = self.lines_with_key(places, near, Key::Rpc(rpc));
-        lines.map_while(|(place, line)| match line {
-            Line::Progress { step, .. } => Some((place, step)),
-            _ => None,
-        })
-    }
-
-    /// Finds the line at which a request arrived, at or before `place`.
-    pub(super) fn find_arrival(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.rpc_progress_events((0..=place).rev(), place, rpc);
-        Some(steps.find(|(_, step)| matches!(step, Step::Delivered))?.0)
-    }
-
-    /// Finds the line at which a request was answered, at or before `place`.
-    pub(super) fn find_response_sent(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
-        let mut steps = self.rpc_progress_events((0..=place).rev(), place, rpc);
-        Some(steps.find(|(_, step)| matches!(step, Step::Responded))?.0)
-    }
-
-    /// Finds the response to a request at or after `place`. Returns `None` if it was lost.
-    pub(super) fn find_reply(&self, place: LineIndex, rpc: u64) -> Option<Fields<'a>> {
-        let mut steps = self.rpc_progress_events(place..self.end(), place, rpc);
-        steps.find_map(|(_, step)| match step {
-            Step::Returned(reply) => Some(Some(reply)),
-            Step::Lost => Some(None),
-            _ => None,
-        })?
-    }
-
-    /// Whether a line at or after `place` shows that the receiver responded to `rpc` before
-    /// persisting its state.
-    pub(super) fn has_unpersisted_response(&self, place: LineIndex, rpc: u64) -> bool {
-        let steps = self.rpc_progress_events(place..self.end(), place, rpc);
-        let mut open =
-            steps.take_while(|(_, step)| !matches!(step, Step::Returned(_) | Step::Lost));
-        open.any(|(_, step)| matches!(step, Step::Unsaved))
+    /// Finds the request of RPC `id` before `place`, and follows it until it completes.
+    pub(super) fn find_rpc(&self, place: Position, id: u64) -> Option<Rpc<'a>> {
+        let (sent, request) = self.find_request(place, id)?;
+        let mut rpc = Rpc::new(request, sent);
+        let mut later = self.lines_with_key(sent + 1..self.end(), place, Key::Rpc(id));
+        while rpc.reply.is_none()
+            && rpc.lost.is_none()
+            && let Some((at, Line::Progress { step, .. })) = later.next()
+        {
+            rpc.record(&step, at);
+        }
+        Some(rpc)
     }
 
     /// Returns the first line in `places` in which the server acts, ignoring timer resets.
     fn find_first_action(
         &self,
-        places: impl Iterator<Item = LineIndex>,
-        near: LineIndex,
+        places: impl Iterator<Item = Position>,
+        near: Position,
         server: u32,
-    ) -> Option<(LineIndex, Line<'a>)> {
+    ) -> Option<(Position, Line<'a>)> {
         let group = self.0[near].group;
         let places = places
             .take(MAX_SEARCH_LINES)
@@ -230,30 +197,24 @@ impl<'a> Lines<'a> {
         own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
     }
 
-    /// Returns the ID of the RPC that `server` responds to immediately after line `place`, if any.
-    pub(super) fn rpc_answered_after(&self, place: LineIndex, server: u32) -> Option<u64> {
-        match self.find_first_action(place + 1..self.end(), place, server)? {
-            (
-                _,
-                Line::Progress {
-                    rpc,
-                    step: Step::Responded,
-                },
-            ) => Some(rpc),
+    /// Returns the RPC that `server` responds to immediately after line `place`, if any.
+    pub(super) fn rpc_answered_after(&self, place: Position, server: u32) -> Option<Rpc<'a>> {
+        let (at, line) = self.find_first_action(place + 1..self.end(), place, server)?;
+        match line {
+            Line::Progress { rpc, .. } => self
+                .find_rpc(place, rpc)
+                .filter(|it| it.responded == Some(at)),
             _ => None,
         }
     }
 
     /// Finds the line at which a message reached the server immediately before `place`.
-    pub(super) fn arrival_before(&self, place: LineIndex, server: u32) -> Option<LineIndex> {
+    pub(super) fn arrival_before(&self, place: Position, server: u32) -> Option<Position> {
         let (before, line) = self.find_first_action((0..place).rev(), place, server)?;
-        let is_arrival = matches!(
-            line,
-            Line::Progress {
-                step: Step::Delivered | Step::Returned(_),
-                ..
-            }
-        );
+        let Line::Progress { step, .. } = line else {
+            return None;
+        };
+        let is_arrival = matches!(step, Step::Delivered | Step::Returned(_));
         let is_near = self.time_us(place).saturating_sub(self.time_us(before)) < ARRIVAL_WINDOW_US;
         (is_arrival && is_near).then_some(before)
     }

@@ -3,8 +3,9 @@
 use trace::{Field, Kind};
 
 use crate::describe::message;
+use crate::trace::rpc::{Position, Rpc};
 
-use super::past::{Past, Position, Rpc, StateRef};
+use super::past::{Past, StateRef};
 use super::{Explanation, Name, Names, Reason};
 
 pub(super) fn explain_commit(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanation {

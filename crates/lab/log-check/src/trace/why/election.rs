@@ -6,8 +6,9 @@ use i18n::Message;
 use trace::{Field, Kind};
 
 use crate::describe::message;
+use crate::trace::rpc::{Position, Rpc};
 
-use super::past::{Past, Position, Rpc, StateRef};
+use super::past::{Past, StateRef};
 use super::{Explanation, Name, Names, Reason};
 
 pub(super) fn explain_role(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanation {

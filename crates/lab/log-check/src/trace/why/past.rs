@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use i18n::Message;
-use trace::{Code, Field, Fields, Kind, Line, Request, StateLine, Step, Timed, store_of};
+use trace::{Code, Field, Kind, Line, Request, StateLine, Timed, store_of};
 
 use crate::describe::message;
+use crate::trace::rpc::{Position, Rpc};
 
 use super::{Name, Reason};
 
@@ -15,48 +16,11 @@ const MAX_LINES: usize = 100_000;
 /// Maximum length in bytes of a quoted line.
 const MAX_EVIDENCE_BYTES: usize = 400;
 
-/// The index of a line in [`Past`].
-pub(super) type Position = usize;
-
 /// A server state and the position of its line.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct StateRef<'p, 'a> {
     pub(super) at: Position,
     pub(super) state: &'p StateLine<'a>,
-}
-
-/// A request and the progress of its round trip.
-#[derive(Debug)]
-pub(super) struct Rpc<'a> {
-    pub(super) request: Request<'a>,
-    pub(super) kind: Kind,
-    pub(super) term: Option<u64>,
-    pub(super) sent: Position,
-    pub(super) arrived: Option<Position>,
-    pub(super) responded: Option<Position>,
-    pub(super) reply: Option<(Position, Fields<'a>)>,
-    pub(super) lost: Option<Position>,
-    /// The position of the state line that shows the receiver's vote for the sender of this
-    /// request.
-    vote: Option<Position>,
-}
-
-impl Rpc<'_> {
-    /// Whether the receiver accepted the request, or `None` if unknown. A response is only traced
-    /// on arrival, so until then a vote is inferred from the voter's state.
-    pub(super) fn is_accepted(&self) -> Option<bool> {
-        match &self.reply {
-            Some((_, reply)) => reply.is_success(self.kind),
-            None => self.vote.map(|_| true),
-        }
-    }
-
-    /// Returns the positions of this RPC's lines.
-    pub(super) fn line_positions(&self) -> Vec<Position> {
-        let reply = self.reply.as_ref().map(|(at, _)| *at);
-        let all = [Some(self.sent), self.arrived, self.vote, reply, self.lost];
-        all.into_iter().flatten().collect()
-    }
 }
 
 #[derive(Debug)]
@@ -268,17 +232,7 @@ fn collect_rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
         match &timed.line {
             Line::Request(request) => {
                 by_number.insert(request.rpc, rpcs.len());
-                rpcs.push(Rpc {
-                    request: request.clone(),
-                    kind: Kind::from_method(request.call),
-                    term: request.fields.term(),
-                    sent: at,
-                    arrived: None,
-                    responded: None,
-                    reply: None,
-                    lost: None,
-                    vote: None,
-                });
+                rpcs.push(Rpc::new(request.clone(), at));
             }
             Line::State(state) if state.causes.assignment(Field::Vote).is_some() => {
                 let is_chosen = |rpc: &&mut Rpc<'_>| {
@@ -293,15 +247,8 @@ fn collect_rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                 }
             }
             Line::Progress { rpc, step } => {
-                let Some(rpc) = by_number.get(rpc).map(|nth| &mut rpcs[*nth]) else {
-                    continue;
-                };
-                match step {
-                    Step::Delivered => rpc.arrived = Some(at),
-                    Step::Responded => rpc.responded = Some(at),
-                    Step::Returned(fields) => rpc.reply = Some((at, fields.clone())),
-                    Step::Lost => rpc.lost = Some(at),
-                    Step::Unsaved | Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
+                if let Some(nth) = by_number.get(rpc) {
+                    rpcs[*nth].record(step, at);
                 }
             }
             _ => {}
