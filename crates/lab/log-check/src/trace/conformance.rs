@@ -545,7 +545,7 @@ impl Cluster {
         };
         let term = now.term;
         let event = Event::EntersTerm { term, by: None };
-        let moment = self.build_moment(now.step, event, Field::Term, true);
+        let moment = self.build_moment(now.step, event, Field::Term);
         let campaign = (term, deviation, leader, moment);
         self.conformance.campaigns.insert(id, campaign);
         Some(())

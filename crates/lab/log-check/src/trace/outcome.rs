@@ -501,6 +501,12 @@ impl Moment {
         }
     }
 
+    /// Marks the event as one that provides context instead of proof.
+    pub(super) fn into_context(mut self) -> Self {
+        self.is_proof = false;
+        self
+    }
+
     /// Returns the server ID (the store ID in TinyKV), or `None` if the event belongs to a client.
     #[must_use]
     pub const fn store(&self) -> Option<u32> {

@@ -216,9 +216,9 @@ impl Shards {
             response: ref taken,
             ..
         } = before.filter(|it| it.gid != gid)?;
-        let assigned = owner_in(config).map(|(us, gid)| Moment {
-            is_proof: false,
-            ..ShardStep::Assigns { config, shard, gid }.at(us, 0, None)
+        let assigned = owner_in(config).map(|(us, gid)| {
+            let step = ShardStep::Assigns { config, shard, gid };
+            step.at(us, 0, None).into_context()
         });
         let mut moments: Vec<_> = assigned
             .into_iter()

@@ -264,7 +264,8 @@ impl Cluster {
 
     fn build_leader_moment(&self, leader: &Leader) -> Moment {
         let event = Event::Leads { term: leader.term };
-        self.build_moment(leader.step, event, Field::Leads, false)
+        self.build_moment(leader.step, event, Field::Leads)
+            .into_context()
     }
 
     /// Detects a leader that does not commit proposed commands.

@@ -80,10 +80,7 @@ impl Steps {
             handled,
             text: text.into(),
         });
-        self.last_number()
-    }
 
-    pub(super) fn last_number(&self) -> u32 {
         let kept = u32::try_from(self.all.len()).unwrap_or(u32::MAX);
         self.evicted.saturating_add(kept)
     }
@@ -108,6 +105,27 @@ impl Steps {
         let before = |number: &u32| self.get(*number).map(|step| step.before);
         let numbers = std::iter::successors(before(&number), move |number| before(number));
         numbers.map_while(|number| Some((number, self.get(number)?)))
+    }
+
+    /// Walks back through the server's state lines before step `number` while `holds` returns true.
+    /// Returns the earliest matching step, or `number` if there is none.
+    pub(super) fn first_step_where(
+        &self,
+        number: u32,
+        holds: impl Fn(&StateLine<'_>) -> bool,
+    ) -> u32 {
+        let states = self.states_before(number);
+        let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
+        held.last().unwrap_or(number)
+    }
+
+    /// Returns the step number of a server's latest state line before step `end`, or 0 if there is
+    /// none. Also searches earlier incarnations.
+    pub(super) fn latest_state_step(&self, server: usize, end: u32) -> u32 {
+        let earlier = (0..end).rev();
+        let mut earlier = earlier.map_while(|number| Some((number, self.get(number)?)));
+        let found = earlier.find(|(_, step)| step.server == server && step.state().is_some());
+        found.map_or(0, |(number, _)| number)
     }
 
     /// Returns the first state line that follows line `number` on the same server. Searches at most
