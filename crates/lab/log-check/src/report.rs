@@ -202,24 +202,25 @@ fn build_logged_run(
     found: Option<(&GroupFinding<'_>, &Proof)>,
     title: &Message,
 ) -> Option<LoggedRun> {
-    let mut groups = run.groups();
-    let group = match (found, groups.next(), groups.next()) {
-        (Some((found, _)), ..) => found.group,
-        (None, Some(group), None) => group,
-        _ => return None,
-    };
+    let group = found.map(|(found, _)| found.group).or(run.only_group())?;
     let found = found.map(|(found, proof)| (&found.finding, proof));
     LoggedRun::new(group, found, title).filter(|_| run.ambiguity(group).is_none())
 }
 
+/// Whether both lines of `finding` are known to come from the same Raft group.
+fn is_proved(run: &Run, group: &Group, finding: &Finding) -> bool {
+    run.has_one_group() || group.is_within_one_group(finding)
+}
+
 /// Returns the violations in a run, sorted by confidence and then by position.
 fn sorted_findings(run: &Run) -> Vec<GroupFinding<'_>> {
-    let groups = run.groups().filter(|group| run.ambiguity(group).is_none());
-    let found = groups.flat_map(|group| {
-        let findings = group.findings(run.has_one_group()).into_iter();
-        findings.map(move |finding| GroupFinding { group, finding })
-    });
-    let mut found: Vec<GroupFinding<'_>> = found.collect();
+    let mut found = Vec::new();
+    for group in run.unambiguous_groups() {
+        let proved = group
+            .reliable_findings()
+            .filter(|it| is_proved(run, group, it));
+        found.extend(proved.map(|finding| GroupFinding { group, finding }));
+    }
     // Definite violations sort before possible ones.
     found.sort_by_key(|found| (found.finding.grade, found.finding.places.1));
     found
@@ -227,16 +228,16 @@ fn sorted_findings(run: &Run) -> Vec<GroupFinding<'_>> {
 
 /// Returns the first contradiction between servers that may belong to different groups.
 fn ambiguous_finding<'a>(run: &Run, group: &'a Group) -> Option<GroupFinding<'a>> {
-    let is_clear = run.ambiguity(group).is_none();
-    let finding = group
-        .ambiguous_finding(run.has_one_group())
-        .filter(|_| is_clear)?;
+    let open = group
+        .reliable_findings()
+        .filter(|it| !is_proved(run, group, it));
+    let finding = open.min_by_key(|finding| finding.places.1)?;
     Some(GroupFinding { group, finding })
 }
 
 /// Whether the run has a contradiction between servers that may belong to different groups.
 fn has_ambiguous_finding(run: &Run) -> bool {
-    run.groups()
+    run.unambiguous_groups()
         .any(|group| ambiguous_finding(run, group).is_some())
 }
 
@@ -246,14 +247,11 @@ struct GroupFinding<'a> {
     finding: Finding,
 }
 
-fn is_group_checked(run: &Run, group: &Group) -> bool {
-    let counts = group.counts;
-    run.ambiguity(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
-}
-
 /// Returns the groups in a run that were actually checked.
 fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
-    run.groups().filter(|group| is_group_checked(run, group))
+    let has_checks = |it: Counts| it.votes + it.wins + it.logs + it.sums > 0;
+    run.unambiguous_groups()
+        .filter(move |it| has_checks(it.counts))
 }
 
 /// Truncates a line to `max_chars` characters and replaces control characters with spaces.
@@ -406,8 +404,7 @@ impl Writer<'_> {
     /// Adds a summary of the run's progress. Runs with several groups are skipped, because the
     /// summary would be too long.
     fn add_progress_section(&mut self, run: &Run) {
-        let mut groups = run.groups();
-        let (Some(group), None) = (groups.next(), groups.next()) else {
+        let Some(group) = run.only_group() else {
             return;
         };
         let Progress {
@@ -452,8 +449,7 @@ impl Writer<'_> {
     /// Adds sections that list what was and was not checked in a run.
     fn add_coverage_sections(&mut self, run: &Run) {
         let (mut checked, mut unchecked) = (Vec::new(), Vec::new());
-        let groups: Vec<&Group> = run.groups().collect();
-        for group in &groups {
+        for group in run.groups() {
             if unchecked.len() >= MAX_SHORT_LIST_ITEMS {
                 break;
             }
@@ -463,33 +459,18 @@ impl Writer<'_> {
                 unchecked.push(message!("report-two-groups", finding = open.title()));
             }
         }
-        let clear = groups.iter().filter(|group| run.ambiguity(group).is_none());
-        let clear: Vec<_> = clear
-            .map(|group| (group.counts, group.is_renumbered))
-            .collect();
-        if !clear.is_empty() {
-            let sum =
-                |get: fn(&Counts) -> u64| clear.iter().map(|(counts, _)| get(counts)).sum::<u64>();
+        let clear = || run.unambiguous_groups();
+        if clear().next().is_some() {
+            let sum = |get: fn(Counts) -> u64| clear().map(|it| get(it.counts)).sum::<u64>();
+            let (votes, wins, logs) = (sum(|it| it.votes), sum(|it| it.wins), sum(|it| it.logs));
             let rows = [
-                (
-                    sum(|it| it.votes),
-                    "report-checked-votes",
-                    Some("report-no-votes"),
-                ),
-                (
-                    sum(|it| it.wins),
-                    "report-checked-wins",
-                    Some("report-no-wins"),
-                ),
+                (votes, "report-checked-votes", Some("report-no-votes")),
+                (wins, "report-checked-wins", Some("report-no-wins")),
                 (sum(|it| it.sums), "report-checked-sums", None),
-                (
-                    sum(|it| it.logs),
-                    "report-checked-logs",
-                    Some("report-no-logs"),
-                ),
+                (logs, "report-checked-logs", Some("report-no-logs")),
                 (sum(|it| it.commits), "report-checked-commits", None),
             ];
-            let is_renumbered = clear.iter().any(|(_, is_renumbered)| *is_renumbered);
+            let is_renumbered = clear().any(|group| group.is_renumbered);
             // Omit the last two rows if entries were renumbered, because those checks depend on log
             // indexes.
             let rows = rows.into_iter().take(if is_renumbered { 3 } else { 5 });
@@ -509,19 +490,13 @@ impl Writer<'_> {
     }
 
     fn describe_ambiguity(ambiguity: Ambiguity, group: &Group) -> Message {
+        let name = |id| format_server(group, id);
         match ambiguity {
-            Ambiguity::TermDecreased {
-                server: id,
-                from,
-                to,
-            } => message!(
-                "report-ambiguous-term",
-                server = format_server(group, id),
-                from,
-                to
-            ),
-            Ambiguity::SameName { server: id } => {
-                message!("report-ambiguous-name", server = format_server(group, id))
+            Ambiguity::TermDecreased { server, from, to } => {
+                message!("report-ambiguous-term", server = name(server), from, to)
+            }
+            Ambiguity::SameName { server } => {
+                message!("report-ambiguous-name", server = name(server))
             }
             Ambiguity::SeveralGroups => message!("report-ambiguous-groups"),
             Ambiguity::SeveralTests => message!("report-ambiguous-tests"),

@@ -50,6 +50,17 @@ impl Run {
         self.groups.values()
     }
 
+    /// Returns the groups whose lines can be compared with each other.
+    pub(crate) fn unambiguous_groups(&self) -> impl Iterator<Item = &Group> {
+        self.groups()
+            .filter(|group| self.ambiguity(group).is_none())
+    }
+
+    /// Returns the group of a run that has exactly one.
+    pub(crate) fn only_group(&self) -> Option<&Group> {
+        self.groups().next().filter(|_| self.groups.len() == 1)
+    }
+
     /// Returns the reason why a group cannot be checked, if any.
     pub(crate) fn ambiguity(&self, group: &Group) -> Option<Ambiguity> {
         let has_several = group.name.is_empty() && is_multi_group_test(&self.name);

@@ -377,34 +377,15 @@ impl Group {
         self.report_line_pair(anomaly, line, line);
     }
 
-    /// Returns the proven violations, ordered by their second line. `is_single_group` is true if
-    /// the test is known to have a single group.
-    pub(crate) fn findings(&self, is_single_group: bool) -> Vec<Finding> {
-        self.filter_findings(|finding| is_single_group || self.is_within_one_group(finding))
-    }
-
-    /// Returns the first contradiction between two lines that may come from different Raft groups,
-    /// and that therefore proves nothing.
-    pub(crate) fn ambiguous_finding(&self, is_single_group: bool) -> Option<Finding> {
-        let open =
-            self.filter_findings(|finding| !is_single_group && !self.is_within_one_group(finding));
-        open.first().copied()
-    }
-
-    /// Returns the findings for which `counts` returns true, ordered by their second line. Omits
-    /// findings that are unreliable because the group is ambiguous or renumbers its entries.
-    fn filter_findings(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
-        let counts = |finding: &&Finding| {
-            let uses_indexes = finding.anomaly.depends_on_indexes();
-            self.ambiguity.is_none() && !(uses_indexes && self.is_renumbered) && counts(finding)
-        };
-        let mut findings: Vec<Finding> = self.findings.iter().filter(counts).copied().collect();
-        findings.sort_by_key(|finding| finding.places.1);
-        findings
+    /// Returns the contradictions, except those that are unreliable because the implementation
+    /// renumbers its entries.
+    pub(crate) fn reliable_findings(&self) -> impl Iterator<Item = Finding> {
+        let findings = self.findings.iter().copied();
+        findings.filter(|it| !(self.is_renumbered && it.anomaly.depends_on_indexes()))
     }
 
     /// Whether both lines of `finding` are known to come from the same Raft group.
-    fn is_within_one_group(&self, finding: &Finding) -> bool {
+    pub(crate) fn is_within_one_group(&self, finding: &Finding) -> bool {
         let (one, other) = finding.servers;
         let is_before = self
             .state_lost_at
