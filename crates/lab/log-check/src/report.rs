@@ -11,7 +11,7 @@ use crate::finding::{Finding, Grade};
 use crate::logged_run::LoggedRun;
 use crate::place::Place;
 use crate::run::Run;
-use crate::{LogCheck, MAX_FILES, trace};
+use crate::{LogCheck, MAX_FILES};
 
 /// Maximum characters quoted per line.
 const MAX_QUOTE_CHARS: usize = 400;
@@ -143,32 +143,8 @@ impl LogCheck {
         }
     }
 
-    fn report_on_trace(&self, checker: &trace::TraceChecker) -> Report {
-        let outcome = checker.outcome();
-        let (servers, terms) = checker.server_and_term_counts();
-        let values = [
-            ("report-servers", servers as u64),
-            ("report-terms", terms as u64),
-            ("report-traced-lines", self.counts.traced),
-        ];
-        let fallback = match (&outcome.standstill, self.runs.has_failed()) {
-            (_, false) if !checker.has_states => (Verdict::NoData, message!("report-no-data")),
-            (_, false) if checker.is_partial || self.is_partially_checked() => {
-                (Verdict::Inconclusive, message!("report-partial"))
-            }
-            (_, false) => (Verdict::Clean, no_violation_headline(&values)),
-            (None, true) => (Verdict::Inconclusive, message!("report-test-failed")),
-            (Some(stall), true) => (
-                Verdict::Inconclusive,
-                message!("report-stalled", stall = stall.title()),
-            ),
-        };
-        let lines = message!("report-lines", count = Arg::Count(self.counts.all));
-        trace::build_report(&outcome, self.file_names(), vec![lines], fallback)
-    }
-
     /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
-    fn is_partially_checked(&self) -> bool {
+    pub(crate) fn is_partially_checked(&self) -> bool {
         let has_unchecked_group = |run: &Run| {
             let mut groups = run.groups();
             groups.any(|group| group.has_too_many_servers || run.ambiguity(group).is_some())
@@ -179,14 +155,14 @@ impl LogCheck {
             || self.runs.runs_with_servers().any(has_unchecked_group)
     }
 
-    fn file_names(&self) -> Vec<String> {
+    pub(crate) fn file_names(&self) -> Vec<String> {
         self.files.iter().map(|file| file.name.clone()).collect()
     }
 }
 
 /// Builds the headline for a log without violations, with counts such as "3 servers, 12 terms".
 /// Counts of zero are omitted.
-fn no_violation_headline(values: &[(&'static str, u64)]) -> Message {
+pub(crate) fn no_violation_headline(values: &[(&'static str, u64)]) -> Message {
     let values = values.iter().filter(|(_, count)| *count > 0);
     let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
     message!(

@@ -56,7 +56,6 @@ pub use self::shards::group_name;
 pub use self::sources::{SourceFiles, call_stack, complete_location, locate_sender};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
-pub(crate) use self::report::build_report;
 pub(crate) use self::stores::StoreViolation;
 
 /// Maximum number of Raft groups checked.

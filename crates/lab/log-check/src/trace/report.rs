@@ -1,13 +1,15 @@
 //! Converts the outcome of a trace to a report for `check-log`.
 
-use i18n::{Message, format::format_seconds};
+use i18n::{Arg, Message, format::format_seconds};
 use trace::Code;
 
+use crate::LogCheck;
 use crate::describe::message;
 use crate::finding::Grade;
-use crate::report::{Proof, Report, Section, Verdict};
+use crate::report::{Proof, Report, Section, Verdict, no_violation_headline};
 
-use super::outcome::{Moment, Outcome, Stall, TraceViolation};
+use super::TraceChecker;
+use super::outcome::{Moment, Outcome, TraceViolation};
 
 /// Formats a source location, such as "raft.go:187 RequestVote".
 fn format_location(code: &Code) -> String {
@@ -32,11 +34,6 @@ fn format_moment(moment: &Moment) -> Message {
     }
 }
 
-fn section_if_non_empty(title: &'static str, lines: Vec<Message>) -> Option<Section> {
-    let title = Message::new(title);
-    (!lines.is_empty()).then_some(Section { title, lines })
-}
-
 fn build_proof(violation: &TraceViolation) -> Proof {
     Proof {
         what: violation.title(),
@@ -47,47 +44,55 @@ fn build_proof(violation: &TraceViolation) -> Proof {
     }
 }
 
-fn describe_stall(stall: &Stall) -> Vec<Message> {
-    let steps = stall.moments.iter().map(format_moment);
-    [stall.title(), stall.detail()]
-        .into_iter()
-        .chain(steps)
-        .collect()
+/// Lists the events of the violation, or describes the stall if there is no violation.
+fn build_section(outcome: &Outcome) -> Option<Section> {
+    let (title, mut lines, moments) = match (&outcome.broken, &outcome.standstill) {
+        (Some(broken), _) => ("report-steps", Vec::new(), &broken.moments),
+        (_, Some(it)) => ("report-stall", vec![it.title(), it.detail()], &it.moments),
+        (None, None) => return None,
+    };
+    lines.extend(moments.iter().map(format_moment));
+    let title = Message::new(title);
+    (!lines.is_empty()).then_some(Section { title, lines })
 }
 
-/// Builds the `check-log` report for a trace. `facts` describes the size of the log, and `fallback`
-/// is the verdict to use if there is no violation.
-pub(crate) fn build_report(
-    outcome: &Outcome,
-    files: Vec<String>,
-    facts: Vec<Message>,
-    fallback: (Verdict, Message),
-) -> Report {
-    let broken = outcome.broken.as_ref();
-    let stall = outcome.standstill.as_ref().filter(|_| broken.is_none());
-    let steps = broken.map(|broken| &broken.moments);
-    let steps = steps.into_iter().flatten().map(format_moment);
-    let stall = stall.map(describe_stall);
-    let (verdict, headline) = match broken {
-        Some(_) => (
-            Verdict::Violation(Grade::Definite),
-            message!("report-violation"),
-        ),
-        None => fallback,
-    };
-    let sections = [
-        section_if_non_empty("report-steps", steps.collect()),
-        section_if_non_empty("report-stall", stall.unwrap_or_default()),
-    ];
-    Report {
-        verdict,
-        headline,
-        kit: None,
-        files,
-        facts,
-        proof: broken.map(build_proof),
-        run: None,
-        reason: None,
-        sections: sections.into_iter().flatten().collect(),
+impl LogCheck {
+    /// Builds the `check-log` report for a trace.
+    pub(crate) fn report_on_trace(&self, checker: &TraceChecker) -> Report {
+        let outcome = checker.outcome();
+        let (servers, terms) = checker.server_and_term_counts();
+        let values = [
+            ("report-servers", servers as u64),
+            ("report-terms", terms as u64),
+            ("report-traced-lines", self.counts.traced),
+        ];
+        let (verdict, headline) = match (&outcome.standstill, self.runs.has_failed()) {
+            _ if outcome.broken.is_some() => (
+                Verdict::Violation(Grade::Definite),
+                message!("report-violation"),
+            ),
+            (_, false) if !checker.has_states => (Verdict::NoData, message!("report-no-data")),
+            (_, false) if checker.is_partial || self.is_partially_checked() => {
+                (Verdict::Inconclusive, message!("report-partial"))
+            }
+            (_, false) => (Verdict::Clean, no_violation_headline(&values)),
+            (None, true) => (Verdict::Inconclusive, message!("report-test-failed")),
+            (Some(stall), true) => (
+                Verdict::Inconclusive,
+                message!("report-stalled", stall = stall.title()),
+            ),
+        };
+        let count = Arg::Count(self.counts.all);
+        Report {
+            verdict,
+            headline,
+            kit: None,
+            files: self.file_names(),
+            facts: vec![message!("report-lines", count)],
+            proof: outcome.broken.as_ref().map(build_proof),
+            run: None,
+            reason: None,
+            sections: build_section(&outcome).into_iter().collect(),
+        }
     }
 }
