@@ -170,19 +170,11 @@ impl LogCheck {
             let Some((object, rest)) = read else {
                 return is_used;
             };
+            is_used |= !matches!(object, Json::Other);
             match object {
-                Json::Claim(claim) => {
-                    self.runs.process_claim(&claim, place);
-                    is_used = true;
-                }
-                Json::MissingIncarnation => {
-                    self.counts.no_incarnation += 1;
-                    is_used = true;
-                }
-                Json::Message(message) => {
-                    self.process_text(place, message);
-                    is_used = true;
-                }
+                Json::Claim(claim) => self.runs.process_claim(&claim, place),
+                Json::MissingIncarnation => self.counts.no_incarnation += 1,
+                Json::Message(message) => self.process_text(place, message),
                 Json::Other => {}
             }
             remaining = rest.trim_ascii_start();

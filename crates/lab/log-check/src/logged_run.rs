@@ -118,13 +118,8 @@ impl LoggedRun {
             );
         }
         let mut moments = Vec::new();
-        if let Some((
-            Finding {
-                servers, places, ..
-            },
-            proof,
-        )) = found
-        {
+        if let Some((finding, proof)) = found {
+            let (servers, places) = (finding.servers, finding.places);
             let quoted = [(servers.0, places.0), (servers.1, places.1)];
             for ((id, place), quote) in quoted.into_iter().zip(&proof.quotes) {
                 moments.push(LoggedMoment {

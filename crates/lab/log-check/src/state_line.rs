@@ -38,9 +38,9 @@ fn parse_state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> J
     let (mut claim, mut others) = (Claim::default(), Vec::new());
     for (key, value) in object.iter() {
         match parse_field_into_claim(&mut claim, key, value) {
-            FieldResult::Parsed => {}
-            FieldResult::Invalid => return Json::Other,
-            FieldResult::Unknown => others.push(key.as_bytes()),
+            Some(true) => {}
+            Some(false) => others.push(key.as_bytes()),
+            None => return Json::Other,
         }
     }
     if claim.server.is_empty() || claim.term.is_none() {
@@ -53,47 +53,38 @@ fn parse_state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> J
     finish_claim(claim, Source::State)
 }
 
-/// The result of parsing a field.
-enum FieldResult {
-    Parsed,
-    Unknown,
-    Invalid,
-}
-
-fn parse_field_into_claim<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> FieldResult {
-    let read = match key {
-        "id" => parse_name(value).map(|name| claim.server = name),
-        "group" => parse_name(value).map(|name| claim.group = name),
-        "life" => parse_name(value).map(|incarnation| claim.incarnation = Some(incarnation)),
-        "vote" => parse_name(value).map(|vote| claim.vote = Some(vote)),
-        "term" => parse_number_into(value, &mut claim.term),
-        "commit" => parse_number_into(value, &mut claim.commit),
-        "last" => parse_number_into(value, &mut claim.last),
-        "applied" => parse_number_into(value, &mut claim.applied),
-        "us" => parse_number_into(value, &mut claim.us),
-        "leads" => value.scalar().map(|leads| claim.leads = Some(leads)),
-        "log" => value.decode().map(|terms| claim.log.terms = terms),
-        "sum" => {
-            claim.sum = Some(trace::hash(value.source().as_bytes()));
-            Some(())
-        }
-        "event" | "msg" => Some(()),
-        _ => return FieldResult::Unknown,
-    };
-    read.map_or(FieldResult::Invalid, |()| FieldResult::Parsed)
+/// Parses a field into `claim`. Returns whether `key` is known, or `None` if `value` is invalid.
+fn parse_field_into_claim<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> Option<bool> {
+    match key {
+        "id" => claim.server = parse_name(value)?,
+        "group" => claim.group = parse_name(value)?,
+        "life" => claim.incarnation = Some(parse_name(value)?),
+        "vote" => claim.vote = Some(parse_name(value)?),
+        "term" => claim.term = parse_optional_number(value)?,
+        "commit" => claim.commit = parse_optional_number(value)?,
+        "last" => claim.last = parse_optional_number(value)?,
+        "applied" => claim.applied = parse_optional_number(value)?,
+        "us" => claim.us = parse_optional_number(value)?,
+        "leads" => claim.leads = Some(value.scalar()?),
+        "log" => claim.log.terms = value.decode()?,
+        "sum" => claim.sum = Some(trace::hash(value.source().as_bytes())),
+        "event" | "msg" => {}
+        _ => return Some(false),
+    }
+    Some(true)
 }
 
 fn parse_name(value: Raw<'_>) -> Option<&[u8]> {
     value.text().map(str::as_bytes)
 }
 
-fn parse_number_into(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
+/// Parses a number that may be absent. Returns `None` if the value is invalid.
+fn parse_optional_number(value: Raw<'_>) -> Option<Option<u64>> {
     // Some implementations use -1 for "none".
-    *target = match value.text()? {
-        "-1" | "null" => None,
-        _ => Some(value.scalar()?),
-    };
-    Some(())
+    match value.text()? {
+        "-1" | "null" => Some(None),
+        _ => value.scalar().map(Some),
+    }
 }
 
 /// Sets the source and the last log index of the parsed server state `claim`. If the line has no

@@ -38,6 +38,13 @@ pub(super) struct LeaderCommit {
     line: LogLine,
 }
 
+/// Returns the first entry of `before` that the log in `claim` has overwritten or deleted.
+fn first_lost_index(before: &ServerState, claim: &Claim<'_>) -> Option<u64> {
+    let shorter = claim.last.filter(|last| Some(*last) < before.last);
+    let changed = before.log.first_conflict(&claim.log);
+    changed.or(shorter.map(|last| last + 1))
+}
+
 impl Group {
     /// Checks the log reported by a line against all earlier lines.
     pub(super) fn check_log(
@@ -170,10 +177,7 @@ impl Group {
         claim: &Claim<'_>,
         line: LogLine,
     ) {
-        let shorter = before.last.zip(claim.last).filter(|(was, is)| is < was);
-        let shorter = shorter.map(|(_, last)| last + 1);
-        let changed = before.log.first_conflict(&claim.log);
-        let Some(lost) = changed.into_iter().chain(shorter).min() else {
+        let Some(lost) = first_lost_index(before, claim) else {
             return;
         };
         let known = self.committed.iter().find_map(|known| {
@@ -199,10 +203,7 @@ impl Group {
     /// entries from its own term (R11).
     fn check_leader_log(&mut self, before: &ServerState, claim: &Claim<'_>, line: LogLine) {
         let term = before.term;
-        let lost = before.last.zip(claim.last).filter(|(was, is)| is < was);
-        let lost = lost.map(|(_, last)| last + 1);
-        let changed = before.log.first_conflict(&claim.log);
-        if let Some(index) = changed.or(lost) {
+        if let Some(index) = first_lost_index(before, claim) {
             self.report_transition(Anomaly::LeaderChangedLog { term, index }, line);
         }
         if let Some(index) = claim.commit.filter(|commit| Some(*commit) > before.commit)

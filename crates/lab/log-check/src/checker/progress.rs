@@ -1,7 +1,7 @@
 //! Tracks a group's progress. It does not affect the verdict, but it helps explain stalls, which
 //! cause most test failures.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::claim::Claim;
 use crate::place::Place;
@@ -33,7 +33,7 @@ pub(crate) struct Progress {
     /// All terms seen so far.
     terms: BTreeSet<u64>,
     /// The last log index that each server reported most recently.
-    logs: Vec<Option<u64>>,
+    logs: BTreeMap<usize, u64>,
 }
 
 impl Progress {
@@ -53,11 +53,7 @@ impl Progress {
         if let Some(commit) = claim.commit.filter(|commit| Some(*commit) > best) {
             self.commit = Some((commit, now));
         }
-        if claim.last.is_some() {
-            let size = self.logs.len().max(server + 1);
-            self.logs.resize(size, None);
-            self.logs[server] = claim.last;
-        }
+        self.logs.extend(claim.last.map(|last| (server, last)));
     }
 
     /// Returns the number of distinct terms seen.
@@ -69,8 +65,7 @@ impl Progress {
     /// index.
     pub(crate) fn lagging_servers(&self) -> impl Iterator<Item = (usize, u64)> {
         let commit = self.commit.map_or(0, |(commit, _)| commit);
-        let logs = self.logs.iter().enumerate();
-        let logs = logs.filter_map(|(server, last)| Some((server, (*last)?)));
+        let logs = self.logs.iter().map(|(server, last)| (*server, *last));
         logs.filter(move |(_, last)| *last < commit)
     }
 }

@@ -693,25 +693,21 @@ impl Cluster {
         }
         if let Some(holders) = self.replica_count_if_minority(id, index, term) {
             let size = self.group_size(id) as u64;
-            let (anomaly, first) = match self.find_stale_response(id, index, term) {
-                Some(StaleResponse { of, step, .. }) => {
-                    let anomaly = Anomaly::CommittedAfterOldAnswer {
-                        index,
-                        holders,
-                        size,
-                        of,
-                    };
-                    (anomaly, step)
-                }
-                None => {
-                    let anomaly = Anomaly::CommittedByFew {
-                        index,
-                        holders,
-                        size,
-                    };
-                    (anomaly, step)
-                }
+            let stale = self.find_stale_response(id, index, term);
+            let anomaly = match stale {
+                Some(StaleResponse { of, .. }) => Anomaly::CommittedAfterOldAnswer {
+                    index,
+                    holders,
+                    size,
+                    of,
+                },
+                None => Anomaly::CommittedByFew {
+                    index,
+                    holders,
+                    size,
+                },
             };
+            let first = stale.map_or(step, |response| response.step);
             self.report_violation(anomaly, (first, step), (id, id));
         }
     }

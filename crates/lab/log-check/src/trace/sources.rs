@@ -215,18 +215,9 @@ pub(super) fn blame_uncopied_slice(code: &mut Code, files: &SourceFiles) {
         return;
     }
     let is_field = |text: &str| text.starts_with("Entries:") || text.contains("rgs.Entries = ");
-    let lines = files.iter().flat_map(|(file, text)| {
-        let lines = (1_u32..).zip(text.lines().map(|line| strip_comment(line).trim()));
-        let lines = lines.filter(|(_, text)| is_field(text) && slices_to_end(text));
-        lines.map(move |(line, _)| (file, line))
-    });
-    if let [(file, line)] = lines.collect::<Vec<_>>()[..] {
-        *code = Code {
-            file: file.clone(),
-            line,
-            ..Code::default()
-        };
-        complete_location(Some(code), files);
+    let shares = |text: &str| is_field(text.trim()) && slices_to_end(text.trim());
+    if let [only] = &find_student_lines(files, shares).collect::<Vec<_>>()[..] {
+        code.clone_from(only);
     }
 }
 
