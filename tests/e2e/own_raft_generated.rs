@@ -93,6 +93,33 @@ async fn time_limit_ends_search_without_reporting_a_hang() -> Result<()> {
 }
 
 #[tokio::test]
+async fn no_shrink_keeps_all_steps() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
+        let report = check_raft(&program, &["--test=3C", "--generated=8", "--no-shrink"]).await?;
+        let ReportedBug { steps, .. } = report.bugs.first().context("no bug was found")?;
+        ensure!(steps.len() > 5, "{steps:#?}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn skip_unstarted_omits_tests_of_empty_functions() -> Result<()> {
+    run_parallel(|_| async {
+        let dir = tempfile::tempdir()?;
+        let empty = ") Snapshot(index int, snapshot []byte) {}\nfunc (rf *Raft) unused(";
+        let program = build_lab(dir.path(), Some((") Snapshot(", empty))).await?;
+        let options = ["--test=SnapshotBasic", "--schedules=1", "--skip-unstarted"];
+        ensure!(check_raft(&program, &options).await?.bugs.is_empty());
+        ensure!(!check_raft(&program, &options[..2]).await?.bugs.is_empty());
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
