@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use protocol::{Goal, ReplayJob};
+use protocol::{Goal, OtherRun, ReplayJob};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
@@ -257,7 +257,7 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("state").await?;
         enter_embed_with_hooks(&page).await?;
         let live = page.frame().await?;
-        page.run_replay_job(ReplayJob::Scene(scene.to_owned()))
+        page.run_replay_job(ReplayJob::Open(OtherRun::Scene(scene.to_owned())))
             .await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
         let replayed = page

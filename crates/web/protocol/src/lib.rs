@@ -290,17 +290,8 @@ pub enum ReplayJob {
     },
     /// Returns frames spanning the whole recording.
     Frames,
-    /// Runs one of [`SCENES`] and returns frames spanning the whole run.
-    Scene(String),
-    /// Runs the given scenario and returns frames spanning the whole run.
-    Scenario(String),
-    /// Runs [`OtherRun::Bug`] and returns frames spanning the whole run.
-    Bug {
-        /// The demo to run.
-        demo: Box<Demo>,
-        /// Whether the bug is injected.
-        has_bug: bool,
-    },
+    /// Replaces the recording with that of another run, and returns frames spanning the whole run.
+    Open(OtherRun),
     /// Runs [`OtherRun::Bug`] with and without the bug and compares the runs. The current replay
     /// position is unchanged.
     Compare {
@@ -314,13 +305,6 @@ pub enum ReplayJob {
         demo: Box<Demo>,
         /// The invariant that the demo violates.
         invariant: Invariant,
-    },
-    /// Runs [`OtherRun::Test`] and returns frames spanning the whole run.
-    Test {
-        /// The test to run.
-        test: Box<CourseTest>,
-        /// Whether its bug is injected.
-        has_bug: bool,
     },
     /// Answers a query at the position of the last [`ReplayJob::Go`].
     Query(Query),
@@ -376,14 +360,14 @@ pub struct ReplayMoment {
 pub struct ReplayResult {
     /// For [`ReplayJob::Replay`]: the state hashes at the replayed moment.
     pub hashes: Option<Hashes>,
-    /// The resulting frame, or `None` if the job produces none. [`ReplayJob::Scene`] and
-    /// [`ReplayJob::Scenario`] return the scene's key moment.
+    /// The resulting frame, or `None` if the job produces none. [`OtherRun::Scene`] and
+    /// [`OtherRun::Scenario`] return the scene's key moment.
     pub frame: Option<Box<Frame>>,
-    /// For [`ReplayJob::Bug`] and [`ReplayJob::Test`]: the first invariant violation.
+    /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,
     /// For [`ReplayJob::OtherSchedule`]: the demonstration that was found.
     pub demo: Option<Box<Demo>>,
-    /// For [`ReplayJob::Test`]: the outcome.
+    /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Branch`]: the name of the new cluster.
     pub cluster: Option<Box<ClusterName>>,

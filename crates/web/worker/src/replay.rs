@@ -1,7 +1,7 @@
 //! The replay worker. It replays recordings, seeks in them and checks histories, all in memory, so
 //! the conductor can terminate it at any time without losing data.
 
-use std::cell::Cell;
+use std::{cell::Cell, fmt::Display};
 
 use cluster::{
     HistoryChecker, HistoryEvent, Recording, Server,
@@ -10,17 +10,16 @@ use cluster::{
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, BRANCH_PREFIX, ClusterName, Compared, Hashes, Query, QueryError, ReplayError,
+    Answer, BRANCH_PREFIX, ClusterName, Compared, Hashes, OtherRun, Query, QueryError, ReplayError,
     ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
 };
-use scenario::{Scenario, bug};
+use scenario::{Scenario, bug, course};
 use symptoms::Demo;
 use types::{codec, frame::Frame, id::RegionId, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
 use crate::{
-    disk::DiskError,
     stored_clusters::{NewCluster, save_new_cluster},
     wire::{FromReplay, JobRecording, ToReplay},
 };
@@ -171,9 +170,10 @@ fn build_cluster_to_save(
 }
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let cluster = save_new_cluster(new?)
-        .await
-        .map_err(|error| to_save_error(&error))?;
+    let saved = save_new_cluster(new?).await;
+    let cluster = saved.map_err(|error| ReplayError::Unsaved {
+        reason: error.to_string(),
+    })?;
     Ok(ReplayResult {
         cluster: Some(Box::new(cluster)),
         ..ReplayResult::default()
@@ -193,70 +193,73 @@ struct Findings {
     moment: Option<Goal>,
 }
 
-/// Loads or generates the recording for a job.
-fn open_recording(
-    job: &ReplayJob,
+/// Brings `playback` up to date with the recording that the conductor sent along with a job.
+fn update_recording(
     recording: &JobRecording,
     playback: &mut Option<Playback<Server>>,
-) -> Result<Findings, ReplayError> {
-    let unreadable = |reason: String| ReplayError::Recording { reason };
-    let prepare_error = |reason: String| {
-        let reason = reason.trim_end().to_owned();
-        ReplayError::Prepared { reason }
-    };
+) -> Result<(), ReplayError> {
     match recording {
         JobRecording::Known => {}
         JobRecording::Other(bytes) => {
-            let recording = Recording::decode_any(bytes);
-            let recording = recording.map_err(|error| unreadable(error.to_string()))?;
+            let recording = Recording::decode_any(bytes).map_err(unreadable)?;
             *playback = Some(Playback::new(recording, RULE_REGISTRIES));
         }
         JobRecording::Continued { next, chunks } => {
             let known = playback.take();
-            let known =
-                known.ok_or_else(|| unreadable("no recording is open to continue".to_owned()))?;
-            let continued = known.append_chunks(*next, chunks);
-            *playback = Some(continued.map_err(|error| unreadable(error.to_string()))?);
+            let known = known.ok_or_else(|| unreadable("no recording is open to continue"))?;
+            *playback = Some(known.append_chunks(*next, chunks).map_err(unreadable)?);
         }
     }
-    if let ReplayJob::Scene(_) | ReplayJob::Scenario(_) = job {
-        let (recording, moment) = run_scenario(job).map_err(prepare_error)?;
-        *playback = Some(Playback::new(recording, RULE_REGISTRIES));
-        return Ok(Findings {
-            moment: Some(moment),
-            ..Findings::default()
-        });
-    }
-    if let ReplayJob::Test { test, has_bug } = job {
-        let result = scenario::course::run_test(test, *has_bug, RULE_REGISTRIES);
-        let result = result.map_err(|error| prepare_error(error.to_string()))?;
-        *playback = Some(Playback::new(result.recording, RULE_REGISTRIES));
-        return Ok(Findings {
-            violation: result.violation.map(Box::new),
-            test: Some(Box::new(result.run)),
-            ..Findings::default()
-        });
-    }
-    let (demo, has_bug) = match job {
-        ReplayJob::Bug { demo, has_bug } => (demo.clone(), *has_bug),
-        ReplayJob::OtherSchedule { demo, invariant } => {
-            let found = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES);
-            (Box::new(found.ok_or(ReplayError::NoSchedule)?), true)
+    Ok(())
+}
+
+/// Decodes or generates the recording of `run`.
+fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayError> {
+    let scenario = match run {
+        OtherRun::Scenario(text) => Scenario::read("the file", text).map_err(prepare_error)?,
+        OtherRun::Scene(id) => {
+            Scenario::built_in(id).ok_or_else(|| prepare_error(format!("unknown scene {id:?}")))?
         }
-        _ => return Ok(Findings::default()),
+        OtherRun::Recording(bytes) => return Recording::decode_any(bytes).map_err(unreadable),
+        OtherRun::Bug { demo, has_bug } => return record_demo(demo, *has_bug, found),
+        OtherRun::Test { test, has_bug } => {
+            let result =
+                course::run_test(test, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
+            found.violation = result.violation.map(Box::new);
+            found.test = Some(Box::new(result.run));
+            return Ok(result.recording);
+        }
+        // Traces and runs of the user's own servers are played by the lab worker.
+        OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
+            return Err(unreadable("the run does not use the built-in stores"));
+        }
     };
+    let (recording, moment) =
+        scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(prepare_error)?;
+    found.moment = Some(moment);
+    Ok(recording)
+}
+
+fn record_demo(demo: &Demo, has_bug: bool, found: &mut Findings) -> Result<Recording, ReplayError> {
     if has_bug && demo.is_fatal {
         let reason = "a bug that makes a store panic needs a live cluster";
-        return Err(prepare_error(reason.to_owned()));
+        return Err(prepare_error(reason));
     }
-    let result = bug::run_until_bug_is_visible(&demo, has_bug, RULE_REGISTRIES);
-    let (recording, violation) = result.map_err(|error| prepare_error(error.to_string()))?;
-    *playback = Some(Playback::new(recording, RULE_REGISTRIES));
-    Ok(Findings {
-        demo: Some(demo),
-        violation: violation.map(Box::new),
-        ..Findings::default()
-    })
+    let (recording, violation) =
+        bug::run_until_bug_is_visible(demo, has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
+    found.demo = Some(Box::new(demo.clone()));
+    found.violation = violation.map(Box::new);
+    Ok(recording)
+}
+
+fn unreadable(reason: impl Display) -> ReplayError {
+    let reason = reason.to_string();
+    ReplayError::Recording { reason }
+}
+
+fn prepare_error(reason: impl Display) -> ReplayError {
+    let reason = reason.to_string().trim_end().to_owned();
+    ReplayError::Prepared { reason }
 }
 
 fn run_job(
@@ -264,10 +267,31 @@ fn run_job(
     recording: &JobRecording,
     playback: &mut Option<Playback<Server>>,
 ) -> Result<ReplayResult, ReplayError> {
-    let found = open_recording(job, recording, playback)?;
-    let playback = playback.as_mut().ok_or_else(|| ReplayError::Recording {
-        reason: "no recording is open".to_owned(),
-    })?;
+    update_recording(recording, playback)?;
+    let mut found = Findings::default();
+    let other_run = match job {
+        ReplayJob::Open(run) => Some(record_run(run, &mut found)?),
+        ReplayJob::OtherSchedule { demo, invariant } => {
+            let demo = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES);
+            let demo = demo.ok_or(ReplayError::NoSchedule)?;
+            Some(record_demo(&demo, true, &mut found)?)
+        }
+        _ => None,
+    };
+    let playback = match other_run {
+        Some(recording) => playback.insert(Playback::new(recording, RULE_REGISTRIES)),
+        None => playback
+            .as_mut()
+            .ok_or_else(|| unreadable("no recording is open"))?,
+    };
+    run_job_on(job, playback, found)
+}
+
+fn run_job_on(
+    job: &ReplayJob,
+    playback: &mut Playback<Server>,
+    found: Findings,
+) -> Result<ReplayResult, ReplayError> {
     // Nothing waits for a background catch-up, so it reports no progress.
     playback.set_progress_callback(match job {
         ReplayJob::Follow => |_| {},
@@ -314,12 +338,9 @@ fn run_job(
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
         ReplayJob::Follow => catch_up_with_recording(playback).map(|()| ReplayResult::default()),
-        ReplayJob::Frames
-        | ReplayJob::Scene(_)
-        | ReplayJob::Scenario(_)
-        | ReplayJob::Bug { .. }
-        | ReplayJob::OtherSchedule { .. }
-        | ReplayJob::Test { .. } => build_overview(playback, found),
+        ReplayJob::Frames | ReplayJob::Open(_) | ReplayJob::OtherSchedule { .. } => {
+            build_overview(playback, found)
+        }
         ReplayJob::Compare { ref demo } => Ok(ReplayResult {
             compared: Some(Box::new(compare_demo_runs(demo)?)),
             ..ReplayResult::default()
@@ -407,9 +428,7 @@ fn to_replay_error(error: SeekError) -> ReplayError {
 }
 
 fn no_position_error() -> ReplayError {
-    ReplayError::Recording {
-        reason: "no point in time was selected".to_owned(),
-    }
+    unreadable("no point in time was selected")
 }
 
 /// Returns a result with the frame at the current position, focused on `region` if it existed at
@@ -418,26 +437,6 @@ fn current_frame_result(playback: &mut Playback<Server>, region: Option<RegionId
     ReplayResult {
         frame: playback.frame(region).map(Box::new),
         ..ReplayResult::default()
-    }
-}
-
-/// Runs the scenario of a job and records it.
-fn run_scenario(job: &ReplayJob) -> Result<(Recording, Goal), String> {
-    let scenario = match job {
-        ReplayJob::Scenario(text) => {
-            Scenario::read("the file", text).map_err(|error| error.to_string())?
-        }
-        ReplayJob::Scene(id) => {
-            Scenario::built_in(id).ok_or_else(|| format!("unknown scene {id:?}"))?
-        }
-        _ => return Err("this is not a scenario".to_owned()),
-    };
-    scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(|error| error.to_string())
-}
-
-fn to_save_error(error: &DiskError) -> ReplayError {
-    ReplayError::Unsaved {
-        reason: error.to_string(),
     }
 }
 

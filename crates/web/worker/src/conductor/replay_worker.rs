@@ -175,23 +175,7 @@ impl ReplayWorker {
         self.jobs.insert(id);
         self.file = Some(run.clone());
         self.recording = Loaded::File;
-        let (job, recording) = match run {
-            OtherRun::Recording(recording) => (ReplayJob::Frames, JobRecording::Other(recording)),
-            OtherRun::Bug { demo, has_bug } => {
-                (ReplayJob::Bug { demo, has_bug }, JobRecording::Known)
-            }
-            OtherRun::Test { test, has_bug } => {
-                (ReplayJob::Test { test, has_bug }, JobRecording::Known)
-            }
-            // Traces and runs of the user's own servers are played by a different worker.
-            OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
-                self.close_other_run();
-                return self.fail_job(id, "the run does not use the built-in stores".to_owned());
-            }
-            OtherRun::Scene(name) => (ReplayJob::Scene(name), JobRecording::Known),
-            OtherRun::Scenario(text) => (ReplayJob::Scenario(text), JobRecording::Known),
-        };
-        self.send_job(id, job, recording);
+        self.send_job(id, ReplayJob::Open(run), JobRecording::Known);
     }
 
     /// Switches the worker back to this cluster's recording.
