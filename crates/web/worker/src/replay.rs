@@ -15,7 +15,7 @@ use protocol::{
 };
 use scenario::{Scenario, bug, course};
 use symptoms::Demo;
-use types::{codec, frame::Frame, id::RegionId, time::VirtualTime, verdict::Violation};
+use types::{codec, frame::Frame, time::VirtualTime, verdict::Violation};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
@@ -284,31 +284,23 @@ fn run_job(
             .as_mut()
             .ok_or_else(|| unreadable("no recording is open"))?,
     };
-    run_job_on(job, playback, found)
-}
 
-fn run_job_on(
-    job: &ReplayJob,
-    playback: &mut Playback<Server>,
-    found: Findings,
-) -> Result<ReplayResult, ReplayError> {
     // Nothing waits for a background catch-up, so it reports no progress.
     playback.set_progress_callback(match job {
         ReplayJob::Follow => |_| {},
         _ => report_progress,
     });
+    let mut result = ReplayResult::default();
     match *job {
         ReplayJob::Replay(moment) => {
             seek(playback, moment_to_seek_goal(moment))?;
             let end = playback.hashes().ok_or_else(no_position_error)?;
-            Ok(ReplayResult {
-                hashes: Some(to_hashes(&end)),
-                ..current_frame_result(playback, None)
-            })
+            result.hashes = Some(to_hashes(&end));
+            result.frame = playback.frame(None).map(Box::new);
         }
         ReplayJob::Go { to, region } => {
             seek(playback, to_seek_goal(to))?;
-            Ok(current_frame_result(playback, Some(region)))
+            result.frame = playback.frame(Some(region)).map(Box::new);
         }
         ReplayJob::Why {
             topic,
@@ -316,40 +308,24 @@ fn run_job_on(
             is_live,
         } => {
             seek_to_end_if_live(playback, is_live)?;
-            let happenings = playback.explain(topic, region).map_err(to_replay_error)?;
-            Ok(ReplayResult {
-                happenings,
-                ..ReplayResult::default()
-            })
+            result.happenings = playback.explain(topic, region).map_err(to_replay_error)?;
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
-            let excerpt = playback
-                .recording_up_to_position()
-                .ok_or_else(no_position_error)?;
-            Ok(ReplayResult {
-                link: encode_for_sharing(job, &excerpt),
-                ..ReplayResult::default()
-            })
+            let excerpt = playback.recording_up_to_position();
+            result.link = encode_for_sharing(job, &excerpt.ok_or_else(no_position_error)?);
         }
         // The caller saves the new cluster.
-        ReplayJob::OnRealDisks { is_live, .. } => {
-            seek_to_end_if_live(playback, is_live).map(|()| ReplayResult::default())
-        }
-        ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
-        ReplayJob::Follow => catch_up_with_recording(playback).map(|()| ReplayResult::default()),
+        ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
+        ReplayJob::Branch { .. } => {}
+        ReplayJob::Follow => catch_up_with_recording(playback)?,
         ReplayJob::Frames | ReplayJob::Open(_) | ReplayJob::OtherSchedule { .. } => {
-            build_overview(playback, found)
+            return build_overview(playback, found);
         }
-        ReplayJob::Compare { ref demo } => Ok(ReplayResult {
-            compared: Some(Box::new(compare_demo_runs(demo)?)),
-            ..ReplayResult::default()
-        }),
-        ReplayJob::Query(query) => Ok(ReplayResult {
-            answer: Some(answer_query(playback, query)),
-            ..ReplayResult::default()
-        }),
+        ReplayJob::Compare { ref demo } => result.compared = Some(compare_demo_runs(demo)?.into()),
+        ReplayJob::Query(query) => result.answer = Some(answer_query(playback, query)),
     }
+    Ok(result)
 }
 
 /// Returns the frames and user actions of the whole run. For a scene, also seeks to its key moment.
@@ -429,15 +405,6 @@ fn to_replay_error(error: SeekError) -> ReplayError {
 
 fn no_position_error() -> ReplayError {
     unreadable("no point in time was selected")
-}
-
-/// Returns a result with the frame at the current position, focused on `region` if it existed at
-/// that time.
-fn current_frame_result(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
-    ReplayResult {
-        frame: playback.frame(region).map(Box::new),
-        ..ReplayResult::default()
-    }
 }
 
 /// Samples a frame every 100 virtual milliseconds, or less often to stay near
