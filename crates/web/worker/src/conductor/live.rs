@@ -30,9 +30,8 @@ use super::{
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
-    running_state_after,
     script::{ScriptProgress, Scripts},
-    send_notice, to_store_message,
+    send_notice,
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
@@ -175,14 +174,9 @@ impl Live {
         }
     }
 
-    pub(super) fn cluster_handle(&self) -> Rc<ClusterHandle> {
-        Rc::clone(&self.handle)
-    }
-
     /// Starts the stores that should be up. No events run until [`Live::drive`] is called.
     pub(super) fn start_stores(&mut self) {
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate_spares();
         }
@@ -215,15 +209,22 @@ impl Live {
                 self.conductor.select_region(region);
                 self.frames.stale = true;
             }
-            ToConductor::Hook(hook) => {
-                if let Some((store, message)) = to_store_message(hook) {
-                    self.send_to_store(store, &message);
-                }
+            ToConductor::Hook(Hook::BusyLoop {
+                store,
+                ms,
+                then_write,
+            }) => {
+                self.send_to_store(store, &ToStore::BusyLoop { ms, then_write });
+            }
+            ToConductor::Hook(Hook::PanicStore { store }) => {
+                self.send_to_store(store, &ToStore::Panic);
             }
             ToConductor::Open { .. } => send_notice(Notice::Refused {
                 reason: "a cluster is already open".to_owned(),
             }),
-            ToConductor::Reset { .. } => unreachable!("Reset is handled by the caller"),
+            ToConductor::Reset { .. } | ToConductor::Hook(Hook::PanicConductor) => {
+                unreachable!("the caller handles this message")
+            }
         }
         self.drive();
     }
@@ -244,8 +245,7 @@ impl Live {
         let result = known.and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
         self.last_activity_at = self.conductor.now();
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         result
     }
 
@@ -271,19 +271,18 @@ impl Live {
         match run {
             Run::Speed(permille) => self.clock.set_speed(permille, now, real_us),
             Run::Step => self.steps += u32::from(!self.clock.is_running()),
-            Run::Play | Run::Pause | Run::Until(_) => {}
-        }
-        if let Some(running) = running_state_after(run) {
-            self.conductor.set_stop_event(match run {
-                Run::Until(until) => Some(until),
-                Run::Play | Run::Pause | Run::Step | Run::Speed(_) => None,
-            });
-            self.clock.set_running(running, now, real_us);
-            self.meter.clear();
-            self.steps = 0;
-            // Reset the pending waits, so that a paused clock is not reported as blocked.
-            self.waits.clear();
-            self.autosave.request_save();
+            Run::Play | Run::Pause | Run::Until(_) => {
+                self.conductor.set_stop_event(match run {
+                    Run::Until(until) => Some(until),
+                    _ => None,
+                });
+                self.clock.set_running(run != Run::Pause, now, real_us);
+                self.meter.clear();
+                self.steps = 0;
+                // Reset the pending waits, so that a paused clock is not reported as blocked.
+                self.waits.clear();
+                self.autosave.request_save();
+            }
         }
         self.frames.stale = true;
     }
@@ -334,8 +333,7 @@ impl Live {
             self.last_activity_at = self.conductor.now();
         }
         let stop = self.memory.deliver(&mut self.conductor, store, report);
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         if let Some(stop) = stop {
             self.on_store_stopped(store, stop);
         }
@@ -350,15 +348,14 @@ impl Live {
     /// Cleans up after a store that stopped itself, and notifies the page.
     fn on_store_stopped(&mut self, store: StoreId, stop: Stop) {
         self.terminate_store(store);
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         self.autosave.request_save();
         self.frames.stale = true;
         send_notice(Notice::StoreStopped { store, stop });
     }
 
-    pub(super) fn apply_effects(&mut self, effects: Vec<HostEffect>) {
-        for effect in effects {
+    fn apply_effects(&mut self) {
+        for effect in self.conductor.take_effects() {
             match effect {
                 HostEffect::Crash { store } => self.terminate_store(store),
                 HostEffect::Load {
@@ -561,8 +558,7 @@ impl Live {
         self.steps = self.steps.saturating_sub(1);
         self.waits.clear();
         self.frames.stale = true;
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         let boots = |request: &StoreRequest| matches!(request, StoreRequest::Boot { .. });
         // The user is waiting for the store to boot, so send a frame as soon as it is up.
         self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
@@ -601,8 +597,7 @@ impl Live {
             report_late(&mut self.conductor, *pending);
             self.frames.stale = true;
         }
-        let effects = self.conductor.take_effects();
-        self.apply_effects(effects);
+        self.apply_effects();
         !late.is_empty()
     }
 

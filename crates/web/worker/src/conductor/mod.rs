@@ -33,7 +33,7 @@ use protocol::{FromConductor, Hook, Notice, OpenError, Run, ToConductor};
 use types::{io::Stop, settings::Settings};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::wire::{FromReplay, FromStore, ToStore};
+use crate::wire::{FromReplay, FromStore};
 use live::Live;
 use open::ClusterHandle;
 use worker_pool::{WorkerId, WorkerPool};
@@ -114,6 +114,15 @@ enum Phase {
 }
 
 impl Phase {
+    /// The handle of the cluster, if it is running or has failed to open.
+    fn handle(&self) -> Option<Rc<ClusterHandle>> {
+        match self {
+            Self::Live(live) => Some(Rc::clone(&live.handle)),
+            Self::Failed(handle) => Some(Rc::clone(handle)),
+            Self::Waiting | Self::Opening(_) | Self::TakenOver => None,
+        }
+    }
+
     /// Creates the `Opening` phase. If `is_paused` is set, queues a `Pause` so that it is handled
     /// before the first event.
     fn opening(is_paused: bool) -> Self {
@@ -130,33 +139,19 @@ impl ConductorWorker {
             panic!("a test asked the conductor to panic");
         }
         let mut phase = self.phase.borrow_mut();
+        if let ToConductor::Reset {
+            settings,
+            is_paused,
+        } = message
+            && let Some(handle) = phase.handle()
+        {
+            *phase = Phase::opening(is_paused);
+            drop(phase);
+            return self.reset_cluster(handle, settings);
+        }
         match (&mut *phase, message) {
             (Phase::Opening(backlog), message) => backlog.push(message),
-            (
-                Phase::Live(live),
-                ToConductor::Reset {
-                    settings,
-                    is_paused,
-                },
-            ) => {
-                let handle = live.cluster_handle();
-                *phase = Phase::opening(is_paused);
-                drop(phase);
-                self.reset_cluster(handle, settings);
-            }
             (Phase::Live(live), message) => live.on_message(message),
-            (
-                Phase::Failed(handle),
-                ToConductor::Reset {
-                    settings,
-                    is_paused,
-                },
-            ) => {
-                let handle = Rc::clone(handle);
-                *phase = Phase::opening(is_paused);
-                drop(phase);
-                self.reset_cluster(handle, settings);
-            }
             (
                 Phase::Waiting,
                 ToConductor::Open {
@@ -252,28 +247,5 @@ impl ConductorWorker {
             }
             message => drop(self.with_live(|live| live.on_replay_message(message))),
         }
-    }
-}
-
-/// Converts a test hook to a store message, or returns `None` if it does not target a store.
-fn to_store_message(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
-    match hook {
-        Hook::BusyLoop {
-            store,
-            ms,
-            then_write,
-        } => Some((store, ToStore::BusyLoop { ms, then_write })),
-        Hook::PanicStore { store } => Some((store, ToStore::Panic)),
-        Hook::BusyReplay { .. } | Hook::PanicReplay | Hook::PanicConductor => None,
-    }
-}
-
-/// Returns whether the clock is running after the command `run`, or `None` if the command neither
-/// starts nor pauses it.
-const fn running_state_after(run: Run) -> Option<bool> {
-    match run {
-        Run::Play | Run::Until(_) => Some(true),
-        Run::Pause => Some(false),
-        Run::Step | Run::Speed(_) => None,
     }
 }

@@ -82,40 +82,25 @@ struct Channel {
     _on_message: Closure<dyn FnMut(MessageEvent)>,
 }
 
-impl Drop for Channel {
-    fn drop(&mut self) {
-        self.inner.close();
+impl Channel {
+    /// Opens the channel `name`, and calls `on_text` with it for each message from another tab.
+    fn open(name: &str, on_text: impl Fn(&BroadcastChannel, &str) + 'static) -> Option<Self> {
+        let inner = BroadcastChannel::new(name).ok()?;
+        let sender = inner.clone();
+        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+            on_text(&sender, &event.data().as_string().unwrap_or_default());
+        });
+        inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        Some(Self {
+            inner,
+            _on_message: on_message,
+        })
     }
 }
 
-/// Probes whether another tab has the cluster open. Dropping the probe stops listening for replies.
-struct TabProbe {
-    answered: Rc<Cell<bool>>,
-    _channel: Option<Channel>,
-}
-
-impl TabProbe {
-    fn new(name: &str) -> Self {
-        let answered = Rc::new(Cell::new(false));
-        let channel = BroadcastChannel::new(name).ok().map(|inner| {
-            let flag = Rc::clone(&answered);
-            let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-                if event.data().as_string().as_deref() == Some(PROBE_REPLY) {
-                    flag.set(true);
-                }
-            });
-            inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-            // Ignore errors: without the probe, the caller just waits longer for the lock.
-            let _ = inner.post_message(&JsValue::from_str(PROBE_REQUEST));
-            Channel {
-                inner,
-                _on_message: on_message,
-            }
-        });
-        Self {
-            answered,
-            _channel: channel,
-        }
+impl Drop for Channel {
+    fn drop(&mut self) {
+        self.inner.close();
     }
 }
 
@@ -356,11 +341,21 @@ impl ConductorWorker {
             move || host.hand_over_cluster(false)
         };
         if !take_over {
-            let probe = TabProbe::new(name);
+            let is_open_elsewhere = Rc::new(Cell::new(false));
+            let flag = Rc::clone(&is_open_elsewhere);
+            let probe = Channel::open(name, move |_, text| {
+                if text == PROBE_REPLY {
+                    flag.set(true);
+                }
+            });
+            if let Some(probe) = &probe {
+                // Ignore errors: without the probe, this tab just waits longer for the lock.
+                let _ = probe.inner.post_message(&JsValue::from_str(PROBE_REQUEST));
+            }
             for _ in 0..LOCK_ATTEMPTS {
                 let lock =
                     locks::acquire(name, LockMode::WaitFor(LOCK_WAIT_MS), on_stolen()).await?;
-                if lock.is_some() || probe.answered.get() {
+                if lock.is_some() || is_open_elsewhere.get() {
                     return Ok(lock);
                 }
             }
@@ -383,28 +378,18 @@ impl ConductorWorker {
         if handle.db.is_none() {
             return;
         }
-        let Ok(inner) = BroadcastChannel::new(&locks::cluster_storage_name(&handle.cluster)) else {
-            return;
-        };
+        let name = locks::cluster_storage_name(&handle.cluster);
         let host = Rc::downgrade(self);
-        let sender = inner.clone();
-        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-            match (event.data().as_string().as_deref(), host.upgrade()) {
-                (Some(PROBE_REQUEST), Some(_)) => {
-                    // Ignore errors: without a reply, the other tab times out waiting for the lock,
-                    // and also concludes that the cluster is in use.
-                    let _ = sender.post_message(&JsValue::from_str(PROBE_REPLY));
-                }
-                (Some(TAKEOVER_REQUEST), Some(host)) => host.hand_over_cluster(true),
-                _ => {}
+        let channel = Channel::open(&name, move |sender, text| match (text, host.upgrade()) {
+            (PROBE_REQUEST, Some(_)) => {
+                // Ignore errors: without a reply, the other tab times out waiting for the lock,
+                // and also concludes that the cluster is in use.
+                let _ = sender.post_message(&JsValue::from_str(PROBE_REPLY));
             }
+            (TAKEOVER_REQUEST, Some(host)) => host.hand_over_cluster(true),
+            _ => {}
         });
-        inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        let channel = Channel {
-            inner,
-            _on_message: on_message,
-        };
-        handle.channel.replace(Some(channel));
+        handle.channel.replace(channel);
     }
 
     /// Hands the cluster over to another tab: terminates the stores, saves the cluster, and
@@ -419,7 +404,7 @@ impl ConductorWorker {
                     if requested {
                         live.save_before_handover().await;
                     }
-                    Some(live.cluster_handle())
+                    Some(Rc::clone(&live.handle))
                 }
                 Phase::Failed(handle) => Some(handle),
                 // `open_cluster` will see `Phase::TakenOver` and release the cluster.

@@ -152,7 +152,7 @@ impl Live {
                 send_answer(id, Ok(show(self.memory.open_disk(store).image())));
             }
             DiskKind::IndexedDb => {
-                let handle = self.cluster_handle();
+                let handle = Rc::clone(&self.handle);
                 spawn_local(async move {
                     let image = load_disk_image(&handle, store).await;
                     send_answer(id, image.map(show).map_err(|error| to_query_error(&error)));
@@ -170,7 +170,7 @@ impl Live {
                 send_answer(id, Ok(Answer::Disks(disks.collect())));
             }
             DiskKind::IndexedDb => {
-                let handle = self.cluster_handle();
+                let handle = Rc::clone(&self.handle);
                 spawn_local(async move {
                     let disks = load_disks(&handle, &stores).await.map(Answer::Disks);
                     send_answer(id, disks.map_err(|error| to_query_error(&error)));
@@ -224,7 +224,7 @@ impl Live {
     fn read_recording(&mut self) -> impl Future<Output = Result<Vec<u8>, DiskError>> + use<> {
         self.flush_chunk();
         let unsaved: Vec<_> = self.autosave.chunks.iter().cloned().collect();
-        let handle = self.cluster_handle();
+        let handle = Rc::clone(&self.handle);
         async move {
             match &handle.db {
                 Some(db) => db.load_recording(&unsaved).await,
