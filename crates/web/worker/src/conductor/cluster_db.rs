@@ -76,12 +76,7 @@ impl ClusterDb {
 
     /// Loads the saved cluster, or returns `None` if there is none.
     pub(crate) async fn load(&self) -> Result<Option<SavedCluster>, OpenError> {
-        let row = self
-            .get_row(SAVED_KEY)
-            .await
-            .map_err(|error| OpenError::Browser {
-                reason: error.to_string(),
-            })?;
+        let row = self.get_row(SAVED_KEY).await?;
         if row.is_undefined() {
             return Ok(None);
         }

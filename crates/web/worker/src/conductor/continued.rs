@@ -40,8 +40,7 @@ pub(super) fn resume_from_recording(
             Ok(run) if !host.is_taken_over() => {
                 let mut live = Live::from_replayed_run(&host, Rc::clone(&handle), run);
                 if let Err(error) = live.replace_recording().await {
-                    let reason = error.to_string();
-                    return host.report_open_failure(handle, OpenError::Browser { reason });
+                    return host.report_open_failure(handle, error.into());
                 }
                 if host.is_taken_over() {
                     return;

@@ -174,11 +174,7 @@ impl ConductorWorker {
                 spawn_local(async move { host.open_cluster(cluster, settings, take_over).await });
             }
             (Phase::Failed(handle), ToConductor::Query { id, query }) => {
-                spawn_local(queries::answer_query_from_saved_data(
-                    Rc::clone(handle),
-                    id,
-                    query,
-                ));
+                queries::answer_later(id, queries::query_saved_data(Rc::clone(handle), query));
             }
             (_, ToConductor::Credit) | (Phase::TakenOver, _) => {}
             (Phase::Waiting | Phase::Failed(_), _) => send_notice(Notice::Refused {

@@ -151,7 +151,7 @@ impl ConductorWorker {
                             .to_owned(),
                     },
                 ),
-                Err(error) => self.report_open_failure(handle, to_open_error(&error)),
+                Err(error) => self.report_open_failure(handle, error.into()),
             },
             Err(error) => self.report_open_failure(handle, error),
         }
@@ -166,7 +166,7 @@ impl ConductorWorker {
             // The branch's tab was closed before anything was recorded, so start a new cluster.
             Ok(run) if run.is_empty() => self.create_cluster(handle, settings).await,
             Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
-            Err(error) => self.report_open_failure(handle, to_open_error(&error)),
+            Err(error) => self.report_open_failure(handle, error.into()),
         }
     }
 
@@ -194,7 +194,7 @@ impl ConductorWorker {
                 let handle = handle.with_disk_kind(self.default_disk_kind());
                 self.create_cluster(handle, settings).await;
             }
-            Err(error) => self.report_open_failure(handle, to_open_error(&error)),
+            Err(error) => self.report_open_failure(handle, error.into()),
         }
     }
 
@@ -240,7 +240,7 @@ impl ConductorWorker {
                     }
                     handle = handle.with_disk_kind(memory_fallback(&error));
                 }
-                Err(error) => return self.report_open_failure(handle, to_open_error(&error)),
+                Err(error) => return self.report_open_failure(handle, error.into()),
             }
         }
         // Another tab may have taken over the cluster while it was being saved.
@@ -424,12 +424,6 @@ async fn check_for_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, D
     match &handle.db {
         Some(db) => find_leftovers(&handle.cluster, db).await,
         None => Ok(Leftovers::None),
-    }
-}
-
-fn to_open_error(error: &DiskError) -> OpenError {
-    OpenError::Browser {
-        reason: error.to_string(),
     }
 }
 

@@ -52,6 +52,17 @@ fn send_answer(id: RequestId, result: Result<Answer, QueryError>) {
     PAGE.send(&FromConductor::Answer { id, result });
 }
 
+/// Sends the answer to query `id` once `read` has loaded it from IndexedDB.
+pub(super) fn answer_later(
+    id: RequestId,
+    read: impl Future<Output = Result<Answer, DiskError>> + 'static,
+) {
+    spawn_local(async move {
+        let result = read.await.map_err(|error| error.to_string());
+        send_answer(id, result.map_err(|reason| QueryError::Disk { reason }));
+    });
+}
+
 impl PendingQueries {
     fn allocate_query_id(&mut self) -> Question {
         self.last = self.last.wrapping_add(1);
@@ -153,9 +164,8 @@ impl Live {
             }
             DiskKind::IndexedDb => {
                 let handle = Rc::clone(&self.handle);
-                spawn_local(async move {
-                    let image = load_disk_image(&handle, store).await;
-                    send_answer(id, image.map(show).map_err(|error| to_query_error(&error)));
+                answer_later(id, async move {
+                    load_disk_image(&handle, store).await.map(show)
                 });
             }
         }
@@ -171,9 +181,8 @@ impl Live {
             }
             DiskKind::IndexedDb => {
                 let handle = Rc::clone(&self.handle);
-                spawn_local(async move {
-                    let disks = load_disks(&handle, &stores).await.map(Answer::Disks);
-                    send_answer(id, disks.map_err(|error| to_query_error(&error)));
+                answer_later(id, async move {
+                    load_disks(&handle, &stores).await.map(Answer::Disks)
                 });
             }
         }
@@ -214,10 +223,7 @@ impl Live {
 
     fn query_recording(&mut self, id: RequestId) {
         let recording = self.read_recording();
-        spawn_local(async move {
-            let recording = recording.await.map(Answer::Recording);
-            send_answer(id, recording.map_err(|error| to_query_error(&error)));
-        });
+        answer_later(id, async { recording.await.map(Answer::Recording) });
     }
 
     /// Reads the recording up to the last completed round.
@@ -315,20 +321,18 @@ impl Live {
 }
 
 /// Answers a query from the saved data of a cluster that failed to open.
-pub(super) async fn answer_query_from_saved_data(
+pub(super) async fn query_saved_data(
     handle: Rc<ClusterHandle>,
-    id: RequestId,
     query: Query,
-) {
-    let result = match (query, &handle.db) {
+) -> Result<Answer, DiskError> {
+    match (query, &handle.db) {
         (Query::Recording, Some(db)) => db.load_recording(&[]).await.map(Answer::Recording),
         (Query::Disks, Some(_)) => {
             let disks = load_disks(&handle, &list_stores(&handle.cluster).await).await;
             disks.map(Answer::Disks)
         }
         _ => Err(DiskError::NoDatabase),
-    };
-    send_answer(id, result.map_err(|error| to_query_error(&error)));
+    }
 }
 
 async fn load_disks(
@@ -349,10 +353,4 @@ async fn load_disk_image(
     let name = locks::store_storage_name(&handle.cluster, store);
     let disk = Disk::open(&name).await?;
     disk.load().await
-}
-
-fn to_query_error(error: &DiskError) -> QueryError {
-    QueryError::Disk {
-        reason: error.to_string(),
-    }
 }

@@ -11,6 +11,7 @@ pub use database::{Database, Disk};
 pub(crate) use database::{read_result_array, to_disk_error};
 pub use rows::{MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 
+use protocol::OpenError;
 use types::{
     disk::{DISK_VERSION, Table},
     io::Stop,
@@ -89,6 +90,13 @@ impl DiskError {
             Self::BadRow { table, reason } => Some(Stop::CorruptRow { table, reason }),
             Self::Full | Self::Refused { .. } => None,
         }
+    }
+}
+
+impl From<DiskError> for OpenError {
+    fn from(error: DiskError) -> Self {
+        let reason = error.to_string();
+        Self::Browser { reason }
     }
 }
 
