@@ -167,10 +167,7 @@ impl State {
     /// Whether another run is loading. The previous one is still shown.
     #[must_use]
     pub fn is_opening_run(&self) -> bool {
-        self.requests
-            .queries
-            .values()
-            .any(|purpose| *purpose == Purpose::OpenRun)
+        self.requests.is_pending(&Purpose::OpenRun)
     }
 
     /// Whether a seek is pending.

@@ -23,6 +23,18 @@ pub struct Requests {
     pub(crate) next_id: RequestId,
 }
 
+impl Requests {
+    /// Whether a request with this purpose is waiting for its result.
+    pub(crate) fn is_pending(&self, purpose: &Purpose) -> bool {
+        self.queries.values().any(|other| other == purpose)
+    }
+
+    /// Stops waiting for the requests with this purpose, so that their results are ignored.
+    pub(crate) fn discard(&mut self, purpose: &Purpose) {
+        self.queries.retain(|_, other| other != purpose);
+    }
+}
+
 /// Why the page sent a query to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Purpose {

@@ -14,8 +14,7 @@ impl State {
     /// Whether a search for another schedule is in progress.
     #[must_use]
     pub fn is_searching_schedule(&self) -> bool {
-        let mut purposes = self.requests.queries.values();
-        purposes.any(|purpose| *purpose == Purpose::Schedule)
+        self.requests.is_pending(&Purpose::Schedule)
     }
 
     pub(super) fn request_other_schedule(&mut self) -> Vec<Effect> {

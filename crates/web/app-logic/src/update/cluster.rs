@@ -263,9 +263,7 @@ impl State {
         let url_has_settings =
             !self.setup.url_settings.is_empty() || std::mem::take(&mut self.setup.is_new);
         self.host.is_ready = false;
-        self.requests
-            .queries
-            .retain(|_, purpose| *purpose != Purpose::Exercise);
+        self.requests.discard(&Purpose::Exercise);
         if std::mem::take(&mut self.reload).replays_exercise {
             // Restart the worker, because the current one would replay the saved run again.
             return self.restart_worker();

@@ -64,9 +64,7 @@ impl State {
     pub(super) fn abandon_recording(&mut self, reason: String) {
         let options = &mut self.setup.options;
         (self.setup.run, options.recording, options.goal) = (None, None, None);
-        self.requests
-            .queries
-            .retain(|_, purpose| *purpose != Purpose::OpenRun);
+        self.requests.discard(&Purpose::OpenRun);
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
     }
 
@@ -136,9 +134,7 @@ impl State {
         let is_after = result == Ok(true);
         match result {
             Ok(_) => {
-                self.requests
-                    .queries
-                    .retain(|_, purpose| *purpose != Purpose::OpenRun);
+                self.requests.discard(&Purpose::OpenRun);
                 self.host.part = Some(match self.setup.options.at {
                     _ if is_after => ScenePart::After,
                     Some(_) => ScenePart::Before,

@@ -70,11 +70,7 @@ impl State {
     /// Terminates the replay worker and drops the pending jobs.
     pub(crate) fn terminate_replay_worker(&mut self) -> Vec<Effect> {
         let opens_run = self.is_opening_run();
-        let is_sharing = self
-            .requests
-            .queries
-            .values()
-            .any(|job| *job == Purpose::Share);
+        let is_sharing = self.requests.is_pending(&Purpose::Share);
         if is_sharing && self.overlay == Some(Overlay::Share) {
             self.overlay = None;
         }

@@ -346,25 +346,17 @@ impl State {
         vec![self.request_job(Purpose::Branch, job)]
     }
 
-    fn on_branch_created(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
-        if let Ok(ReplayResult { link, .. }) = &result
-            && !link.is_empty()
-        {
-            self.setup.run = Some(OtherRun::Recording(link.clone()));
+    fn on_branch_created(&mut self, result: ReplayResult) -> Vec<Effect> {
+        if !result.link.is_empty() {
+            self.setup.run = Some(OtherRun::Recording(result.link));
             (self.setup.options.scenario, self.host.scene) = (None, None);
             return self.restart_worker();
         }
-        match result.map(|result| result.cluster.zip(self.settings_for_continuation())) {
-            Ok(Some((cluster, settings))) => {
-                let setup = self.setup.with_real_disks();
-                vec![Effect::Navigate(setup.url(&cluster, settings))]
-            }
-            Ok(None) => Vec::new(),
-            Err(error) => {
-                self.notify(PageNotice::NoMoment(error));
-                Vec::new()
-            }
-        }
+        let Some((cluster, settings)) = result.cluster.zip(self.settings_for_continuation()) else {
+            return Vec::new();
+        };
+        let setup = self.setup.with_real_disks();
+        vec![Effect::Navigate(setup.url(&cluster, settings))]
     }
 
     /// Returns to the present and clears the shown run's metadata before another run opens.
@@ -565,28 +557,28 @@ impl State {
         {
             return self.on_query_result(id, answer);
         }
-        match self.requests.queries.remove(&id) {
-            Some(Purpose::Share) => self.on_link_created(result),
-            Some(Purpose::Exercise) => self.on_exercise_saved(result),
-            Some(Purpose::Compare) => match result.map(|result| result.compared) {
-                Ok(compared) if self.demo.shown_bug.is_some() => {
-                    let compared = compared.map(|compared| Comparison::new(*compared, self));
-                    self.demo.comparison = compared.map(Box::new);
-                }
-                Ok(_) => {}
-                Err(error) => self.notify(PageNotice::NoMoment(error)),
-            },
-            Some(Purpose::Branch) => return self.on_branch_created(result),
-            Some(Purpose::OpenRun) => return self.on_run_opened(result, real_ms),
-            Some(Purpose::ReloadFrames) => {
-                if let Ok(result) = result {
-                    self.on_frames_reloaded(result);
-                }
+        match (self.requests.queries.remove(&id), result) {
+            (Some(Purpose::Compare | Purpose::Branch | Purpose::Scenario), Err(error)) => {
+                self.notify(PageNotice::NoMoment(error));
             }
-            Some(Purpose::Schedule) => return self.on_schedule_found(result, real_ms),
-            Some(Purpose::Scenario) => return self.on_scenario_exported(result),
-            Some(Purpose::Why) => self.on_why_result(id, result.map(|result| result.happenings)),
-            Some(Purpose::Moment) => return self.on_seek_result(id, result, real_ms),
+            (Some(Purpose::Share), result) => self.on_link_created(result),
+            (Some(Purpose::Exercise), Ok(result)) => self.on_exercise_saved(result.link),
+            (Some(Purpose::Compare), Ok(result)) if self.demo.shown_bug.is_some() => {
+                let comparison = result.compared.map(|runs| Comparison::new(*runs, self));
+                self.demo.comparison = comparison.map(Box::new);
+            }
+            (Some(Purpose::Branch), Ok(result)) => return self.on_branch_created(result),
+            (Some(Purpose::OpenRun), result) => return self.on_run_opened(result, real_ms),
+            (Some(Purpose::ReloadFrames), Ok(result)) => self.on_frames_reloaded(result),
+            (Some(Purpose::Schedule), result) => return self.on_schedule_found(result, real_ms),
+            (Some(Purpose::Scenario), Ok(ReplayResult { link: bytes, .. })) => {
+                let name = format!("{}.toml", self.setup.cluster.as_str());
+                return vec![Effect::Save { name, bytes }];
+            }
+            (Some(Purpose::Why), result) => {
+                self.on_why_result(id, result.map(|result| result.happenings));
+            }
+            (Some(Purpose::Moment), result) => return self.on_seek_result(id, result, real_ms),
             _ => {}
         }
         Vec::new()

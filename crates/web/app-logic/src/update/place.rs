@@ -1,7 +1,7 @@
 //! Restores the view state after a reload, and saves an exercise's run so that it survives a
 //! reload.
 
-use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, ReplayResult, SCENES};
+use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, SCENES};
 
 use super::Effect;
 use crate::state::{
@@ -146,12 +146,7 @@ impl State {
         // Do not save while the scene's script is still running, because a replay would not resume
         // it.
         let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
-        let is_busy = self.pending_job().is_some()
-            || self
-                .requests
-                .queries
-                .values()
-                .any(|purpose| *purpose == Purpose::Exercise);
+        let is_busy = self.pending_job().is_some() || self.requests.is_pending(&Purpose::Exercise);
         let is_live = self.phase == Phase::Open && self.host.is_ready && self.past.is_none();
         if !is_live || is_busy || is_scripted && self.reload.exercise.is_none() {
             return None;
@@ -175,14 +170,11 @@ impl State {
     }
 
     /// Stores the recording that [`State::autosave_exercise`] requested.
-    pub(super) fn on_exercise_saved(&mut self, result: Result<ReplayResult, ReplayError>) {
+    pub(super) fn on_exercise_saved(&mut self, recording: Vec<u8>) {
         // If another run is open, the result is that run's recording, so ignore it.
-        if let Ok(result) = result
-            && !self.is_opening_run()
-            && !self.shows_recording()
-        {
+        if !self.is_opening_run() && !self.shows_recording() {
             self.reload.exercise = Some(ExerciseRun {
-                recording: result.link,
+                recording,
                 is_reached: self.reload.is_reached,
             });
         }

@@ -25,9 +25,7 @@ impl State {
             return Vec::new();
         }
         // Drop any pending link request, because it refers to a different moment.
-        self.requests
-            .queries
-            .retain(|_, purpose| *purpose != Purpose::Share);
+        self.requests.discard(&Purpose::Share);
         let is_live = self.past.is_none();
         vec![self.request_job(Purpose::Share, ReplayJob::Share { is_live })]
     }
@@ -36,23 +34,6 @@ impl State {
     pub(super) fn save_scenario(&mut self) -> Vec<Effect> {
         let is_live = self.past.is_none();
         vec![self.request_job(Purpose::Scenario, ReplayJob::Write { is_live })]
-    }
-
-    pub(super) fn on_scenario_exported(
-        &mut self,
-        result: Result<ReplayResult, ReplayError>,
-    ) -> Vec<Effect> {
-        match result {
-            Ok(result) => {
-                let name = format!("{}.toml", self.setup.cluster.as_str());
-                let bytes = result.link;
-                vec![Effect::Save { name, bytes }]
-            }
-            Err(error) => {
-                self.notify(PageNotice::NoMoment(error));
-                Vec::new()
-            }
-        }
     }
 
     pub(crate) fn on_link_created(&mut self, result: Result<ReplayResult, ReplayError>) {

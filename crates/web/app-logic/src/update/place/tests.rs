@@ -1,7 +1,7 @@
 //! Tests for restoring the view state and exercises after a page reload.
 
 use protocol::{
-    DiskKind, FromConductor, Run, ToConductor,
+    DiskKind, FromConductor, ReplayResult, Run, ToConductor,
     lesson::{FromLesson, StepState},
     scene::Scene,
 };
