@@ -293,16 +293,10 @@ impl Motion {
         let mut keyframes = Vec::new();
         if started > play.from {
             let reset = play.fraction_at(started);
-            let elapsed = |at| {
-                let (started, due) = self.timers.get(&store.id)?;
-                Some(fraction_at(*started, *due, at))
-            };
+            let previous = self.timers.get(&store.id);
+            let elapsed = |at| previous.map_or(0.0, |&(from, to)| fraction_at(from, to, at));
             keyframes.extend([(0.0, elapsed(play.from)), (reset, elapsed(started))]);
         }
-        let mut keyframes: Vec<(f64, f64)> = keyframes
-            .into_iter()
-            .map(|(at, elapsed)| (at, elapsed.unwrap_or_default()))
-            .collect();
         let start = started.max(play.from);
         keyframes.push((play.fraction_at(start), fraction_at(started, due, start)));
         keyframes.push((1.0, fraction_at(started, due, play.to)));

@@ -66,9 +66,9 @@ pub static CRASH: StoreCommand = StoreCommand {
     label: "action-crash",
     done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|state, store| match state.ensure_down(store) {
-        Ok(()) => Err(DisabledReason::Down),
-        Err(_) => Ok(Msg::Act(Action::Crash { store })),
+    ..Definition::new(|state, store| match state.is_down(store) {
+        true => Err(DisabledReason::Down),
+        false => Ok(Msg::Act(Action::Crash { store })),
     })
 };
 

@@ -70,6 +70,11 @@ impl Finder {
         self.expanded_symptom()?.causes.get(self.cause?)
     }
 
+    /// The run that demonstrates the bug of the expanded cause.
+    pub(crate) fn expanded_demo(&self) -> Option<Box<Demo>> {
+        self.expanded_cause()?.demo.clone().map(Box::new)
+    }
+
     /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
     /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
     /// is expanded only if it is an exact match.

@@ -96,6 +96,13 @@ pub(crate) struct SaveRequest {
     pub(crate) real_ms: f64,
 }
 
+impl Reload {
+    /// Whether the view state that is being restored was saved while the cluster was paused.
+    pub(crate) fn was_paused(&self) -> bool {
+        self.pending.as_ref().is_some_and(|place| place.is_paused)
+    }
+}
+
 impl Place {
     /// Encodes the view state as a string for browser storage.
     #[must_use]

@@ -18,15 +18,10 @@ impl State {
     }
 
     pub(super) fn request_other_schedule(&mut self) -> Vec<Effect> {
-        let invariant = self
-            .findings
-            .violation
-            .as_ref()
-            .map(|violation| violation.invariant);
-        let demo = self.demo.shown_bug.as_ref().map(|bug| bug.demo.clone());
-        let (Some(invariant), Some(demo)) = (invariant, demo) else {
+        let (Some(violation), Some(bug)) = (&self.findings.violation, &self.demo.shown_bug) else {
             return Vec::new();
         };
+        let (invariant, demo) = (violation.invariant, bug.demo.clone());
         if self.past.is_none() || self.is_searching_schedule() {
             return Vec::new();
         }
@@ -70,13 +65,8 @@ impl State {
 
     /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
     pub(super) fn open_bug_from_url(&mut self) -> Vec<Effect> {
-        let demo = self
-            .dialogs
-            .finder
-            .expanded_cause()
-            .and_then(|cause| cause.demo.clone());
-        let demo = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug));
-        let Some(demo) = demo.map(Box::new) else {
+        let demo = self.dialogs.finder.expanded_demo();
+        let Some(demo) = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug)) else {
             return Vec::new();
         };
         let has_bug = true;
@@ -132,13 +122,10 @@ impl State {
     /// else the one that the demo specifies.
     #[must_use]
     pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
-        let violation = self
-            .findings
-            .violation
-            .as_ref()
-            .map(|violation| violation.store);
-        let named = Some(StoreId::new(bug.demo.store));
-        let store = violation.or(named)?;
+        let store = match &self.findings.violation {
+            Some(violation) => violation.store,
+            None => StoreId::new(bug.demo.store),
+        };
         self.store(store).map(|store| store.id)
     }
 }

@@ -2,7 +2,7 @@
 
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run, ToConductor,
-    lesson::{FromLesson, GoalResult, LessonView, StepState, ToLesson},
+    lesson::{GoalResult, LessonView, StepState, ToLesson},
     scene::Scene,
 };
 use types::{action::Action, time::VirtualTime};
@@ -84,12 +84,7 @@ impl State {
     /// Whether the cluster should open paused. A cluster with a scene always does, so that no
     /// events occur before the scene's script runs.
     pub(super) fn starts_paused(&self) -> bool {
-        let was_paused = self
-            .reload
-            .pending
-            .as_ref()
-            .is_some_and(|place| place.is_paused);
-        self.host.scene.is_some() || self.setup.options.is_paused || was_paused
+        self.host.scene.is_some() || self.setup.options.is_paused || self.reload.was_paused()
     }
 
     /// Whether the cluster is still being prepared for its scene. A step or an action now would
@@ -121,12 +116,7 @@ impl State {
     pub(super) fn on_script_finished(&mut self, result: Result<bool, String>) -> Vec<Effect> {
         if self.setup.cluster.is_branch() {
             self.reload.is_replayed = true;
-            return match self
-                .reload
-                .pending
-                .as_ref()
-                .is_some_and(|place| place.is_paused)
-            {
+            return match self.reload.was_paused() {
                 true => Vec::new(),
                 false => self.run(Run::Play),
             };
@@ -271,7 +261,7 @@ impl State {
         Vec::new()
     }
 
-    fn reject_request(&mut self, id: RequestId, reason: &str) -> Vec<Effect> {
+    pub(super) fn reject_request(&mut self, id: RequestId, reason: &str) -> Vec<Effect> {
         self.report_host_error(reason);
         vec![Effect::RejectHostRequest(
             id,
@@ -407,26 +397,19 @@ impl State {
         self.mark_ready().into_iter().chain(event).collect()
     }
 
-    /// Handles the lesson worker's result for a command or goal from the host page.
-    pub(super) fn on_host_result(&mut self, message: FromLesson) -> Vec<Effect> {
-        match message {
-            FromLesson::Line { id, result } => match result {
-                Ok(actions) => self.execute_host_actions(id, actions),
-                Err(reason) => self.reject_request(id, &reason),
-            },
-            FromLesson::Goal(GoalResult::Unreadable(reason)) => self.report_host_error(&reason),
-            FromLesson::Goal(result) => {
-                let is_reached = result == GoalResult::Reached;
-                self.host.is_reached = Some(is_reached);
-                let detail = format!(r#"{{"reached":{is_reached}}}"#);
-                vec![Effect::PostToHost(self.format_event("goal", &detail))]
-            }
-            _ => Vec::new(),
+    /// Handles the lesson worker's verdict on the goal of an exercise.
+    pub(super) fn on_goal_result(&mut self, result: &GoalResult) -> Vec<Effect> {
+        if let GoalResult::Unreadable(reason) = result {
+            return self.report_host_error(reason);
         }
+        let is_reached = *result == GoalResult::Reached;
+        self.host.is_reached = Some(is_reached);
+        let detail = format!(r#"{{"reached":{is_reached}}}"#);
+        vec![Effect::PostToHost(self.format_event("goal", &detail))]
     }
 
     /// Executes the actions of one request. The result of the last one becomes the response.
-    fn execute_host_actions(
+    pub(super) fn execute_host_actions(
         &mut self,
         host_request: RequestId,
         mut actions: Vec<Action>,

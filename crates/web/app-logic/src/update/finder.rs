@@ -120,17 +120,11 @@ impl State {
 
     /// Opens a run with the bug of the selected cause.
     fn open_run_for_selected_cause(&mut self) -> Vec<Effect> {
-        let demo = self
-            .dialogs
-            .finder
-            .expanded_cause()
-            .and_then(|cause| cause.demo.clone());
-        demo.map_or_else(Vec::new, |demo| {
-            self.open_run(OtherRun::Bug {
-                demo: Box::new(demo),
-                has_bug: true,
-            })
-        })
+        let has_bug = true;
+        match self.dialogs.finder.expanded_demo() {
+            Some(demo) => self.open_run(OtherRun::Bug { demo, has_bug }),
+            None => Vec::new(),
+        }
     }
 
     /// Starts a quiz by opening a run with the bug of a random cause. `real_ms` is the source of

@@ -125,12 +125,7 @@ impl State {
         let Some(store) = named.filter(|store| self.stores().contains(store)) else {
             return Vec::new();
         };
-        if self.stage.selected != Some(store) {
-            self.inspector.clear();
-            self.inspector.open(self.inspector.tab);
-        }
-        self.stage.selected = Some(store);
-        self.poll_inspector(real_ms)
+        self.inspect_store(store, real_ms)
     }
 
     /// Handles a message from the lesson worker.
@@ -168,7 +163,11 @@ impl State {
                 return effects;
             }
             FromLesson::Tests(tests) => return self.on_tests_loaded(tests),
-            FromLesson::Line { .. } | FromLesson::Goal(_) => return self.on_host_result(message),
+            FromLesson::Line { id, result } => match result {
+                Ok(actions) => return self.execute_host_actions(id, actions),
+                Err(reason) => return self.reject_request(id, &reason),
+            },
+            FromLesson::Goal(result) => return self.on_goal_result(&result),
             FromLesson::Index(index) => self.lessons.index = Some(index),
             FromLesson::File(file) => return self.on_file_loaded(*file),
             FromLesson::Playlist(names) => return self.on_playlist_loaded(names),

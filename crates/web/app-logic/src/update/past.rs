@@ -247,16 +247,9 @@ impl State {
         self.dock.viewport = Viewport::default();
         self.inspector.clear();
         if let Some(own) = past.own {
-            let LiveRun {
-                frame,
-                feed,
-                timeline,
-                ring,
-                violation,
-            } = *own;
-            self.findings.violation = violation;
-            (self.frame, self.history.feed) = (frame, feed);
-            (self.history.timeline, self.stage.ring) = (timeline, ring);
+            self.findings.violation = own.violation;
+            (self.frame, self.history.feed) = (own.frame, own.feed);
+            (self.history.timeline, self.stage.ring) = (own.timeline, own.ring);
             self.findings.verdict = None;
             self.select_tool(Tool::Select);
             self.stage.selected = self.leader().map(|store| store.id);

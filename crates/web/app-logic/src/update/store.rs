@@ -64,33 +64,33 @@ impl State {
 
     fn select_store(&mut self, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
         self.overlay = None;
-        match (self.stage.partition.tool, store) {
-            (_, None) => Vec::new(),
-            (Tool::Partition, Some(store)) => {
-                if !self.stage.partition.far_side.remove(&store) {
-                    self.stage.partition.far_side.insert(store);
-                }
-                Vec::new()
-            }
-            (Tool::Voters, Some(store)) => {
-                if !self.stage.partition.voters.remove(&store) {
-                    self.stage.partition.voters.insert(store);
-                }
-                Vec::new()
-            }
-            (Tool::Select, Some(store)) => {
-                if self.stage.selected != Some(store) {
-                    self.inspector.clear();
-                    self.inspector.open(self.inspector.tab);
-                }
-                self.stage.selected = Some(store);
+        let Some(store) = store else {
+            return Vec::new();
+        };
+        let chosen = match self.stage.partition.tool {
+            Tool::Partition => &mut self.stage.partition.far_side,
+            Tool::Voters => &mut self.stage.partition.voters,
+            Tool::Select => {
                 self.findings.verdict = None;
                 if self.window.small {
                     self.dock.panel = Panel::Inspect;
                 }
-                self.poll_inspector(real_ms)
+                return self.inspect_store(store, real_ms);
             }
+        };
+        if !chosen.remove(&store) {
+            chosen.insert(store);
         }
+        Vec::new()
+    }
+
+    /// Selects `store` and loads it into the inspector.
+    pub(super) fn inspect_store(&mut self, store: StoreId, real_ms: f64) -> Vec<Effect> {
+        if self.stage.selected.replace(store) != Some(store) {
+            self.inspector.clear();
+            self.inspector.open(self.inspector.tab);
+        }
+        self.poll_inspector(real_ms)
     }
 
     /// Whether the layout includes the inspector, and no other panel replaces it.
