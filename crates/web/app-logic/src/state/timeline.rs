@@ -9,7 +9,7 @@ use std::collections::{HashMap, VecDeque};
 use types::{
     action::Action,
     event::EventId,
-    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, MessageFrame, ProcessStatus, StoreFrame},
+    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
     sorted::SortedMap,
@@ -105,11 +105,8 @@ pub enum ProcessState {
 /// A recorded message and its outcome: in flight, delivered or lost.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trace {
-    pub message: MessageFrame,
-    /// When the message arrived or was lost, or `None` while it is in flight.
-    pub end: Option<VirtualTime>,
-    /// Whether the message was lost, rather than delivered, at `end`.
-    pub is_lost: bool,
+    /// The message, and when and how its flight ended.
+    pub flight: Flight,
     /// Whether the frame that reported this message listed all messages. If not, the history is
     /// incomplete around this time.
     pub is_complete: bool,
@@ -296,16 +293,19 @@ impl Timeline {
         for lost in frame.lost.iter().filter(|lost| !is_new(lost)) {
             flights.remove(&key(&lost.message));
         }
-        for trace in self.traces.iter_mut().filter(|trace| trace.end.is_none()) {
-            match flights.remove(&key(&trace.message)) {
-                Some(flight) => *trace = Trace::new(flight, trace.is_complete),
-                None => trace.end = Some(trace.message.due.min(frame.now)),
+        let traced = self.traces.iter_mut().map(|trace| &mut trace.flight);
+        for known in traced.filter(|known| known.end.is_none()) {
+            match flights.remove(&key(&known.message)) {
+                Some(flight) => *known = flight,
+                None => known.end = Some(known.message.due.min(frame.now)),
             }
         }
-        let new = flights
-            .into_values()
-            .map(|flight| Trace::new(flight, is_complete));
-        self.traces.extend(new);
+        for flight in flights.into_values() {
+            self.traces.push_back(Trace {
+                flight,
+                is_complete,
+            });
+        }
         self.evict_messages();
     }
 
@@ -315,7 +315,7 @@ impl Timeline {
         let is_rare = |trace: &Trace| {
             use MessageKind::{RequestVote, RequestVoteResponse, Snapshot};
             matches!(
-                trace.message.kind,
+                trace.flight.message.kind,
                 RequestVote | RequestVoteResponse | Snapshot
             )
         };
@@ -327,17 +327,6 @@ impl Timeline {
             surplus -= usize::from(!keep);
             keep
         });
-    }
-}
-
-impl Trace {
-    fn new(flight: Flight, is_complete: bool) -> Self {
-        Self {
-            message: flight.message,
-            end: flight.end,
-            is_lost: flight.is_lost,
-            is_complete,
-        }
     }
 }
 
@@ -409,7 +398,7 @@ fn role_after_fact(before: Option<&RegionRole>, body: &FactBody) -> Option<Regio
 mod tests {
     use types::{
         action::CrashMoment,
-        frame::{FactFrame, LossReason},
+        frame::{FactFrame, LossReason, MessageFrame},
         raft::RoleReason,
         view::Fact,
     };
@@ -552,8 +541,8 @@ mod tests {
         }];
         timeline.record(&lost);
         let summary = |trace: &Trace| {
-            let end = trace.end.map(VirtualTime::get);
-            (trace.message.id.nth, end, trace.is_lost)
+            let end = trace.flight.end.map(VirtualTime::get);
+            (trace.flight.message.id.nth, end, trace.flight.is_lost)
         };
         assert_eq!(
             timeline.traces().iter().map(summary).collect::<Vec<_>>(),
@@ -575,7 +564,7 @@ mod tests {
             next.arrived[0].kind = MessageKind::RequestVote;
             timeline.record(&next);
         }
-        let oldest = &timeline.traces()[0].message;
+        let oldest = &timeline.traces()[0].flight.message;
         assert_eq!(
             (oldest.kind, oldest.sent.get()),
             (MessageKind::RequestVote, 99_998)
@@ -590,7 +579,11 @@ mod tests {
         let mut next = frame_with_messages(101_000, Vec::new());
         next.arrived = vec![message(1, 20_000, 31_000)];
         timeline.record(&next);
-        let ends: Vec<_> = timeline.traces().iter().map(|trace| trace.end).collect();
+        let ends: Vec<_> = timeline
+            .traces()
+            .iter()
+            .map(|trace| trace.flight.end)
+            .collect();
         assert_eq!(ends, [Some(VirtualTime::new(31_000))]);
         assert!(timeline.has_all_messages());
         next = frame_with_messages(201_000, Vec::new());

@@ -15,11 +15,12 @@ use yew::prelude::*;
 
 use crate::{
     i18n::format::format_seconds,
+    motion::Flight,
     platform::measure,
     state::{
         decimals::{decimals, push_decimals, px},
         message_filter::MessageFilter,
-        timeline::{ProcessState, RegionRole, Trace, Track},
+        timeline::{ProcessState, RegionRole, Track},
         viewport::{ViewportChange, tick_interval},
     },
     update::{DockMsg, Msg, PastMsg},
@@ -650,37 +651,31 @@ struct Paths {
 /// they are returned as a separate first layer, which is drawn behind the lanes.
 fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
-    for trace in cx.state.history.timeline.traces() {
-        let (line, from) = message_line_style(trace.message.kind);
+    let timeline = &cx.state.history.timeline;
+    for trace in timeline.traces() {
+        let flight = &trace.flight;
+        let (line, from) = message_line_style(flight.message.kind);
         // A filter leaves few enough messages to draw them at any scale.
         let is_shown = match cx.state.dock.message_filter {
-            Some(filter) => filter.matches(trace.message.kind),
+            Some(filter) => filter.matches(flight.message.kind),
             None => view.scale >= from,
         };
-        let span = is_shown.then(|| line_endpoints(view, trace));
+        let span = is_shown.then(|| line_endpoints(view, flight));
         let Some((a, b)) = span.flatten() else {
             continue;
         };
-        let is_routine = matches!(line, 0 | 3) && !trace.is_lost;
+        let is_routine = matches!(line, 0 | 3) && !flight.is_lost;
         let paths = match trace.is_complete {
-            _ if is_routine
-                && cx
-                    .state
-                    .history
-                    .timeline
-                    .has_workload_at(trace.message.sent) =>
-            {
-                &mut busy
-            }
+            _ if is_routine && timeline.has_workload_at(flight.message.sent) => &mut busy,
             true => &mut all,
             false => &mut some,
         };
         push_point(&mut paths.lines[line], 'M', a);
         push_point(&mut paths.lines[line], 'L', b);
-        if trace.is_lost {
+        if flight.is_lost {
             push_point(&mut paths.lost, 'M', (b.0 - 3.0, b.1 - 3.0));
             paths.lost.push_str("l6 6m0 -6l-6 6");
-        } else if trace.end.is_some() && line < 3 {
+        } else if flight.end.is_some() && line < 3 {
             push_point(&mut paths.arrived, 'M', b);
             paths.arrived.push_str("h0");
         }
@@ -719,12 +714,12 @@ impl Paths {
 }
 
 /// Where the line of a message starts and ends. The line of a lost message ends halfway.
-fn line_endpoints(view: &View<'_>, trace: &Trace) -> Option<((f64, f64), (f64, f64))> {
-    let message = &trace.message;
+fn line_endpoints(view: &View<'_>, flight: &Flight) -> Option<((f64, f64), (f64, f64))> {
+    let message = &flight.message;
     let held = message.held.map(|held| held.since);
-    let end = trace.end.or(held).unwrap_or(message.due);
+    let end = flight.end.or(held).unwrap_or(message.due);
     let (from, to) = (view.y(message.from)?, view.y(message.to)?);
-    let share = if trace.is_lost || held.is_some() {
+    let share = if flight.is_lost || held.is_some() {
         0.5
     } else {
         1.0

@@ -3,7 +3,7 @@
 use protocol::watched::WatchedMoment;
 use types::{
     action::Action,
-    id::{RegionId, StoreId},
+    id::StoreId,
     raft::RaftFact,
     scheduler::{OperatorRequest, OperatorStep},
     store::AdminCommand,
@@ -29,13 +29,6 @@ use crate::{
 const CLUSTER_MARK_Y: f64 = 25.0;
 /// The diameter of the numbered marker for a key event, in pixels.
 const KEY_EVENT_MARKER_DIAMETER: f64 = 18.0;
-
-/// The position and icon of an event's mark.
-struct Mark {
-    store: Option<StoreId>,
-    region: Option<RegionId>,
-    icon_name: &'static str,
-}
 
 /// Renders the marks in the visible time range. User actions are drawn dark.
 pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
@@ -82,46 +75,39 @@ pub(super) fn render_key_event_markers(cx: ViewContext<'_>, view: &View<'_>) -> 
 
 fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
-    let (mark, text, class) = match &line.what {
+    let (region, (store, icon_name), text) = match &line.what {
         What::Action(action) => {
             let text = match cx.state.watched {
                 Some(_) => variants::describe_student_cluster_action(action),
                 None => variants::describe_action(action),
             };
-            (action_mark(action), text, "ln-mark is-yours")
+            let is_recovery = matches!(action, Action::Recover { .. });
+            let region = action.region().filter(|_| !is_recovery);
+            (region, action_mark(action), text)
         }
         What::Fact(fact) => {
-            let mark = Mark {
-                store: Some(fact.store),
-                region: fact.fact.affected_region(),
-                icon_name: fact_icon(&fact.fact.body),
-            };
-            (
-                mark,
-                facts::describe(fact, frame, &cx.state.history.feed.peers),
-                "ln-mark",
-            )
+            let mark = (Some(fact.store), fact_icon(&fact.fact.body));
+            let text = facts::describe(fact, frame, &cx.state.history.feed.peers);
+            (fact.fact.affected_region(), mark, text)
         }
         What::Links { blocked, unblocked } => {
             let text = match cx.state.watched {
                 Some(_) => variants::describe_student_cluster_links(blocked),
                 None => variants::describe_link_change(blocked, unblocked),
             };
-            (cluster_mark("partition"), text, "ln-mark is-yours")
+            (None, (None, "partition"), text)
         }
         What::Skipped(_) | What::Late(_) => return None,
     };
-    if mark.region.is_some_and(|region| region != frame.region.id) {
+    if region.is_some_and(|region| region != frame.region.id) {
         return None;
     }
-    let y = mark
-        .store
-        .map_or(Some(CLUSTER_MARK_Y), |store| view.y(store))?;
+    let y = store.map_or(Some(CLUSTER_MARK_Y), |store| view.y(store))?;
     let icon = MarkIcon {
         at: (view.x(line.at), y),
-        class,
-        store: mark.store,
-        icon_name: mark.icon_name,
+        is_action: !matches!(line.what, What::Fact(_)),
+        store,
+        icon_name,
         text,
     };
     Some(cx.keyed_memo(line.number, icon))
@@ -130,7 +116,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
 #[derive(PartialEq)]
 struct MarkIcon {
     at: (f64, f64),
-    class: &'static str,
+    is_action: bool,
     store: Option<StoreId>,
     icon_name: &'static str,
     text: Message,
@@ -139,12 +125,13 @@ struct MarkIcon {
 impl PureComponent for MarkIcon {
     fn render(&self, cx: Ui<'_>) -> Html {
         let place = format!("translate({} {})", px(self.at.0), px(self.at.1));
+        let class = classes!("ln-mark", self.is_action.then_some("is-yours"));
         let who = self
             .store
             .map(|store| store.to_string())
             .unwrap_or_default();
         html! {
-            <g class={self.class} transform={place} data-testid="timeline-mark">
+            <g {class} transform={place} data-testid="timeline-mark">
                 <title>{ format!("{who} {}", cx.format(&self.text)) }</title>
                 <circle r="8" />
                 <use href={format!("#i-{}", self.icon_name)} x="-5.5" y="-5.5" width="11"
@@ -170,42 +157,21 @@ fn fact_icon(body: &FactBody) -> &'static str {
     }
 }
 
-/// Creates a mark for an event that affects the whole cluster rather than one store.
-const fn cluster_mark(icon_name: &'static str) -> Mark {
-    Mark {
-        store: None,
-        region: None,
-        icon_name,
-    }
-}
-
-fn action_mark(action: &Action) -> Mark {
-    let on = |store: &StoreId, icon_name| Mark {
-        store: Some(*store),
-        region: None,
-        icon_name,
+/// The store in whose lane an action is marked, if any, and the name of its icon.
+fn action_mark(action: &Action) -> (Option<StoreId>, &'static str) {
+    let icon_name = match action {
+        Action::Resume { .. } => "play",
+        Action::Rule { .. } => "shieldx",
+        Action::Drift { .. } | Action::CrashAt { .. } => "hourglass",
+        Action::Workload(_) => "client",
+        Action::AddStore => "plus",
+        Action::Heal => "heal",
+        Action::Partition { .. } | Action::Block { .. } | Action::Link { .. } => "partition",
+        Action::Admin { request, .. } => admin_icon(&request.command),
+        Action::Operator { request } => return operator_mark(request),
+        _ => commands::store_command_for_action(action).map_or("settings", |(it, _)| it.icon),
     };
-    match action {
-        Action::Resume { store } => on(store, "play"),
-        Action::Rule { store, .. } => on(store, "shieldx"),
-        Action::Drift { store, .. } => on(store, "hourglass"),
-        Action::CrashAt { store, .. } => on(store, "hourglass"),
-        Action::Workload(_) => cluster_mark("client"),
-        Action::AddStore => cluster_mark("plus"),
-        Action::Heal => cluster_mark("heal"),
-        Action::Partition { .. } | Action::Block { .. } | Action::Link { .. } => {
-            cluster_mark("partition")
-        }
-        Action::Admin { store, request } => Mark {
-            region: Some(request.region),
-            ..on(store, admin_icon(&request.command))
-        },
-        Action::Operator { request } => operator_mark(request),
-        _ => match commands::store_command_for_action(action) {
-            Some((command, store)) => on(&store, command.icon),
-            None => cluster_mark("settings"),
-        },
-    }
+    (action.store(), icon_name)
 }
 
 const fn admin_icon(command: &AdminCommand) -> &'static str {
@@ -220,21 +186,16 @@ const fn admin_icon(command: &AdminCommand) -> &'static str {
     }
 }
 
-fn operator_mark(request: &OperatorRequest) -> Mark {
-    let (region, store, icon_name) = match request {
-        OperatorRequest::AddPeer { region, store } => (Some(region), Some(store), "plus"),
-        OperatorRequest::RemovePeer { region, store } => (Some(region), Some(store), "x"),
-        OperatorRequest::MovePeer { region, to, .. } => (Some(region), Some(to), "move"),
-        OperatorRequest::TransferLeader { region, to } => (Some(region), Some(to), "transfer"),
-        OperatorRequest::Split { region, .. } => (Some(region), None, "split"),
-        OperatorRequest::Cancel { region } => (Some(region), None, "x"),
-        OperatorRequest::Merge { region, .. } => (Some(region), None, "merge"),
-        OperatorRequest::TakeOffline { store } => (None, Some(store), "download"),
-        OperatorRequest::BringOnline { store } => (None, Some(store), "check"),
-    };
-    Mark {
-        store: store.copied(),
-        region: region.copied(),
-        icon_name,
+const fn operator_mark(request: &OperatorRequest) -> (Option<StoreId>, &'static str) {
+    match *request {
+        OperatorRequest::AddPeer { store, .. } => (Some(store), "plus"),
+        OperatorRequest::RemovePeer { store, .. } => (Some(store), "x"),
+        OperatorRequest::MovePeer { to, .. } => (Some(to), "move"),
+        OperatorRequest::TransferLeader { to, .. } => (Some(to), "transfer"),
+        OperatorRequest::Split { .. } => (None, "split"),
+        OperatorRequest::Cancel { .. } => (None, "x"),
+        OperatorRequest::Merge { .. } => (None, "merge"),
+        OperatorRequest::TakeOffline { store } => (Some(store), "download"),
+        OperatorRequest::BringOnline { store } => (Some(store), "check"),
     }
 }
