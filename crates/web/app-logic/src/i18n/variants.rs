@@ -27,7 +27,8 @@ use crate::{
 };
 
 /// The part of a locale key after its first hyphen.
-fn strip_key_prefix(key: &'static str) -> &'static str {
+#[must_use]
+pub fn strip_key_prefix(key: &'static str) -> &'static str {
     key.split_once('-').map_or(key, |(_, name)| name)
 }
 

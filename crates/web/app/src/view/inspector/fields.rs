@@ -4,6 +4,7 @@ use types::frame::WhyTopic;
 use yew::prelude::*;
 
 use crate::{
+    i18n::variants,
     update::PastMsg,
     view::{
         context::{Ui, ViewContext},
@@ -15,7 +16,7 @@ use crate::{
 /// A name-value pair.
 #[derive(PartialEq)]
 pub struct Field {
-    /// The field's id, used in HTML attributes.
+    /// The field's id, used in HTML attributes. Defaults to the locale key without its prefix.
     pub id: &'static str,
     /// The locale key of the name.
     pub key: &'static str,
@@ -32,32 +33,22 @@ pub struct Field {
 impl Field {
     /// A field that shows its value as text.
     #[must_use]
-    pub fn plain(id: &'static str, key: &'static str, value: &impl ToString) -> Self {
-        Self::with_html(id, key, value, html! { { value.to_string() } })
+    pub fn plain(key: &'static str, value: &impl ToString) -> Self {
+        Self::with_html(key, value, html! { { value.to_string() } })
     }
 
     /// A field with a short note after its value.
     #[must_use]
-    pub fn with_note(
-        id: &'static str,
-        key: &'static str,
-        value: &impl ToString,
-        note: &str,
-    ) -> Self {
+    pub fn with_note(key: &'static str, value: &impl ToString, note: &str) -> Self {
         let shown = html! { <>{ value.to_string() }<small>{ format!(" {note}") }</small></> };
-        Self::with_html(id, key, value, shown)
+        Self::with_html(key, value, shown)
     }
 
     /// A field that displays custom HTML. `value` is used only in the `data-value` attribute.
     #[must_use]
-    pub fn with_html(
-        id: &'static str,
-        key: &'static str,
-        value: &impl ToString,
-        shown: Html,
-    ) -> Self {
+    pub fn with_html(key: &'static str, value: &impl ToString, shown: Html) -> Self {
         Self {
-            id,
+            id: variants::strip_key_prefix(key),
             key,
             value: value.to_string(),
             shown,

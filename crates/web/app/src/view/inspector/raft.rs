@@ -3,7 +3,7 @@
 use types::{
     frame::{StoreFrame, WhyTopic},
     id::{PeerId, StoreId},
-    raft::{LogIndex, Role},
+    raft::{LogIndex, LogPosition, Role},
     store::Region,
     view::{PeerView, ProgressView, SnapshotState, StoreView},
 };
@@ -65,42 +65,34 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
     let region = &peer.region;
     let hard = peer.hard_state;
     let of_ticks = |ticks: u32| cx.tr("field-of-ticks", [("ticks", ticks.to_string().into())]);
-    let (id, key, (elapsed, timeout)) = match peer.role {
-        Role::Leader => ("heartbeat", "field-heartbeat", peer.heartbeat),
-        _ => ("election", "field-election", peer.election),
+    let (key, (elapsed, timeout)) = match peer.role {
+        Role::Leader => ("field-heartbeat", peer.heartbeat),
+        _ => ("field-election", peer.election),
     };
-    let timer = Field::with_note(id, key, &elapsed, &of_ticks(timeout));
-    let store_field = |id, key, peer: Option<PeerId>| {
+    let timer = Field::with_note(key, &elapsed, &of_ticks(timeout));
+    let store_field = |key, peer: Option<PeerId>| {
         let store = store_of_peer(region, peer);
         let shown = match store {
             Some(store) => html! { { store.to_string() } },
             None => html! { <small>{ cx.t("nobody") }</small> },
         };
-        Field::with_html(id, key, &store_id_attr(store), shown)
+        Field::with_html(key, &store_id_attr(store), shown)
     };
+    let role = variants::role_name(peer.role);
+    let role_label = cx.t(variants::role_key(peer.role));
     let mut all = vec![
-        Field::with_html("term", "field-term", &hard.term.get(), term_pill(hard.term))
+        Field::with_html("field-term", &hard.term.get(), term_pill(hard.term))
             .with_why_topic(WhyTopic::Vote(store)),
-        store_field("vote", "field-vote", hard.vote).with_why_topic(WhyTopic::Vote(store)),
-        Field::with_html(
-            "role",
-            "field-role",
-            &variants::role_name(peer.role),
-            html! { { cx.t(variants::role_key(peer.role)) } },
-        )
-        .with_why_topic(WhyTopic::Role(store)),
-        store_field("leader", "field-leader", peer.leader),
-        Field::plain("commit", "field-commit", &hard.commit)
+        store_field("field-vote", hard.vote).with_why_topic(WhyTopic::Vote(store)),
+        Field::with_html("field-role", &role, role_label.into())
+            .with_why_topic(WhyTopic::Role(store)),
+        store_field("field-leader", peer.leader),
+        Field::plain("field-commit", &hard.commit)
             .with_why_topic(WhyTopic::Entry(store, hard.commit)),
-        Field::with_note(
-            "last",
-            "field-last",
-            &peer.last.index,
-            &format!("t{}", peer.last.term.get()),
-        ),
-        Field::plain("persisted", "field-persisted", &peer.persisted),
+        position_field("field-last", peer.last),
+        Field::plain("field-persisted", &peer.persisted),
         timer,
-        Field::plain("peer", "field-peer", &peer.peer.get()),
+        Field::plain("field-peer", &peer.peer.get()),
     ];
     if !is_alive(&frame.life) {
         // Volatile state is lost in a crash.
@@ -121,40 +113,40 @@ fn region_fields(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Ve
         Some(joint) => (&joint.new[..], &joint.old[..]),
         None => (&all_voters[..], &[][..]),
     };
-    let list = |id, key, stores: &[StoreId]| {
+    let list = |key, stores: &[StoreId]| {
         let names = join_store_names(stores.iter().copied());
         match stores {
-            [] => Field::with_note(id, key, &names, &cx.t("nobody")),
-            _ => Field::plain(id, key, &names),
+            [] => Field::with_note(key, &names, &cx.t("nobody")),
+            _ => Field::plain(key, &names),
         }
     };
     vec![
-        Field::plain("range", "field-range", &format_key_range(cx, region)),
-        Field::plain("conf-ver", "field-conf-ver", &region.epoch.conf_ver),
-        Field::plain("version", "field-version", &region.epoch.version),
-        list("voters", "field-voters", voters),
-        list("learners", "field-learners", &learners),
-        list("outgoing", "field-outgoing", outgoing),
+        Field::plain("field-range", &format_key_range(cx, region)),
+        Field::plain("field-conf-ver", &region.epoch.conf_ver),
+        Field::plain("field-version", &region.epoch.version),
+        list("field-voters", voters),
+        list("field-learners", &learners),
+        list("field-outgoing", outgoing),
     ]
 }
 
 /// The fields for the applied, flushed and truncated indexes and the snapshot state.
 fn apply_state_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     let mut fields = vec![
-        Field::plain("applied", "field-applied", &peer.applied),
-        Field::plain("flushed", "field-flushed", &peer.flushed),
-        Field::with_note(
-            "truncated",
-            "field-truncated",
-            &peer.truncated.index,
-            &format!("t{}", peer.truncated.term.get()),
-        ),
+        Field::plain("field-applied", &peer.applied),
+        Field::plain("field-flushed", &peer.flushed),
+        position_field("field-truncated", peer.truncated),
         snapshot_field(cx, peer.snapshot),
     ];
     if peer.is_merging {
-        fields.push(Field::plain("merge", "field-merge", &cx.t("merge-frozen")));
+        fields.push(Field::plain("field-merge", &cx.t("merge-frozen")));
     }
     fields
+}
+
+/// A log index, with its term as a note.
+fn position_field(key: &'static str, at: LogPosition) -> Field {
+    Field::with_note(key, &at.index, &format!("t{}", at.term.get()))
 }
 
 /// The peer's snapshot state.
@@ -178,7 +170,7 @@ fn snapshot_field(cx: ViewContext<'_>, state: SnapshotState) -> Field {
             ("of", of.to_string().into()),
         ],
     );
-    Field::with_html("snapshot", "field-snapshot", &name, html! { { text } })
+    Field::with_html("field-snapshot", &name, html! { { text } })
 }
 
 fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {

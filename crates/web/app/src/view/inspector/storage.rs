@@ -54,10 +54,13 @@ pub fn render_storage_tab(
     let applied = peer.map_or(store.applied, |peer| peer.applied);
     let flushed = peer.map_or(store.flushed, |peer| peer.flushed);
     let mut top = vec![
-        Field::plain("applied", "field-applied", &applied),
-        Field::plain("on-disk", "field-on-disk", &flushed),
-        Field::plain("last", "field-last-on-disk", &store.durable),
-        Field::plain("rows", "field-rows", &rows.rows.len()),
+        Field::plain("field-applied", &applied),
+        Field::plain("field-on-disk", &flushed),
+        Field {
+            id: "last",
+            ..Field::plain("field-last-on-disk", &store.durable)
+        },
+        Field::plain("field-rows", &rows.rows.len()),
     ];
     // Hide the indexes if the store has no peer. Also hide the applied index while the store is
     // down.

@@ -26,33 +26,19 @@ use crate::{
 pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let life = cx.state.process_state(store.id);
     let life = life.unwrap_or_else(|| store.life.clone());
-    let life = Field::with_html(
-        "life",
-        "field-life",
-        &variants::process_state_name(&life),
-        html! { { cx.t(variants::process_state_key(&life)) } },
-    );
-    let mut list = vec![
-        life,
-        Field::plain("incarnation", "field-incarnation", &store.incarnation),
-    ];
+    let label = cx.t(variants::process_state_key(&life));
+    let name = variants::process_state_name(&life);
+    let life = Field::with_html("field-life", &name, label.into());
+    let mut list = vec![life, Field::plain("field-incarnation", &store.incarnation)];
     if let Some(view) = view {
-        list.push(Field::with_html(
-            "now",
-            "field-now",
-            &view.now,
-            html! { { format!("{} s", format_seconds(view.now.get())) } },
-        ));
-        list.push(Field::plain("written", "field-written", &view.written));
-        list.push(Field::plain("durable", "field-durable", &view.durable));
+        let now = format!("{} s", format_seconds(view.now.get()));
+        list.push(Field::with_html("field-now", &view.now, now.into()));
+        list.push(Field::plain("field-written", &view.written));
+        list.push(Field::plain("field-durable", &view.durable));
     }
     let tick = cx.state.settings().tick_ms;
-    list.push(Field::with_html(
-        "tick",
-        "field-tick",
-        &tick,
-        html! { { format!("{tick} ms") } },
-    ));
+    let tick_label = format!("{tick} ms");
+    list.push(Field::with_html("field-tick", &tick, tick_label.into()));
     html! {
         <>
             { render_heading(cx.t("heading-store"), String::new()) }
@@ -120,19 +106,16 @@ fn render_hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         return Html::default();
     };
     let own = hashes.stores.iter().find(|hash| hash.store == store.id);
-    let hash = |id, key, hash: u64| Field::plain(id, key, &format!("{hash:016x}"));
+    let hash = |key, hash: u64| Field::plain(key, &format!("{hash:016x}"));
     let mut list = Vec::new();
-    list.extend(own.map(|own| hash("state-hash", "field-state-hash", own.state)));
+    list.extend(own.map(|own| hash("field-state-hash", own.state)));
     list.extend([
-        hash("conductor-hash", "field-conductor-hash", hashes.conductor),
-        hash("run-hash", "field-run-hash", hashes.run),
+        hash("field-conductor-hash", hashes.conductor),
+        hash("field-run-hash", hashes.run),
     ]);
-    list.push(Field::with_html(
-        "event",
-        "field-event",
-        &hashes.event,
-        html! { { format!("{}.{}", hashes.event.segment, group_digits(hashes.event.seq)) } },
-    ));
+    let seq = group_digits(hashes.event.seq);
+    let event = format!("{}.{seq}", hashes.event.segment);
+    list.push(Field::with_html("field-event", &hashes.event, event.into()));
     html! {
         <>
             { render_heading(
