@@ -7,8 +7,8 @@ use crate::{
     update::{DockMsg, Msg},
     view::{
         button::{button, icon_button},
-        context::{ViewContext, bool_attr},
-        dock::{client, feed, lanes, log, operations},
+        context::ViewContext,
+        dock::{self, client, feed, lanes, log, operations},
         icons::icon,
         inspector, lesson,
         overlay::banner,
@@ -57,13 +57,8 @@ const fn is_key_space_menu(overlay: &Overlay) -> bool {
 /// Renders the panel tabs. No tab is selected if `shown` is false, which means that a check result
 /// or the welcome card covers the panels.
 fn render_tabs(cx: ViewContext<'_>, shown: bool) -> Html {
-    let tab = |panel: Panel, id: &'static str, text: String| {
-        let on = shown && cx.state.dock.panel == panel;
-        html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
-                onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
-        }
-    };
+    let selected = shown.then_some(cx.state.dock.panel);
+    let tab = |panel, id, key| dock::render_tab(cx.ui, panel, id, key, Some(panel) == selected);
     let side = match cx.state.shown_test() {
         Some(_) => "course-tab",
         None => "lesson-label",
@@ -71,13 +66,13 @@ fn render_tabs(cx: ViewContext<'_>, shown: bool) -> Html {
     html! {
         <div class="tabs mo-tabs" role="tablist" aria-label={cx.t("panels-label")}>
             if cx.state.has_side_panel() {
-                { tab(Panel::Lesson, "mobile-tab-lesson", cx.t(side)) }
+                { tab(Panel::Lesson, "mobile-tab-lesson", side) }
             }
-            { tab(Panel::Timeline, "mobile-tab-timeline", cx.t("timeline-title")) }
-            { tab(Panel::Log, "mobile-tab-log", cx.t("log-title")) }
-            { tab(Panel::Inspect, "mobile-tab-inspect", cx.t("panel-inspect")) }
-            { tab(Panel::Client, "mobile-tab-client", cx.t("client-title")) }
-            { tab(Panel::Events, "mobile-tab-events", cx.t("feed-title")) }
+            { tab(Panel::Timeline, "mobile-tab-timeline", "timeline-title") }
+            { tab(Panel::Log, "mobile-tab-log", "log-title") }
+            { tab(Panel::Inspect, "mobile-tab-inspect", "panel-inspect") }
+            { tab(Panel::Client, "mobile-tab-client", "client-title") }
+            { tab(Panel::Events, "mobile-tab-events", "feed-title") }
         </div>
     }
 }

@@ -299,9 +299,6 @@ pub fn theme_button(cx: ViewContext<'_>) -> Html {
         Theme::Dark => ("moon", "theme-dark"),
     };
     let text = format!("{}: {}", cx.t("theme-label"), cx.t(key));
-    html! {
-        <button type="button" class="ib" data-testid="theme-toggle"
-            title={text.clone()} aria-label={text}
-            onclick={cx.on(PageMsg::NextTheme)}>{ icon(icon_name) }</button>
-    }
+    let msg = PageMsg::NextTheme;
+    icon_button(cx, "ib", "theme-toggle", icon_name, text, msg)
 }

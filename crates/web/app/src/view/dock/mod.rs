@@ -79,20 +79,22 @@ impl PureComponent for Tabs {
             panel @ (Panel::Client | Panel::Events) => panel,
             Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => Panel::Timeline,
         };
-        let tab = |panel: Panel, id: &'static str, text: String| {
-            let on = panel == shown;
-            html! {
-                <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
-                    onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
-            }
-        };
+        let tab = |panel, id, key| render_tab(cx, panel, id, key, panel == shown);
         html! {
             <div class="tabs dk-tabs" role="tablist" aria-label={cx.t("panels-label")}>
-                { tab(Panel::Timeline, "dock-timeline", cx.t("timeline-title")) }
-                { tab(Panel::Client, "dock-client", cx.t("client-title")) }
-                { tab(Panel::Events, "dock-events", cx.t("feed-title")) }
+                { tab(Panel::Timeline, "dock-timeline", "timeline-title") }
+                { tab(Panel::Client, "dock-client", "client-title") }
+                { tab(Panel::Events, "dock-events", "feed-title") }
             </div>
         }
+    }
+}
+
+/// The tab that opens `panel`, labeled with the text for `key`.
+pub fn render_tab(cx: Ui<'_>, panel: Panel, id: &'static str, key: &str, selected: bool) -> Html {
+    html! {
+        <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(selected)}
+            onclick={cx.on(DockMsg::Panel(panel))}>{ cx.t(key) }</button>
     }
 }
 

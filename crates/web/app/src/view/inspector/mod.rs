@@ -10,7 +10,6 @@ pub mod store;
 
 use types::{
     frame::{ProcessStatus, StoreFrame},
-    permission::Permission,
     view::{PeerView, StoreView},
 };
 use yew::prelude::*;
@@ -79,27 +78,20 @@ fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_crash_or_start_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    let id = store.id;
+    let (command, class) = match store.life {
+        ProcessStatus::Crashed | ProcessStatus::Stopped(_) => (&commands::START, "btn sm"),
+        _ => (&commands::CRASH, "btn sm danger"),
+    };
     let allows = |permission| cx.state.setup.options.allows(permission);
-    match store.life {
-        ProcessStatus::Crashed | ProcessStatus::Stopped(_) if !allows(Permission::Restart) => {
-            Html::default()
+    let label = cx.t(command.label);
+    html! {
+        if command.allowed_by.is_none_or(allows) {
+            <button type="button" {class} data-testid={format!("inspector-{}", command.id)}
+                title={format!("{label} ({})", command.shortcut)} disabled={cx.state.is_read_only()}
+                onclick={cx.on(Msg::RunOnSelected(command.on(store.id)))}>
+                { icon(command.icon) }{ label }
+            </button>
         }
-        ProcessStatus::Crashed | ProcessStatus::Stopped(_) => html! {
-            <button type="button" class="btn sm" data-testid="inspector-start"
-                title={format!("{} (R)", cx.t("action-start"))} disabled={cx.state.is_read_only()}
-                onclick={cx.on(Msg::RunOnSelected(commands::START.on(id)))}>
-                { icon("restart") }{ cx.t("action-start") }
-            </button>
-        },
-        _ if !allows(Permission::Crash) => Html::default(),
-        _ => html! {
-            <button type="button" class="btn sm danger" data-testid="inspector-crash"
-                title={format!("{} (K)", cx.t("action-crash"))} disabled={cx.state.is_read_only()}
-                onclick={cx.on(Msg::RunOnSelected(commands::CRASH.on(id)))}>
-                { icon("power") }{ cx.t("action-crash") }
-            </button>
-        },
     }
 }
 

@@ -20,9 +20,10 @@ use crate::{
     },
     update::{ClusterMsg, Msg, PageMsg, PastMsg, TimeMsg},
     view::{
-        button::{button, icon_button},
+        button::{button, icon_button, labeled_button},
         command_buttons,
         context::ViewContext,
+        embed,
         icons::icon,
         overlay::setting,
     },
@@ -84,12 +85,9 @@ fn render_delete_buttons(
     used: &StorageUse,
     chosen: Option<&ClusterName>,
 ) -> Html {
-    let button = |class, id, key: &str, cluster: &ClusterName, msg: ClusterMsg| {
-        html! {
-            <button type="button" {class} data-testid={id} onclick={cx.on(msg)}>
-                { cx.tr(key, [("cluster", cluster.as_str().into())]) }
-            </button>
-        }
+    let button = |class, id: &'static str, key: &str, cluster: &ClusterName, msg: ClusterMsg| {
+        let label = cx.tr(key, [("cluster", cluster.as_str().into())]);
+        labeled_button(cx, (class, id.into(), ""), label, msg.into())
     };
     match chosen {
         Some(chosen) => html! {
@@ -215,13 +213,12 @@ fn render_settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
 pub fn render_notices(cx: ViewContext<'_>) -> Html {
     let notice = |shown: &ShownNotice| {
         let name: &'static str = (&shown.what).into();
-        let sentences = variants::describe_page_notice(&shown.what);
-        let text: Vec<String> = sentences.iter().map(|one| cx.format(one)).collect();
+        let text = embed::notice_text(cx.locale, &shown.what);
         let id = if name == "Misuse" { "misuse" } else { "notice" };
         html! {
             <div class="toast" key={shown.number} data-testid={id} data-notice={name} role="alert">
                 { icon("warn") }
-                <span>{ elide_middle(&text.join(" "), MAX_MESSAGE_CHARS) }</span>
+                <span>{ elide_middle(&text, MAX_MESSAGE_CHARS) }</span>
                 { icon_button(cx, "ib sm", "notice-close", "x", cx.t("close"),
                     PageMsg::Dismiss(shown.number)) }
             </div>

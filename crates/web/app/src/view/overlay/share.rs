@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::{
     platform::{browser, measure},
     update::{PastMsg, Picture},
-    view::{context::ViewContext, icons::icon, overlay::dialog},
+    view::{button::labeled_button, context::ViewContext, icons::icon, overlay::dialog},
 };
 
 /// The ids of the elements that can be exported as images.
@@ -122,10 +122,8 @@ fn render_image_button(cx: ViewContext<'_>, part: &'static str, format: &'static
         "stage" => "picture-stage",
         _ => "picture-dock",
     });
-    html! {
-        <button type="button" class="btn sm" data-testid={format!("picture-{part}-{format}")}
-            onclick={cx.on(PastMsg::Picture(Picture { part, format }))}>
-            { icon("download") }{ format!("{name}, {}", format.to_ascii_uppercase()) }
-        </button>
-    }
+    let id = format!("picture-{part}-{format}");
+    let label = format!("{name}, {}", format.to_ascii_uppercase());
+    let msg = PastMsg::Picture(Picture { part, format });
+    labeled_button(cx, ("btn sm", id.into(), "download"), label, msg.into())
 }
