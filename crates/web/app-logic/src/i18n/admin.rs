@@ -10,7 +10,7 @@ use types::{
 
 use super::{
     Message,
-    format::display_bytes,
+    format::{display_bytes, join_stores},
     variants::{self, store_message},
 };
 
@@ -34,8 +34,7 @@ pub(super) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> 
             store_message("done-add-voter", store).with("on", on.to_string())
         }
         AdminCommand::ChangeVoters { voters } => {
-            let voters: Vec<String> = voters.iter().map(ToString::to_string).collect();
-            store_message("done-change-voters", store).with("voters", voters.join(", "))
+            store_message("done-change-voters", store).with("voters", join_stores(voters, ", "))
         }
         AdminCommand::Split { key, .. } => {
             store_message("done-split", store).with("key", display_bytes(key))

@@ -13,7 +13,11 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-use crate::i18n::{Message, format::display_bounds, injected_bugs};
+use crate::i18n::{
+    Message,
+    format::{display_bounds, join_stores},
+    injected_bugs,
+};
 
 /// The fact's variant name, for use in HTML attributes.
 #[must_use]
@@ -114,18 +118,14 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
         RegionChange::RollbackMerge => "fact-region-rollback-merge",
         RegionChange::Recovery => "fact-region-recovery",
     };
-    let stores: Vec<String> = region
-        .peers
-        .iter()
-        .map(|peer| peer.store.to_string())
-        .collect();
+    let stores: Vec<_> = region.peers.iter().map(|peer| peer.store).collect();
     let (start, end) = display_bounds(&region.start, &region.end);
     Message::new(key)
         .with("region", region.id.to_string())
         .with("start", start)
         .with("end", end)
         .with("epoch", region.epoch.to_string())
-        .with("stores", stores.join(", "))
+        .with("stores", join_stores(&stores, ", "))
 }
 
 fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {

@@ -4,7 +4,10 @@ pub use i18n::{
     format::{MAX_SHOWN_BYTES, display_bounds, display_bytes, format_seconds, truncate},
     group_digits,
 };
-use types::store::ColumnFamily;
+use types::{
+    id::StoreId,
+    store::{ColumnFamily, Region},
+};
 
 /// Maximum number of characters of a text message that the UI displays.
 pub const MAX_MESSAGE_CHARS: usize = 240;
@@ -95,6 +98,27 @@ pub fn format_measured_speed(permille: u32) -> String {
         50..2_000 => (permille + 5) / 10 * 10,
         _ => (permille + 50) / 100 * 100,
     })
+}
+
+/// The names of `stores`, such as `S1, S2`.
+#[must_use]
+pub fn join_stores(stores: &[StoreId], separator: &str) -> String {
+    let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
+    names.join(separator)
+}
+
+/// The key range of `region`, with long keys truncated.
+#[must_use]
+pub fn format_range(region: &Region) -> String {
+    let (start, end) = truncated_bounds(region);
+    format!("[{start}, {end})")
+}
+
+/// The start and end keys of `region`, truncated to fit into a label.
+#[must_use]
+pub fn truncated_bounds(region: &Region) -> (String, String) {
+    let (start, end) = display_bounds(&region.start, &region.end);
+    (truncate(&start, 16), truncate(&end, 16))
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use types::{
 
 use super::{
     Message,
-    format::elide_middle,
+    format::{elide_middle, join_stores},
     variants::{command_text, store_message},
 };
 use crate::state::State;
@@ -19,8 +19,7 @@ pub(super) fn region_message(key: &'static str, region: RegionId) -> Message {
 }
 
 fn stores_message(key: &'static str, stores: &[StoreId]) -> Option<Message> {
-    let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
-    (!names.is_empty()).then(|| Message::new(key).with("stores", names.join(", ")))
+    (!stores.is_empty()).then(|| Message::new(key).with("stores", join_stores(stores, ", ")))
 }
 
 fn describe_writes(key: &'static str, Writes { count, listed }: &Writes, text: &mut Vec<Message>) {

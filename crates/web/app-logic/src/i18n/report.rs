@@ -5,21 +5,18 @@ use types::{
     frame::{Frame, RegionFrame},
     id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, Region},
+    store::AdminCommand,
 };
 
 use super::{
     Arg, Message,
-    format::{display_bounds, truncate},
+    format::{format_range, join_stores},
     variants::{describe_action, describe_page_notice, store_message},
 };
 use crate::state::{
     State, is_alive,
     report::{Progress, Report},
 };
-
-/// The maximum length of a key in the headline, in characters.
-const MAX_KEY_CHARS: usize = 16;
 
 /// The text of the headline.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -152,9 +149,9 @@ impl Report {
         let left = &self.region_in(after)?.region;
         let mut regions = after.regions.iter().map(|it| &it.region);
         let right = regions.find(|it| it.start == left.end && !left.end.is_empty())?;
-        let title = Message::new("headline-split").with("left", describe_range(left));
+        let title = Message::new("headline-split").with("left", format_range(left));
         let title = title.with("new", right.id.to_string());
-        Some(title.with("right", describe_range(right)))
+        Some(title.with("right", format_range(right)))
     }
 
     fn describe_voters(&self, after: &Frame) -> Option<Message> {
@@ -163,8 +160,7 @@ impl Report {
             let peers = peers.filter(|peer| !entry.learners.contains(&peer.id));
             let mut stores: Vec<StoreId> = peers.map(|peer| peer.store).collect();
             types::sort::ascending(&mut stores);
-            let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
-            names.join(" ")
+            join_stores(&stores, " ")
         };
         let old = voters(self.region_in(&self.before)?);
         let new = voters(self.region_in(after)?);
@@ -198,16 +194,10 @@ impl Report {
     }
 }
 
-fn describe_range(region: &Region) -> String {
-    let (start, end) = display_bounds(&region.start, &region.end);
-    let [start, end] = [start, end].map(|key| truncate(&key, MAX_KEY_CHARS));
-    format!("[{start}, {end})")
-}
-
 fn describe_merge(target: RegionId, after: &Frame) -> Option<Message> {
     let merged = after.regions.iter().find(|it| it.region.id == target)?;
     let title = Message::new("headline-merged").with("target", target.to_string());
-    Some(title.with("range", describe_range(&merged.region)))
+    Some(title.with("range", format_range(&merged.region)))
 }
 
 /// Describes the numbers of deleted, added and changed rows.

@@ -20,7 +20,7 @@ use crate::{
     commands,
     i18n::{
         Arg, Message, admin,
-        format::{column_family_prefix, display_bounds, display_bytes, display_key},
+        format::{column_family_prefix, display_bounds, display_bytes, display_key, join_stores},
         injected_bugs,
     },
     state::{PageNotice, links::Way, setup::SetupError},
@@ -353,12 +353,8 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
             None => Message::new("reply-not-leader"),
         },
         ReplyError::EpochNotMatch { .. } => Message::new("reply-epoch-not-match"),
-        ReplyError::KeyNotInRegion { region } => {
-            Message::new("reply-key-not-in-region").with("region", region.to_string())
-        }
-        ReplyError::RegionNotFound { region } => {
-            Message::new("reply-region-not-found").with("region", region.to_string())
-        }
+        ReplyError::KeyNotInRegion { region } => region_message("reply-key-not-in-region", *region),
+        ReplyError::RegionNotFound { region } => region_message("reply-region-not-found", *region),
         ReplyError::StaleCommand { term } => {
             Message::new("reply-stale-command").with("term", term.get().to_string())
         }
@@ -367,9 +363,7 @@ pub fn describe_reply_error(error: &ReplyError) -> Message {
             BusyReason::Uncommitted => Message::new("reply-busy-uncommitted"),
             BusyReason::Merging => Message::new("reply-busy-merging"),
         },
-        ReplyError::Undetermined { region } => {
-            Message::new("reply-undetermined").with("region", region.to_string())
-        }
+        ReplyError::Undetermined { region } => region_message("reply-undetermined", *region),
         ReplyError::SessionAhead { seq } => {
             Message::new("reply-session-ahead").with("seq", seq.to_string())
         }
@@ -391,9 +385,9 @@ pub fn describe_stop_reason(stop: &Stop) -> Message {
         Stop::CorruptRow { table, reason } => Message::new("stop-corrupt-row")
             .with("table", table.name())
             .with("reason", reason.clone()),
-        Stop::InconsistentDisk { region, reason } => Message::new("stop-inconsistent-disk")
-            .with("region", region.to_string())
-            .with("reason", reason.clone()),
+        Stop::InconsistentDisk { region, reason } => {
+            region_message("stop-inconsistent-disk", *region).with("reason", reason.clone())
+        }
         Stop::NewerDisk { found, known } => Message::new("stop-newer-disk")
             .with("found", found.to_string())
             .with("known", known.to_string()),
@@ -404,16 +398,14 @@ pub fn describe_stop_reason(stop: &Stop) -> Message {
             region,
             index,
             term,
-        } => Message::new("stop-committed-overwritten")
-            .with("region", region.to_string())
+        } => region_message("stop-committed-overwritten", *region)
             .with("index", index.to_string())
             .with("term", term.get().to_string()),
         Stop::EntriesSkipped {
             region,
             expected,
             found,
-        } => Message::new("stop-entries-skipped")
-            .with("region", region.to_string())
+        } => region_message("stop-entries-skipped", *region)
             .with("expected", expected.to_string())
             .with("found", found.to_string()),
         Stop::Panic { message } => Message::new("stop-panic").with("message", message.clone()),
@@ -510,22 +502,11 @@ pub const fn disk_kind_name(kind: &DiskKind) -> &'static str {
 /// Describes a user action.
 #[must_use]
 pub fn describe_action(action: &Action) -> Message {
-    let list = |stores: &[StoreId]| {
-        stores
-            .iter()
-            .map(ToString::to_string)
-            .collect::<Vec<_>>()
-            .join(" ")
-    };
     match action {
-        Action::Partition { groups } => Message::new("done-partition").with(
-            "groups",
-            groups
-                .iter()
-                .map(|group| list(group))
-                .collect::<Vec<_>>()
-                .join(" | "),
-        ),
+        Action::Partition { groups } => {
+            let groups: Vec<String> = groups.iter().map(|it| join_stores(it, " ")).collect();
+            Message::new("done-partition").with("groups", groups.join(" | "))
+        }
         Action::Heal => Message::new("done-heal"),
         Action::Operator { request } => admin::describe_operator_request(request),
         Action::Submit { command, .. } => {

@@ -50,9 +50,11 @@ pub struct Repeats {
 }
 
 /// An event category.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Kind {
     /// Actions of the user.
+    #[strum(serialize = "yours")]
     User,
     /// Campaigns, votes and leaders.
     Elections,
@@ -67,13 +69,8 @@ impl Kind {
 
     /// The identifier used in HTML attributes.
     #[must_use]
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::User => "yours",
-            Self::Elections => "elections",
-            Self::Log => "log",
-            Self::Members => "members",
-        }
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

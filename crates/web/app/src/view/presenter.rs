@@ -8,7 +8,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Message, facts, variants},
+    i18n::{Message, facts, format::join_stores, variants},
     state::feed::{Line, What},
     view::{
         context::{ViewContext, bool_attr},
@@ -143,9 +143,9 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
     if voters.is_empty() {
         return Some(last);
     }
-    let rest: Vec<String> = voters.iter().map(ToString::to_string).collect();
+    let rest = join_stores(&voters, ", ");
     Some(cx.tr(
         "present-list",
-        [("rest", rest.join(", ").into()), ("last", last.into())],
+        [("rest", rest.into()), ("last", last.into())],
     ))
 }

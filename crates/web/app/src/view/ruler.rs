@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
-        format::{self, display_bytes, format_size, truncate},
+        format::{self, display_bytes, format_size},
         variants,
     },
     state::{
@@ -41,13 +41,7 @@ pub fn format_key_range<'a>(cx: impl Into<Ui<'a>>, region: &Region) -> String {
     if region.start.is_empty() && region.end.is_empty() {
         return cx.t("region-all-keys");
     }
-    let (start, end) = truncated_key_bounds(region);
-    format!("[{start}, {end})")
-}
-
-fn truncated_key_bounds(region: &Region) -> (String, String) {
-    let (start, end) = format::display_bounds(&region.start, &region.end);
-    (truncate(&start, 16), truncate(&end, 16))
+    format::format_range(region)
 }
 
 /// Renders the key space with its header and the scheduler.
@@ -194,7 +188,7 @@ impl PureComponent for RegionSegment {
 fn render_region_segment(cx: Ui<'_>, item: &RegionSegment) -> Html {
     let (region, learners) = (&item.region, &item.learners);
     let (selected, leader) = (item.is_selected, item.leader);
-    let (start, end) = truncated_key_bounds(region);
+    let (start, end) = format::truncated_bounds(region);
     let led = leader.map_or_else(|| cx.t("nobody"), |leader| leader.to_string());
     let name = cx.tr(
         "ruler-region",
