@@ -158,7 +158,7 @@ fn is_visible(element: &HtmlElement) -> bool {
     element.offset_parent().is_some() && folded.ok().flatten().is_none()
 }
 
-fn to_html_elements(found: Option<NodeList>) -> Vec<HtmlElement> {
+pub(super) fn to_html_elements(found: Option<NodeList>) -> Vec<HtmlElement> {
     let Some(found) = found else {
         return Vec::new();
     };

@@ -1,10 +1,9 @@
 //! Scrolls a panel to reveal new content. An element opts in with the `data-reveal` attribute, and
 //! is scrolled into view once each time the attribute's value changes.
 
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use crate::platform::{browser, measure};
+use crate::platform::{browser, focus, measure};
 
 /// Matches the scrollable part of a panel.
 const PANEL_SELECTOR: &str = ".ls-body, .in-body";
@@ -19,12 +18,8 @@ impl Revealed {
     /// Scrolls to each element whose `data-reveal` value is new since the last render.
     pub fn update(&mut self) {
         let found = browser::document().query_selector_all("[data-reveal]");
-        let found = found
-            .iter()
-            .flat_map(|list| (0..list.length()).map(|nth| list.item(nth)));
-        let found = found.filter_map(|node| node?.dyn_into::<Element>().ok());
         let mut now = Vec::new();
-        for element in found {
+        for element in focus::to_html_elements(found.ok()) {
             let name = element.get_attribute("data-reveal").unwrap_or_default();
             if !self.0.contains(&name) {
                 scroll_into_panel(&element);

@@ -4,7 +4,6 @@
 //! The text fields are uncontrolled, so the form stays mounted while the report is shown.
 
 use js_sys::Array;
-use port::Client;
 use protocol::submissions::{File, Job, Report, Response, Row, Status, Task};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -13,7 +12,7 @@ use yew::{html::Scope, prelude::*};
 
 use crate::{
     i18n::{Lang, Locale},
-    platform::{browser, worker::spawn},
+    platform::{browser, helper::Helper},
     view::icons::{icon, logo, sprite},
 };
 
@@ -65,7 +64,7 @@ pub(super) struct SubmissionsPage {
     /// The page's translations, or `None` until the locale file has loaded.
     texts: Option<Locale>,
     file: Option<File>,
-    worker: Option<Client<Job, Response>>,
+    worker: Option<Helper<Job, Response>>,
     error: String,
     /// The results of the check. It has no rows while the form is shown.
     report: Report,
@@ -176,16 +175,11 @@ impl SubmissionsPage {
 
     fn start_check(&mut self, link: &Scope<Self>) {
         self.show_form(String::new());
-        let link = link.clone();
-        let on_response = move |response: Result<Response, port::Error>| {
-            let failed = |error: port::Error| Msg::Failed(error.to_string());
-            link.send_message(response.map_or_else(failed, Msg::Response));
-        };
-        let client = match spawn("submissions") {
-            Ok(worker) => Client::new(worker, on_response),
-            Err(error) => return on_response(Err(error)),
-        };
-        self.worker.insert(client).send(&Job {
+        let on_response = link.callback(|response: Result<Response, String>| {
+            response.map_or_else(Msg::Failed, Msg::Response)
+        });
+        let worker = Helper::new("submissions", on_response);
+        self.worker.insert(worker).send(&Job {
             task: Task {
                 embed: input_value("embed"),
                 file: self.file.clone(),
