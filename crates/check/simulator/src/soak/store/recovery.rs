@@ -249,6 +249,7 @@ impl SoakRun {
             };
             if self.try_act(Action::Recover { region }) && crashes {
                 self.sim.run_ms(delay_ms);
+                self.chosen_steps.push((self.now(), None));
                 self.act(Action::Crash { store });
                 self.act(Action::Start { store });
             }

@@ -16,6 +16,7 @@ use super::{
     membership::{LatestRegion, Membership, Unavailable},
     *,
 };
+use crate::shrink::{Reproduction, Step};
 use cluster::sim::ScriptStep;
 
 /// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
@@ -145,24 +146,41 @@ fn stuck_cluster_with_quorum_violates_liveness() {
     }
 }
 
+/// Runs `plan`, and returns the run's hash and its steps.
+fn hash_and_steps(plan: Plan) -> (u64, Reproduction) {
+    let mut soak_run = SoakRun::new(plan, None);
+    assert_eq!(soak_run.run_and_check(&mut SeedReport::new(0)), Ok(()));
+    let hash = soak_run.sim.conductor().run_hash();
+    (hash, soak_run.to_reproduction())
+}
+
 #[test]
 fn replaying_recorded_steps_gives_same_run_hash() {
     for profile in [Profile::Store, Profile::MultiRaft] {
         for seed in 0..2 {
             let plan = Plan::generate(seed, profile);
-            let run_hash = |mut soak_run: SoakRun| {
-                let end = soak_run.run_and_check(&mut SeedReport::new(seed));
-                assert_eq!(end, Ok(()), "{profile} {seed}");
-                (
-                    soak_run.sim.conductor().run_hash(),
-                    soak_run.to_reproduction(),
-                )
-            };
-            let (hash, run) = run_hash(SoakRun::new(plan.clone(), None));
-            let again = SoakRun::new(plan.with_faults(&run), None);
-            assert_eq!(run_hash(again).0, hash, "{profile} {seed}");
+            let (hash, run) = hash_and_steps(plan.clone());
+            assert_eq!(
+                hash_and_steps(plan.with_faults(&run)).0,
+                hash,
+                "{profile} {seed}"
+            );
         }
     }
+}
+
+#[test]
+fn replay_keeps_the_delay_of_a_crash_during_recovery() {
+    let crashes_survivor = |pair: &[Step]| {
+        let action = |nth: usize| pair[nth].script_step.as_ref();
+        matches!(action(0), Some(ScriptStep::Act(Action::Recover { .. })))
+            && matches!(action(1), Some(ScriptStep::Act(Action::Crash { .. })))
+    };
+    let plans = (0..200).map(|seed| Plan::for_seed(seed, Profile::Store, None));
+    let mut runs = (plans.filter(|plan| plan.recovers)).map(|it| (hash_and_steps(it.clone()), it));
+    let found = runs.find(|((_, run), _)| run.steps.windows(2).any(crashes_survivor));
+    let ((hash, run), plan) = found.expect("a survivor should crash in some run");
+    assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash);
 }
 
 #[test]
