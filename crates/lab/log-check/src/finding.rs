@@ -133,7 +133,6 @@ impl Anomaly {
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
             Self::TwoLeaders { .. } | Self::LeadsWithoutRegion { .. } => Invariant::ElectionSafety,
-
             Self::VotedTwice { .. }
             | Self::VoteForgotten { .. }
             | Self::LeadsOnOthersVotes { .. } => Invariant::OneVotePerTerm,

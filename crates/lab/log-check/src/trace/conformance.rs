@@ -515,19 +515,21 @@ impl Cluster {
         let event = Event::Sends { term: leader.term };
         let replication = self.conformance.replication.get_mut(&message.to)?;
         let is_match = index == Some(0) || after.has_previous == Some(true);
-        let delay = match is_success {
-            true => replication.on_accepted(message.is_empty, missing),
-            // Some solutions never report success for a heartbeat.
-            false if is_match && message.is_empty => None,
-            false => replication
-                .rejections
-                .record(message, after.previous_term, self.now),
+        // Some solutions never report success for a heartbeat, or give it no position in the log.
+        let is_plain_heartbeat = message.is_empty && (is_match || index.is_none());
+        let no_progress = if is_success {
+            replication.on_accepted(message.is_empty, missing)
+        } else if is_plain_heartbeat {
+            None
+        } else {
+            let rejections = &mut replication.rejections;
+            // The leader is not at fault if the follower rejects a matching append.
+            (rejections.record(message, after.previous_term, self.now)).filter(|_| !is_match)
         };
         let deviation = match (index?, wrong_previous, message.last.zip(wrong_entry)) {
             (index, Some(term), _) => Deviation::WrongPrevious { index, term },
             (_, _, Some((index, term))) => Deviation::WrongEntries { index, term },
-            // The leader is not at fault if the follower rejects a matching append.
-            _ => delay.filter(|_| is_success || !is_match)?,
+            _ => no_progress?,
         };
         self.blame_sender(deviation, message, event);
         Some(())

@@ -102,7 +102,6 @@ impl Progress {
             step,
         });
         self.election = Election::default();
-
         self.accepted.clear();
     }
 

@@ -107,7 +107,7 @@ fn rejected_appends_report_stuck_prev_log_index() {
 /// Some solutions accept heartbeats without comparing logs, and some never report success for one.
 #[test]
 fn heartbeats_do_not_reset_rejection_count() {
-    for is_success in [true, false] {
+    for (is_success, previous) in [(true, 0), (false, 0), (false, -1)] {
         let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.commit_new_entry(0, &[1, 2]);
@@ -115,7 +115,7 @@ fn heartbeats_do_not_reset_rejection_count() {
         for _ in 0..20 {
             let rpc = trace.wait(50).send_append(0, 1, 2);
             trace.respond(rpc, r#""Term":1,"Success":false"#);
-            let heartbeat = r#""Term":1,"PrevLogIndex":0,"Entries":[]"#;
+            let heartbeat = &format!(r#""Term":1,"PrevLogIndex":{previous},"Entries":[]"#);
             let rpc = trace
                 .wait(50)
                 .send_request((0, 1), "AppendEntries", heartbeat);
