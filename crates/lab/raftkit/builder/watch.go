@@ -59,8 +59,8 @@ func findWatchedDir(path, output string) (string, string, error) {
 	case part == raftTestPackage:
 		return filepath.Join(module, raftTestPackage), output, nil
 	case part == "kv":
-		if output == raftOutputFile {
-			output = storeOutputFile
+		if filepath.Base(output) == raftOutputFile {
+			output = filepath.Join(filepath.Dir(output), storeOutputFile)
 		}
 		return filepath.Join(module, filepath.FromSlash(storeTestPackage)), output, nil
 	}

@@ -221,8 +221,9 @@ func TestWatchingTinyKVRequiresOneProgram(t *testing.T) {
 	if _, _, err := findWatchedDir(root, raftOutputFile); err == nil {
 		t.Error("the root was accepted")
 	}
-	dir, output, err := findWatchedDir(filepath.Join(root, "kv"), raftOutputFile)
-	if err != nil || filepath.Base(dir) != "test_raftstore" || output != storeOutputFile {
+	dir, output, err := findWatchedDir(filepath.Join(root, "kv"), "out/"+raftOutputFile)
+	if err != nil || filepath.Base(dir) != "test_raftstore" ||
+		output != filepath.Join("out", storeOutputFile) {
 		t.Error(dir, output, err)
 	}
 }
