@@ -51,17 +51,17 @@ impl Runner {
                 }
             }
         });
-        let opened = match responses.recv_timeout(STARTUP_TIMEOUT) {
-            Ok(FromRunner::Opened(opened)) => opened,
-            // The runner failed to start. Node has already printed the reason to stderr.
-            _ => Err(Refusal::NoModule),
-        };
+        let response = responses.recv_timeout(STARTUP_TIMEOUT);
         let runner = Self {
             process,
             stdin,
             responses,
         };
         let name = program.display();
+        let Ok(FromRunner::Opened(opened)) = response else {
+            // Node has already printed the reason to stderr.
+            bail!("Node cannot run {name}: check that it is the file that raftkit.go wrote");
+        };
         match opened {
             Ok(program) => Ok((runner, program)),
             Err(Refusal::NoModule) => bail!("{name} is not a WebAssembly module"),
