@@ -81,9 +81,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
                 Some(_) => variants::describe_student_cluster_action(action),
                 None => variants::describe_action(action),
             };
-            let is_recovery = matches!(action, Action::Recover { .. });
-            let region = action.region().filter(|_| !is_recovery);
-            (region, action_mark(action), text)
+            (action.region(), action_mark(action), text)
         }
         What::Fact(fact) => {
             let mark = (Some(fact.store), fact_icon(&fact.fact.body));
