@@ -113,12 +113,8 @@ mod tests {
         );
         let text = text.replace(char::is_whitespace, "");
         let mut found = BTreeSet::new();
-        for start in [
-            "\"field-",
-            "column(cx,\"",
-            "about::term(cx,\"",
-            "about::named(\"",
-        ] {
+        for start in ["\"field-", "column_header(cx,\"", "glossary_term(cx,\""] {
+            assert!(text.contains(start), "no view uses {start}");
             for (at, _) in text.match_indices(start) {
                 let quote = start.find('"').expect("each start opens a literal");
                 let key = text[at + quote + 1..].split('"').next();
