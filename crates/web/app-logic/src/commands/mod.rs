@@ -230,8 +230,8 @@ impl Command {
     }
 
     /// The permission that an embed needs, or `None` if the command does not change the cluster.
-    #[cfg(test)]
-    pub(crate) const fn allowed_by(&self) -> Option<Permission> {
+    #[must_use]
+    pub const fn allowed_by(&self) -> Option<Permission> {
         match self {
             Self::Global(definition) => definition.allowed_by,
             Self::Store(definition, _) => definition.allowed_by,
