@@ -111,8 +111,8 @@ impl Bug {
 }
 
 /// Sorts `bugs` by the first part that they block. Then each comes after the bugs that precede it
-/// in a run. The rest are sorted by the first test that they block, and informative bugs come first.
-/// Equal bugs keep their order.
+/// in a run. The rest are sorted by the first test that they block, and informative bugs come
+/// first. Equal bugs keep their order.
 pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCount]) {
     for start in 0..bugs.len() {
         let rest = &mut bugs[start..];
