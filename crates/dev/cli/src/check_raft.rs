@@ -438,7 +438,7 @@ impl CheckRaft {
 fn format_location(code: &Code) -> String {
     match code.line {
         0 => String::new(),
-        line => format!("{}:{line}", code.file),
+        _ => code.place(),
     }
 }
 
@@ -499,7 +499,7 @@ fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> Str
             locale.translate(&moment.title())
         );
         if let Some(code) = &moment.code {
-            let _ = write!(text, "  ({}:{} {})", code.file, code.line, code.function);
+            let _ = write!(text, "  ({} {})", code.place(), code.function);
         }
         text.push('\n');
     }

@@ -86,7 +86,7 @@ impl Cause {
         };
         Message::new("failure-at")
             .with("failure", self.kind())
-            .with("place", format!("{}:{}", code.file, code.line))
+            .with("place", code.place())
     }
 
     /// A note for another bug, which follows this one in some runs.
@@ -127,9 +127,8 @@ impl Cause {
             }
             Self::Crash(Crash::Timeout(waiting)) => {
                 let goroutine = |blocked: &Waiting| {
-                    let place = format!("{}:{}", blocked.code.file, blocked.code.line);
                     Message::new("goroutine-at")
-                        .with("place", place)
+                        .with("place", blocked.code.place())
                         .with("goroutine", blocked.title())
                 };
                 let all = Arg::join("text-clauses", waiting.iter().take(3).map(goroutine));

@@ -1,6 +1,6 @@
 //! Locates the end of a run in the source code, from the stack of a panic or of a fatal call.
 
-use log_check::trace::{Code, call_stack};
+use log_check::trace::{Code, call_stack, locate_line};
 use trace::{Line, Timed};
 
 use crate::Program;
@@ -69,7 +69,8 @@ impl Ending {
         panic.or(fatal).or_else(|| {
             let (place, _) = reason?.split_once(": ")?;
             let (path, line) = place.rsplit_once(':')?;
-            Some(program.locate_line(path.rsplit('/').next()?, line.parse().ok()?))
+            let file = path.rsplit('/').next()?;
+            Some(locate_line(file, line.parse().ok()?, &program.files))
         })
     }
 }

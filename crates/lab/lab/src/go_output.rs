@@ -329,7 +329,7 @@ impl GoOutput {
             // raftkit's wrapper has the same name as the function that it wraps.
             && is_own && frame.function != code.function && code.callers.len() < MAX_CALLERS
         {
-            code.callers.push(format!("{}:{}", frame.file, frame.line));
+            code.callers.push(frame.place());
         }
         self.ending.record_panic_frame(package, frame);
     }

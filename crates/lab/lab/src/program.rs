@@ -1,6 +1,6 @@
 //! Metadata that raftkit embeds in a compiled program.
 
-use log_check::trace::{Code, SourceFiles, complete_location};
+use log_check::trace::{Code, SourceFiles, complete_location, function_declarations, locate_line};
 use serde::{Deserialize, Serialize};
 
 /// The name of the custom section with the [`Program`], as JSON.
@@ -103,31 +103,12 @@ impl Program {
 
     /// Finds the declaration of a function in the student's code.
     fn find_declaration(&self, function: &str) -> Option<Code> {
-        let pattern = format!(" {function}(");
         let files = self.files.iter();
-        let mut own = files.filter(|(name, _)| self.is_student_file(name));
-        own.find_map(|(name, text)| {
-            let mut lines = (1..).zip(text.lines());
-            let is_declaration = |line: &str| line.starts_with("func ") && line.contains(&pattern);
-            let (line, _) = lines.find(|(_, line)| is_declaration(line))?;
-            Some(Code {
-                file: name.clone(),
-                line,
-                function: function.to_owned(),
-                callers: Vec::new(),
-            })
+        let mut own = files.filter(|(file, _)| self.is_student_file(file));
+        own.find_map(|(file, text)| {
+            let (line, _) = function_declarations(text).find(|(_, name)| *name == function)?;
+            Some(locate_line(file, line, &self.files))
         })
-    }
-
-    /// Returns the location of a line (1-based), with its function if the file is known.
-    pub(crate) fn locate_line(&self, file: &str, line: u32) -> Code {
-        let mut code = Code {
-            file: file.to_owned(),
-            line,
-            ..Code::default()
-        };
-        complete_location(Some(&mut code), &self.files);
-        code
     }
 
     /// Returns the declaration of a test, or only its name if raftkit added the test.

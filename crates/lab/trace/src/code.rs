@@ -18,15 +18,29 @@ pub struct Code {
 }
 
 impl Code {
+    /// Creates a location whose function is unknown.
+    #[must_use]
+    pub fn new(file: &str, line: u32) -> Self {
+        Self {
+            file: file.to_owned(),
+            line,
+            ..Self::default()
+        }
+    }
+
+    /// Formats the file and the line: `raft.go:187`.
+    #[must_use]
+    pub fn place(&self) -> String {
+        format!("{}:{}", self.file, self.line)
+    }
+
     /// Parses `raft.go:187`, optionally followed by a space and a function.
     fn parse(text: &str) -> Option<Self> {
         let (place, function) = text.split_once(' ').unwrap_or((text, ""));
         let (file, line) = place.rsplit_once(':')?;
         Some(Self {
-            file: file.to_owned(),
-            line: line.parse().ok()?,
             function: function.to_owned(),
-            callers: Vec::new(),
+            ..Self::new(file, line.parse().ok()?)
         })
     }
 

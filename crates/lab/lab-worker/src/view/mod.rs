@@ -135,14 +135,10 @@ fn new_step(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
     }
 }
 
-fn format_location(code: &Code) -> String {
-    format!("{}:{}", code.file, code.line)
-}
-
 /// Quotes the source line at `code`, with `around` lines of context on each side.
 fn quote_source(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
     Quote {
-        location: (code.line > 0).then(|| format_location(code)),
+        location: (code.line > 0).then(|| code.place()),
         label: label.into(),
         lines: source::source_excerpt(program, code, around),
     }

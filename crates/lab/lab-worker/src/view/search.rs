@@ -9,7 +9,7 @@ use lab_protocol::{
 use trace::Code;
 
 use super::{
-    count_arg, format_location, new_button, new_status, quote_source, run::function_label,
+    count_arg, new_button, new_status, quote_source, run::function_label,
     selection::selection_view, t, tr,
 };
 use crate::{
@@ -126,7 +126,7 @@ fn changes_since_last_build(progress: &Progress) -> Vec<Status> {
         Some(code) => {
             let place = match code.line {
                 0 => code.function.clone(),
-                _ => format_location(code),
+                _ => code.place(),
             };
             Arg::join("pair-dot", [Text::from(cause.kind()), place.into()])
         }

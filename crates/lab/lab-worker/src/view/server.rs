@@ -4,8 +4,9 @@
 use lab::Program;
 use lab_protocol::view::{Answer, Field, Fields, Panel, Step};
 use log_check::trace::{LogEntry, ServerField, why::Reason};
+use trace::Code;
 
-use super::{format_location, new_step, quote_source};
+use super::{new_step, quote_source};
 use crate::state::ShownRun;
 
 /// Maximum number of log entries shown.
@@ -16,7 +17,7 @@ pub(super) fn fields_panel(shown: &ShownRun) -> Option<Panel> {
     let field = |field: ServerField| Field {
         name: field.name,
         value: field.value,
-        location: field.code.as_ref().map(format_location),
+        location: field.code.as_ref().map(Code::place),
         since_us: field.since_us,
     };
     let entry = |entry: LogEntry| {

@@ -3,7 +3,7 @@
 use lab::Story;
 use lab_protocol::view::{self, Panel, Step, Text};
 
-use super::{format_location, new_step};
+use super::new_step;
 use crate::state::ShownRun;
 
 /// Builds the panel. `label` names the run in the text that the user can copy.
@@ -19,7 +19,7 @@ pub(super) fn story_panel(shown: &ShownRun, story: &Story, label: Option<Text>) 
     text.extend(story.lines().map(Text::from));
     if let Some(cause) = &shown.cause {
         text.push(cause.title().into());
-        text.extend(cause.code().map(|code| format_location(code).into()));
+        text.extend(cause.code().map(|code| code.place().into()));
     }
     Panel::Story(view::Story {
         title: story.title().into(),

@@ -9,7 +9,7 @@ use crate::finding::Anomaly;
 use super::deviation::Deviation;
 use super::outcome::{Stall, StallKind, TraceViolation, ViolationKind};
 use super::shards::ShardViolation;
-use super::sources::{self, SourceFiles};
+use super::sources::{self, SourceFiles, contains_any};
 
 /// Number of lines, up to a crash, that are searched for a use of the applied index.
 const APPLY_CONTEXT_LINES: usize = 8;
@@ -35,10 +35,6 @@ impl Part {
             Self::Applied => name.contains("applied"),
         })
     }
-}
-
-fn contains_any(text: &str, words: &[&str]) -> bool {
-    words.iter().any(|word| text.contains(word))
 }
 
 /// Whether `line` contains the words of `pattern` in order. `pattern` must be in lowercase.
@@ -73,11 +69,7 @@ pub fn find_field(files: &SourceFiles, owner: &str, field: &str) -> Option<Code>
         .zip(files[&owner.file].lines())
         .skip(owner.line as usize);
     let (line, _) = lines.find(|(_, text)| text.split([' ', '\t', ',']).any(|it| it == field))?;
-    Some(Code {
-        line,
-        function: String::new(),
-        ..owner
-    })
+    Some(Code::new(&owner.file, line))
 }
 
 /// Returns the declaration of the function `name`, preferring a method of `Raft`.

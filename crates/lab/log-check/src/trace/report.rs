@@ -15,8 +15,8 @@ use super::outcome::{Moment, Outcome, TraceViolation};
 fn format_location(code: &Code) -> String {
     match (code.line, code.function.as_str()) {
         (0, function) => function.to_owned(),
-        (line, "") => format!("{}:{line}", code.file),
-        (line, function) => format!("{}:{line} {function}", code.file),
+        (_, "") => code.place(),
+        (_, function) => format!("{} {function}", code.place()),
     }
 }
 

@@ -32,6 +32,14 @@ pub fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
     }
 }
 
+/// Returns the location of a line (1-based), with its function if the file is known.
+#[must_use]
+pub fn locate_line(file: &str, line: u32, files: &SourceFiles) -> Code {
+    let mut code = Code::new(file, line);
+    complete_location(Some(&mut code), files);
+    code
+}
+
 /// Updates the source location `code` to point to the line that builds the request for the RPC
 /// method `call`, rather than the line that sends it.
 ///
@@ -124,15 +132,7 @@ pub(super) fn find_student_lines(
     own.flat_map(move |(file, text)| {
         let lines = (1_u32..).zip(text.lines().map(strip_comment));
         let lines = lines.filter(move |(_, text)| predicate(text));
-        lines.map(move |(line, _)| {
-            let mut code = Code {
-                file: file.clone(),
-                line,
-                ..Code::default()
-            };
-            complete_location(Some(&mut code), files);
-            code
-        })
+        lines.map(move |(line, _)| locate_line(file, line, files))
     })
 }
 
@@ -202,11 +202,7 @@ fn find_request_builders(call: &str, files: &SourceFiles) -> Vec<Code> {
 /// only used if it is unique.
 pub(super) fn blame_uncopied_slice(code: &mut Code, files: &SourceFiles) {
     let body = enclosing_function_lines(code, files);
-    let copies = |text: &str| {
-        ["copy(", "Clone(", "...)"]
-            .iter()
-            .any(|it| text.contains(it))
-    };
+    let copies = |text: &str| contains_any(text, &["copy(", "Clone(", "...)"]);
     let slices_to_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
     if !body.iter().any(|(_, text)| copies(text))
         && let Some(line) = find_unique_line(&body, slices_to_end)
@@ -246,7 +242,7 @@ pub(super) fn blame_deciding_caller(code: &mut Code, files: &SourceFiles) {
 /// is a function with no condition and no other assignment. Blaming one would group unrelated bugs
 /// together.
 pub(super) fn blame_caller_of_setter(code: &mut Code, files: &SourceFiles) {
-    let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
+    let assigns = |text: &str| contains_any(text, &[" = ", "+=", "++"]);
     walk_callers_while(code, files, |body, statement| {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
         !others.any(|(_, text)| has_condition(text) || assigns(text))
@@ -371,6 +367,10 @@ pub(super) fn blame_guard_condition(code: &mut Code, files: &SourceFiles) {
     code.line = guard.unwrap_or(code.line);
 }
 
+pub(super) fn contains_any(text: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| text.contains(word))
+}
+
 fn strip_comment(line: &str) -> &str {
     line.split("//").next().unwrap_or(line)
 }
@@ -384,7 +384,7 @@ fn has_word_prefix(line: &str, pattern: &str) -> bool {
 }
 
 /// Returns the line and name of each function in a Go file. Assumes `gofmt` formatting.
-fn function_declarations(text: &str) -> impl Iterator<Item = (u32, &str)> {
+pub fn function_declarations(text: &str) -> impl Iterator<Item = (u32, &str)> {
     let lines = (1_u32..).zip(text.lines());
     lines.filter_map(|(number, line)| {
         let mut rest = line.strip_prefix("func ")?.trim_start();
