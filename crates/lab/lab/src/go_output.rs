@@ -276,11 +276,11 @@ impl GoOutput {
             }
             return;
         }
-        self.record_panic_frame(program, line);
-        let Some(state) = self.state.clone() else {
+        let Some((code, is_own)) = self.parse_frame(program, line) else {
             return;
         };
-        let Some(code) = self.parse_frame(program, line) else {
+        self.record_panic_frame(&code, is_own);
+        let Some(state) = self.state.clone().filter(|_| is_own) else {
             return;
         };
         if is_lock_helper(&self.function) || is_assertion(&self.function) {
@@ -316,22 +316,19 @@ impl GoOutput {
         }
     }
 
-    /// Records the frame `line` if it belongs to the goroutine that crashed the program.
-    fn record_panic_frame(&mut self, program: &Program, line: &str) {
-        if self.goroutines != 1 || matches!(self.crash, Some(Crash::Timeout(_))) {
-            return;
-        }
-        let (Some(package), Some((_, frame))) = (&self.package, self.parse_any_frame(line)) else {
+    /// Records `frame` if it belongs to the goroutine that crashed the program.
+    fn record_panic_frame(&mut self, frame: &Code, is_own: bool) {
+        let is_panic = self.goroutines == 1 && !matches!(self.crash, Some(Crash::Timeout(_)));
+        let Some(package) = self.package.as_ref().filter(|_| is_panic) else {
             return;
         };
-        let is_own = self.parse_frame(program, line).is_some();
         if let Some(Crash::Panic { code: Some(code), .. }) = &mut self.crash
             // raftkit's wrapper has the same name as the function that it wraps.
             && is_own && frame.function != code.function && code.callers.len() < MAX_CALLERS
         {
             code.callers.push(frame.place());
         }
-        self.ending.record_panic_frame(package, frame);
+        self.ending.record_panic_frame(package, frame.clone());
     }
 
     /// Detects whether the panic came from TinyKV's test harness, which panics to abort a test.
@@ -352,25 +349,17 @@ impl GoOutput {
         }
     }
 
-    /// Parses a frame such as `/home/a/raft/raft.go:271 +0x1f`, if it is in the student's code.
-    fn parse_frame(&self, program: &Program, line: &str) -> Option<Code> {
-        let (path, code) = self.parse_any_frame(line)?;
+    /// Parses a frame such as `/home/a/raft/raft.go:271 +0x1f`. Also returns whether it is in the
+    /// student's code.
+    fn parse_frame(&self, program: &Program, line: &str) -> Option<(Code, bool)> {
+        let (path, number) = line.trim().split(' ').next()?.rsplit_once(':')?;
+        let mut code = Code::new(path.rsplit(['/', '\\']).next()?, number.parse().ok()?);
+        code.function.clone_from(&self.function);
         // Exclude raftkit's stack frames, because a student's file may have the same name as one of
         // raftkit's, such as `client.go`.
         let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
-        (program.may_define_function(&code.file, &self.function) && !is_kit_frame).then_some(code)
-    }
-
-    /// Parses a frame into its path and its location.
-    fn parse_any_frame<'a>(&self, line: &'a str) -> Option<(&'a str, Code)> {
-        let (path, number) = line.trim().split(' ').next()?.rsplit_once(':')?;
-        let code = Code {
-            file: path.rsplit(['/', '\\']).next()?.to_owned(),
-            line: number.parse().ok()?,
-            function: self.function.clone(),
-            callers: Vec::new(),
-        };
-        Some((path, code))
+        let is_own = !is_kit_frame && program.may_define_function(&code.file, &self.function);
+        Some((code, is_own))
     }
 
     /// Handles the program's exit. It is a crash if the student's code caused it.
