@@ -19,7 +19,7 @@ use crate::groups::ShardedRun;
 use crate::lesson::Lesson;
 
 pub(crate) use self::{
-    choice::{Choice, Choices, skeleton_parts},
+    choice::{Choice, Choices},
     parts::{Part, group_tests_by_part, short_test_name},
 };
 
@@ -188,10 +188,8 @@ impl State {
     /// The name of the shown run's test.
     pub(crate) fn test_name(&self) -> Option<&str> {
         let shown = self.shown.as_ref()?;
-        let index = usize::from(shown.schedule.test);
-        let saved = shown.saved.as_ref().map(|saved| &saved.test);
-        let test = saved.or_else(|| self.build.as_ref()?.program.tests.get(index));
-        test.map(String::as_str)
+        let saved = shown.saved.as_ref().map(|saved| saved.test.as_str());
+        saved.or_else(|| self.build.as_ref()?.program.test_name(shown.schedule.test))
     }
 
     /// Returns the run that is open for playback in the cluster diagram. When an event removes that

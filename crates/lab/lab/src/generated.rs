@@ -75,8 +75,7 @@ impl Program {
 
     /// The part that the test with this index covers, or `None` unless it is a generated test.
     pub(crate) fn generated_part(&self, test: u16) -> Option<Part> {
-        let name = self.tests.get(usize::from(test))?;
-        let name = name.strip_prefix(GENERATED_TEST_PREFIX)?;
+        let name = self.test_name(test)?.strip_prefix(GENERATED_TEST_PREFIX)?;
         let mut parts = Part::all(self).iter().filter(|_| self.can_generate);
         parts.find_map(|(part, suffix)| name.ends_with(suffix).then_some(*part))
     }

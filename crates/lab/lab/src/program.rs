@@ -64,11 +64,19 @@ impl Program {
     /// Returns the index of the extra test that raftkit adds to the course's tests, if any.
     #[must_use]
     pub fn kit_test_index(&self) -> Option<u16> {
-        let index = self
-            .tests
-            .iter()
-            .position(|test| test == POWER_FAILURE_TEST)?;
-        u16::try_from(index).ok()
+        self.test_index(POWER_FAILURE_TEST)
+    }
+
+    /// The index of the test with this name.
+    #[must_use]
+    pub fn test_index(&self, name: &str) -> Option<u16> {
+        u16::try_from(self.tests.iter().position(|test| test == name)?).ok()
+    }
+
+    /// The name of the test with this index.
+    #[must_use]
+    pub fn test_name(&self, test: u16) -> Option<&str> {
+        self.tests.get(usize::from(test)).map(String::as_str)
     }
 
     /// Whether the student wrote this file, as opposed to the course's tests and helpers.
@@ -113,7 +121,7 @@ impl Program {
 
     /// Returns the declaration of a test, or only its name if raftkit added the test.
     pub(crate) fn locate_test(&self, test: u16) -> Option<Code> {
-        let mut code = Code::from_function(self.tests.get(usize::from(test))?);
+        let mut code = Code::from_function(self.test_name(test)?);
         complete_location(code.as_mut(), &self.files);
         code
     }

@@ -99,6 +99,12 @@ impl Schedule {
         matches!(self.number % 8, 3 | 6)
     }
 
+    /// Translates the schedule from the build `before` to the build `after`, if that has its test.
+    pub(crate) fn into_build(self, before: &Program, after: &Program) -> Option<Self> {
+        let test = after.test_index(before.test_name(self.test)?)?;
+        Some(Self { test, ..self })
+    }
+
     /// The sandbox settings for this run.
     #[must_use]
     pub fn settings(self, program: &Program) -> Settings {
@@ -125,8 +131,7 @@ impl Schedule {
         if program.is_tinykv() && self.has_fast_writes() {
             environment.push(("RAFTKIT_WRITE", FAST_WRITE_US));
         }
-        let test = program.tests.get(usize::from(self.test));
-        let name = test.map_or("", String::as_str);
+        let name = program.test_name(self.test).unwrap_or_default();
         build_settings(self.number, name, timeout_secs, &environment)
     }
 }

@@ -61,8 +61,7 @@ impl Topic {
     /// The topic of the test with this index, or `None` if it is not a TinyKV unit test.
     pub(crate) fn of_test(program: &Program, test: u16) -> Option<Self> {
         let name = program
-            .tests
-            .get(usize::from(test))
+            .test_name(test)
             .filter(|_| program.has_unit_tests())?;
         let matches = |words: &str| words.split(' ').any(|word| name.contains(word));
         let found = KEYWORDS.iter().find(|(_, words)| matches(words));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lab::Program;
+use lab::{Program, part_name};
 
 use super::{Part, group_tests_by_part};
 
@@ -34,18 +34,14 @@ impl Choice {
     /// The indexes of the tests that do not run.
     pub(crate) fn skipped_tests(&self, program: &Program) -> BTreeSet<u16> {
         let unstarted = program.unstarted_tests();
-        let mut skipped = BTreeSet::new();
-        for part in group_tests_by_part(program) {
-            let is_skipped = |test: &u16| match self {
-                Self::Started => unstarted.contains(test),
-                Self::All => false,
-                Self::Part(name) => part.name != *name,
-                Self::Test(name) => program.tests[usize::from(*test)] != *name,
-            };
-            let tests = part.tests.iter().flat_map(|test| u16::try_from(*test));
-            skipped.extend(tests.filter(is_skipped));
-        }
-        skipped
+        let is_skipped = |(nth, test): &(u16, &String)| match self {
+            Self::Started => unstarted.contains(nth),
+            Self::All => false,
+            Self::Part(name) => part_name(test) != name,
+            Self::Test(name) => *test != name,
+        };
+        let tests = (0..).zip(&program.tests);
+        tests.filter(is_skipped).map(|(nth, _)| nth).collect()
     }
 
     /// The stored form. Test names start with `Test`, and part names do not.
@@ -56,13 +52,6 @@ impl Choice {
             Self::Part(name) | Self::Test(name) => name,
         }
     }
-}
-
-/// The names of the parts that the student has not started.
-pub(crate) fn skeleton_parts(program: &Program) -> Vec<String> {
-    let parts = group_tests_by_part(program).into_iter();
-    let parts = parts.filter(|part| program.is_skeleton(&part.name));
-    parts.map(|part| part.name).collect()
 }
 
 /// The choice for each lab as the page stores it: lines of `directory/choice`, latest first.

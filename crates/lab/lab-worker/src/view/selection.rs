@@ -5,7 +5,7 @@ use lab::Program;
 use lab_protocol::view::Selection;
 
 use super::{t, tr};
-use crate::state::{Choice, Kit, State, skeleton_parts};
+use crate::state::{Choice, Kit, State, group_tests_by_part};
 
 pub(super) fn selection_view(state: &State, program: &Program) -> Selection {
     let (options, chosen) = (Choice::options(program), state.choices.get(program));
@@ -15,7 +15,8 @@ pub(super) fn selection_view(state: &State, program: &Program) -> Selection {
         Choice::Part(name) => tr("select-part", [("part", name.as_str().into())]),
         Choice::Test(name) => name.as_str().into(),
     };
-    let skeleton = skeleton_parts(program);
+    let names = group_tests_by_part(program).into_iter().map(|it| it.name);
+    let skeleton: Vec<String> = names.filter(|name| program.is_skeleton(name)).collect();
     let is_skipping = chosen == Choice::Started && !skeleton.is_empty();
     let parts = Arg::join("pair-comma", skeleton);
     let notes = [

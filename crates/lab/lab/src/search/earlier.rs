@@ -112,12 +112,8 @@ impl EarlierBug {
     /// Translates the bug from the build `before` to the build `after`. Returns `None` if no
     /// schedule remains.
     fn into_build(mut self, before: &Program, after: &Program) -> Option<Self> {
-        self.reruns.retain_mut(|(schedule, _)| {
-            let name = before.tests.get(usize::from(schedule.test));
-            let test = after.tests.iter().position(|test| Some(test) == name);
-            let test = test.and_then(|test| u16::try_from(test).ok());
-            test.map(|test| schedule.test = test).is_some()
-        });
+        let moved = |(run, result): (Schedule, _)| Some((run.into_build(before, after)?, result));
+        self.reruns = self.reruns.into_iter().filter_map(moved).collect();
         if let Some(code) = &mut self.code {
             code.line = moved_line(code, before, after).unwrap_or(0);
         }

@@ -28,11 +28,8 @@ impl Search {
 
     /// The shrunk plans, with the test indexes of the build `after`.
     pub(super) fn plans_for(&self, before: &Program, after: &Program) -> BTreeMap<Schedule, Plan> {
-        let moved = |(schedule, plan): (&Schedule, &Plan)| {
-            let name = before.tests.get(usize::from(schedule.test))?;
-            let test = u16::try_from(after.tests.iter().position(|it| it == name)?).ok()?;
-            Some((Schedule { test, ..*schedule }, plan.clone()))
-        };
+        let moved =
+            |(run, plan): (&Schedule, &Plan)| Some((run.into_build(before, after)?, plan.clone()));
         self.plans.iter().filter_map(moved).collect()
     }
 
