@@ -73,7 +73,7 @@ fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
             passed: 0,
             schedules: schedules.to_vec(),
         }],
-        context: FailureContext::EMPTY,
+        context: FailureContext::default(),
     }
 }
 

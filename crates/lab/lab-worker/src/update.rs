@@ -346,7 +346,7 @@ impl State {
             // Clear the verdict, because it applies only to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
             result.story = None;
-            result.context = lab::FailureContext::EMPTY;
+            result.context = lab::FailureContext::default();
         }
         let name = format!("{test}-{}.run", shown.schedule.number);
         let run = SavedRun {

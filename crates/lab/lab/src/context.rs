@@ -52,12 +52,6 @@ impl Fallback {
 }
 
 impl FailureContext {
-    /// The context of a run that did not fail, or about which nothing is known.
-    pub const EMPTY: Self = Self {
-        fallback: None,
-        consequences: Vec::new(),
-    };
-
     /// Creates the context of a run that failed because of `cause`. `violations` are the later
     /// violations, and `others` the ways in which the run then failed.
     pub(crate) fn new(

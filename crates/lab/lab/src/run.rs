@@ -182,7 +182,7 @@ impl<'a> Observer<'a> {
             .map(Cause::UnexportedField)
             .or_else(|| all.next());
         let cause = cause.or(self.race.map(Cause::DataRace));
-        let context = cause.as_ref().map_or(FailureContext::EMPTY, |cause| {
+        let context = cause.as_ref().map_or_else(Default::default, |cause| {
             let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
             let fallback = Fallback::hint(cause, self.program).or(sender);
             let fallback = fallback.or(tester_line.map(Fallback::Tester));
@@ -294,7 +294,7 @@ fn is_stack_overflow(message: &str) -> bool {
 impl RunResult {
     /// The result of a run that hung and had to be terminated.
     #[must_use]
-    pub const fn hung(schedule: Schedule, virtual_ms: u64) -> Self {
+    pub fn hung(schedule: Schedule, virtual_ms: u64) -> Self {
         Self {
             schedule,
             has_passed: false,
@@ -307,7 +307,7 @@ impl RunResult {
             virtual_ms,
             hash: 0,
             lines: Vec::new(),
-            context: FailureContext::EMPTY,
+            context: FailureContext::default(),
             story: None,
         }
     }

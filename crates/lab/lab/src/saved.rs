@@ -80,7 +80,7 @@ impl SavedRun {
             length,
             hash,
             lines,
-            context: FailureContext::EMPTY,
+            context: FailureContext::default(),
             story: None,
         };
         Some(Self {

@@ -130,7 +130,7 @@ struct Test {
 /// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
 /// so frequent bugs are found within seconds and rare ones later. Generated tests get a minimum
 /// share of the time from the start.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Search {
     tests: Vec<Test>,
     /// Runs to execute first, initially those that failed in an earlier build.
@@ -198,13 +198,11 @@ impl Search {
         Self {
             tests,
             reruns,
-            slow: BTreeSet::new(),
-            shortened: BTreeSet::new(),
-            shrinking: BTreeMap::new(),
             plans: earlier.map_or_else(BTreeMap::new, |(before, it)| it.plans_for(before, program)),
             order: program.test_order(),
             queue,
             progress,
+            ..Self::default()
         }
     }
 
@@ -270,10 +268,7 @@ impl Search {
                 let schedule = self.next_schedule(*test);
                 self.queue.push_back(schedule);
             }
-            self.progress.planned = self
-                .progress
-                .planned
-                .saturating_add(SHORTENING_RUNS_PER_BUG);
+            self.extend(SHORTENING_RUNS_PER_BUG);
         }
         self.progress.is_shortening = !new.is_empty();
         self.progress.is_shortening
