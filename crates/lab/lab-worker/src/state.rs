@@ -7,7 +7,7 @@ use std::{collections::BTreeSet, rc::Rc};
 
 use lab::{
     Bug, Cause, DiskHistory, Length, Program, Progress, ReadRunError, Refusal, RunResult, Schedule,
-    StoreHistory, Story,
+    StoreHistory, Story, round_robin,
 };
 use lab_protocol::{Fold, ScheduleId};
 use log_check::{
@@ -218,11 +218,7 @@ impl State {
     /// if there is no other failure.
     pub(crate) fn next_failed_run(&self) -> Option<Schedule> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
-        let runs = |bug: &Bug| -> Vec<Schedule> { bug_schedules(bug).collect() };
-        let runs: Vec<_> = bugs.iter().map(runs).collect();
-        let longest = runs.iter().map(Vec::len).max().unwrap_or(0);
-        let turn = |nth: usize| runs.iter().filter_map(move |runs| runs.get(nth));
-        let all: Vec<Schedule> = (0..longest).flat_map(turn).copied().collect();
+        let all = round_robin(bugs.iter().map(Bug::runs));
         let shown = self.shown.as_ref();
         let shown = shown.filter(|shown| shown.saved.is_none())?.schedule;
         let at = all.iter().position(|run| *run == shown);
@@ -266,16 +262,5 @@ pub(crate) const fn schedule_id(schedule: Schedule) -> ScheduleId {
 
 /// Whether `run` is one of the schedules that reproduce `bug`.
 fn exposes_bug(bug: &Bug, run: Schedule) -> bool {
-    bug.first == run || bug.shortest.1 == run || bug_schedules(bug).any(|other| other == run)
-}
-
-/// Returns the schedules that reproduce `bug`.
-fn bug_schedules(bug: &Bug) -> impl Iterator<Item = Schedule> {
-    bug.tests.iter().flat_map(|bug_test| {
-        let test = bug_test.test;
-        bug_test.schedules.iter().map(move |number| Schedule {
-            test,
-            number: *number,
-        })
-    })
+    bug.first == run || bug.shortest.1 == run || bug.runs().any(|other| other == run)
 }

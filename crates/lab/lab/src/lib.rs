@@ -50,7 +50,9 @@ pub use self::program::{Program, SECTION_NAME};
 pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;
-pub use self::search::{Bug, BugStatus, BugTest, EarlierBug, Progress, Search, TestCount};
+pub use self::search::{
+    Bug, BugStatus, BugTest, EarlierBug, Progress, Search, TestCount, round_robin,
+};
 pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};
 pub use self::topic::Topic;
 pub use self::verdict::Verdict;

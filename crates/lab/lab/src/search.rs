@@ -86,6 +86,28 @@ pub struct BugTest {
     pub schedules: Vec<u32>,
 }
 
+impl Bug {
+    /// The recorded runs that exposed the bug, test by test.
+    pub fn runs(&self) -> impl Iterator<Item = Schedule> {
+        self.tests.iter().flat_map(BugTest::recorded_runs)
+    }
+}
+
+impl BugTest {
+    fn recorded_runs(&self) -> impl Iterator<Item = Schedule> {
+        let (test, numbers) = (self.test, self.schedules.iter());
+        numbers.map(move |&number| Schedule { test, number })
+    }
+}
+
+/// Takes one run from each list in turn, until all lists are exhausted.
+pub fn round_robin(lists: impl Iterator<Item = impl Iterator<Item = Schedule>>) -> Vec<Schedule> {
+    let lists: Vec<Vec<Schedule>> = lists.map(Iterator::collect).collect();
+    let longest = lists.iter().map(Vec::len).max().unwrap_or(0);
+    let turn = |nth: usize| lists.iter().filter_map(move |list| list.get(nth));
+    (0..longest).flat_map(turn).copied().collect()
+}
+
 /// The progress and results of a search.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Progress {
@@ -193,7 +215,8 @@ impl Search {
             ..Progress::default()
         };
         let mut reruns = BTreeSet::new();
-        let order = progress.rerun_order();
+        let bugs = progress.earlier.iter().flatten();
+        let order = round_robin(bugs.map(EarlierBug::pending_runs)).into_iter();
         let queue: VecDeque<Schedule> = order.filter(|run| reruns.insert(*run)).collect();
         Self {
             tests,

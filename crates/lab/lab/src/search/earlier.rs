@@ -2,7 +2,7 @@
 
 use log_check::trace::Code;
 
-use super::{Bug, MAX_SCHEDULES, Progress};
+use super::{Bug, BugTest, Progress, round_robin};
 use crate::{Cause, Program, RunResult, Schedule};
 
 /// Number of lines on each side that are compared to distinguish identical lines.
@@ -54,18 +54,12 @@ impl EarlierBug {
 
     /// Lists the bug's shortest schedule first, and then one schedule of each test in turn.
     fn new(bug: &Bug) -> Self {
-        let turn = |nth: usize| {
-            bug.tests.iter().filter_map(move |tests| {
-                let (test, number) = (tests.test, *tests.schedules.get(nth)?);
-                Some(Schedule { test, number })
-            })
-        };
         let mut earlier = Self {
             cause: bug.cause.clone(),
             code: bug.cause.code().cloned(),
             reruns: vec![(bug.shortest.1, Rerun::Pending)],
         };
-        earlier.add_reruns((0..MAX_SCHEDULES).flat_map(turn));
+        earlier.add_reruns(round_robin(bug.tests.iter().map(BugTest::recorded_runs)).into_iter());
         earlier
     }
 
@@ -94,6 +88,11 @@ impl EarlierBug {
             .iter()
             .filter(move |(_, other)| *other == result);
         reruns.map(|(schedule, _)| *schedule)
+    }
+
+    /// The schedules that have not been rerun yet.
+    pub(super) fn pending_runs(&self) -> impl Iterator<Item = Schedule> {
+        self.schedules(Rerun::Pending)
     }
 
     pub(super) fn record(&mut self, result: &RunResult) {
@@ -173,14 +172,6 @@ impl Progress {
         }
         let moved = |bug: EarlierBug| bug.into_build(before, after);
         Some(bugs.into_iter().filter_map(moved).collect())
-    }
-
-    /// The schedules of the earlier bugs, taken from each bug in turn. May contain duplicates.
-    pub(super) fn rerun_order(&self) -> impl Iterator<Item = Schedule> {
-        let bugs = self.earlier.as_deref().unwrap_or_default();
-        let longest = bugs.iter().map(EarlierBug::runs).max().unwrap_or(0);
-        let turn = |nth| bugs.iter().filter_map(move |bug| bug.reruns.get(nth));
-        (0..longest).flat_map(turn).map(|(run, _)| *run)
     }
 }
 
