@@ -49,28 +49,24 @@ impl Story {
     }
 }
 
-fn name(server: StoreId) -> String {
-    format!("S{}", server.get())
-}
-
 fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
 /// Returns `None` for an action that plans do not contain, which only a corrupt file can have.
 fn describe(action: &Action) -> Option<Message> {
-    let about = |key, server: &StoreId| Message::new(key).with("server", name(*server));
+    let about = |key, server: &StoreId| Message::new(key).with("server", server.to_string());
     Some(match action {
         Action::Crash { store } => about("story-crash", store),
         Action::Start { store } => about("story-restart", store),
         Action::Heal => Message::new("story-heal"),
         Action::Partition { groups } => {
-            let names = |group: &Vec<StoreId>| Vec::from_iter(group.iter().copied().map(name));
+            let names = |group: &Vec<StoreId>| Vec::from_iter(group.iter().map(StoreId::to_string));
             let groups: Vec<String> = groups.iter().map(|it| names(it).join(" ")).collect();
             Message::new("story-partition").with("groups", groups.join(" | "))
         }
         Action::Block { ways } => {
-            let link = |(from, to): &(StoreId, StoreId)| format!("{} → {}", name(*from), name(*to));
+            let link = |(from, to): &(StoreId, StoreId)| format!("{from} → {to}");
             let links: Vec<String> = ways.iter().map(link).collect();
             Message::new("story-block").with("links", links.join(", "))
         }
@@ -119,7 +115,7 @@ fn describe_setting(name: &str, value: u64) -> Option<Message> {
         ("reorder_permille", _) => Message::new("story-late-replies"),
         ("latency_ms_max", _) => counted("story-latency", value),
         (LOST_SERVER, _) => {
-            Message::new("story-lost").with("server", self::name(StoreId::new(value)))
+            Message::new("story-lost").with("server", StoreId::new(value).to_string())
         }
         (DROPPED_KIND, 0) => Message::new("story-drop-ends"),
         (DROPPED_KIND, COMMITS) => Message::new("story-drop-commits"),
