@@ -1,24 +1,16 @@
 //! Receives builds from `raftkit.go -watch` by long polling.
 
 use gloo_timers::future::TimeoutFuture;
-use js_sys::{JSON, Promise, Reflect};
+use js_sys::JSON;
 use lab::{KitLink, KitStatus};
-use wasm_bindgen::{JsValue, prelude::wasm_bindgen};
-use wasm_bindgen_futures::JsFuture;
 
-use super::trace::read_body;
+use super::trace::download;
 use crate::{File, Kit};
 
 /// Delay after a failed request, in milliseconds.
 const RETRY_DELAY_MS: u32 = 1_000;
 /// Delay between requests, in milliseconds. It limits the load if the server never waits.
 const POLL_DELAY_MS: u32 = 50;
-
-#[wasm_bindgen]
-extern "C" {
-    #[wasm_bindgen(js_name = fetch)]
-    fn fetch_with_options(url: &str, options: &JsValue) -> Promise;
-}
 
 /// Calls `report` with each state of the kit, and with each program that differs from the last one.
 /// Never returns.
@@ -63,8 +55,5 @@ async fn poll(
 }
 
 async fn get(link: &KitLink, url: &str) -> Option<Vec<u8>> {
-    let request = fetch_with_options(url, &JSON::parse(&link.fetch_options()).ok()?);
-    let response = JsFuture::from(request).await.ok()?;
-    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
-    Some(read_body(Ok(response)).await).filter(|bytes| is_ok && !bytes.is_empty())
+    download(url, &JSON::parse(&link.fetch_options()).ok()?).await
 }

@@ -21,7 +21,7 @@ const PROGRESS_INTERVAL_MS: u32 = 250;
 
 #[wasm_bindgen]
 extern "C" {
-    fn fetch(url: &str) -> Promise;
+    fn fetch(url: &str, options: &JsValue) -> Promise;
 
     /// A `Response` or a `Blob`.
     type Body;
@@ -70,10 +70,16 @@ pub(crate) fn run() {
 
 /// Reads a response or a file. Returns no bytes on error, which is later reported as an invalid
 /// file.
-pub(super) async fn read_body(body: Result<JsValue, JsValue>) -> Vec<u8> {
-    let Ok(body) = body else { return Vec::new() };
+async fn read_body(body: JsValue) -> Vec<u8> {
     let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
     buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+}
+
+/// Returns the body of a response, or `None` if the request fails or the body is empty.
+pub(super) async fn download(url: &str, options: &JsValue) -> Option<Vec<u8>> {
+    let response = JsFuture::from(fetch(url, options)).await.ok()?;
+    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
+    Some(read_body(response).await).filter(|bytes| is_ok && !bytes.is_empty())
 }
 
 /// The URL of a file of the site.
@@ -83,7 +89,8 @@ fn site_url(name: &str) -> String {
 }
 
 async fn fetch_from_site(name: &str) -> Vec<u8> {
-    read_body(JsFuture::from(fetch(&site_url(name))).await).await
+    let bytes = download(&site_url(name), &JsValue::UNDEFINED).await;
+    bytes.unwrap_or_default()
 }
 
 async fn fetch_kit() {
@@ -178,7 +185,7 @@ impl Worker {
         let time = Date::new(&get("lastModified"));
         let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
         self.handle(Event::Chosen(File { name, time }));
-        self.start_load(read_body(Ok(file.into())), |worker, bytes| {
+        self.start_load(read_body(file.into()), |worker, bytes| {
             if bytes.starts_with(RUN_MAGIC) {
                 let run = SavedRun::read(&bytes).map(Box::new);
                 drop(bytes);
