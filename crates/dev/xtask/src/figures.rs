@@ -137,12 +137,7 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if options.filter.is_none() && outcome.is_ok() {
         figures.extend(steps.run("sizes", |_| measure_sizes(&site))?);
     }
-    let path = save_figures("figures", &figures)?;
-    println!(
-        "\n{}\nwritten to {}",
-        format_table(&figures),
-        path.display()
-    );
+    save_and_print("figures", &figures)?;
     outcome?;
     ensure!(!figures.is_empty(), "no benchmark matches the filter");
     let exceeded = describe_exceeded_limits(&figures);
@@ -211,13 +206,15 @@ fn saved_benchmark_names() -> Result<BTreeSet<String>> {
     Ok(names)
 }
 
-/// Saves measurements to `target/bench/NAME.json` and returns the path.
-pub(crate) fn save_figures(name: &str, figures: &[Figure]) -> Result<PathBuf> {
+/// Saves measurements to `target/bench/NAME.json` and prints them as a table.
+pub(crate) fn save_and_print(name: &str, figures: &[Figure]) -> Result<()> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
     let text =
         serde_json::to_string_pretty(figures).context("cannot serialize the measurements")?;
     std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
-    Ok(path)
+    println!("\n{}", format_table(figures));
+    println!("written to {}", path.display());
+    Ok(())
 }
 
 /// Reads the measurements saved in `target/bench/NAME.json`.
@@ -304,21 +301,21 @@ fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
 
 fn format_table(figures: &[Figure]) -> String {
     let row = |name: &str, cells: [String; 5], unit: &str| {
-        let cells = cells.map(|cell| format!("{cell:>9}")).concat();
+        let cells = cells.map(|cell| format!("{cell:>12}")).concat();
         format!("{name:46}{cells}  {unit}")
     };
     let cell = |value: Option<f64>, decimals: usize| {
         value.map_or_else(String::new, |value| format!("{value:.decimals$}"))
     };
-    let headings = ["now", "floor", "ratio", "goal", "limit"];
+    let headings = ["value", "reference", "ratio", "goal", "limit"];
     let mut lines = vec![row("", headings.map(str::to_owned), "")];
     for figure in figures {
         let name = figure.name.as_str();
         let relative = find_goal(RELATIVE_GOALS, name).zip(figure.reference);
         let relative = relative.map(|(factor, floor)| factor * floor);
         let cells = [
-            cell(Some(figure.value), 1),
-            cell(figure.reference, 1),
+            cell(Some(figure.value), 2),
+            cell(figure.reference, 2),
             cell(figure.ratio, 2),
             cell(find_goal(GOALS, name).or(relative), 0),
             cell(find_limit(name), 0),
@@ -352,7 +349,7 @@ mod tests {
         let text = format_table(&[Figure::new("stage drawn", 612.34, "ms")]);
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();
-        assert_eq!(columns, ["stage", "drawn", "612.3", "350", "ms"]);
+        assert_eq!(columns, ["stage", "drawn", "612.34", "350", "ms"]);
     }
 
     #[test]
@@ -366,7 +363,7 @@ mod tests {
         let columns: Vec<&str> = line.split_whitespace().collect();
         assert_eq!(
             columns,
-            ["200/s,", "CPU", "60.0", "40.0", "1.50", "80", "%"]
+            ["200/s,", "CPU", "60.00", "40.00", "1.50", "80", "%"]
         );
     }
 
