@@ -1,7 +1,7 @@
 //! A directory tree in memory, and a search for source files.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use anyhow::{Context, Result};
 use sha2::{Digest, Sha256};
@@ -11,17 +11,30 @@ const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
 
 /// Returns the sorted paths of the source files below `dir` that have the given extension.
 pub(crate) fn find_sources(dir: &Path, extension: &str) -> Result<Vec<PathBuf>> {
-    let mut files = Vec::new();
-    for entry in std::fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))? {
-        let path = entry?.path();
-        if path.is_dir() && !SKIPPED_DIRS.iter().any(|name| path.ends_with(name)) {
-            files.extend(find_sources(&path, extension)?);
-        } else if path.extension().is_some_and(|found| found == extension) {
-            files.push(path);
-        }
-    }
+    let mut files = list_files(dir, &SKIPPED_DIRS)?;
+    files.retain(|path| path.extension().is_some_and(|found| found == extension));
     files.sort();
     Ok(files)
+}
+
+/// Returns the paths of all files below `dir`, except those in directories named in `skipped`.
+fn list_files(dir: &Path, skipped: &[&str]) -> Result<Vec<PathBuf>> {
+    let read_error = || format!("cannot read {}", dir.display());
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(dir).with_context(read_error)? {
+        let path = entry.with_context(read_error)?.path();
+        if !path.is_dir() {
+            files.push(path);
+        } else if !skipped.iter().any(|name| path.ends_with(name)) {
+            files.extend(list_files(&path, skipped)?);
+        }
+    }
+    Ok(files)
+}
+
+/// Reads a text file. The error includes the path.
+pub(crate) fn read_text(path: &Path) -> Result<String> {
+    std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// File contents keyed by relative path, with `/` as the separator.
@@ -32,7 +45,10 @@ impl Files {
     /// Recursively reads all files in `dir`.
     pub(crate) fn from_dir(dir: &Path) -> Result<Self> {
         let mut files = Self::default();
-        files.add_dir("", dir)?;
+        for path in list_files(dir, &[])? {
+            let name = path.strip_prefix(dir)?.to_string_lossy();
+            files.add_from_disk(&name.replace(MAIN_SEPARATOR, "/"), &path)?;
+        }
         Ok(files)
     }
 
@@ -43,6 +59,22 @@ impl Files {
 
     pub(crate) fn get(&self, name: &str) -> Option<&[u8]> {
         self.0.get(name).map(Vec::as_slice)
+    }
+
+    /// Returns the contents of a file that must exist.
+    pub(crate) fn bytes(&self, name: &str) -> Result<&[u8]> {
+        self.get(name).with_context(|| format!("{name} is missing"))
+    }
+
+    /// Returns the contents of a text file that must exist.
+    pub(crate) fn text(&self, name: &str) -> Result<&str> {
+        str::from_utf8(self.bytes(name)?).with_context(|| format!("{name} is not valid UTF-8"))
+    }
+
+    /// Replaces the first occurrence of `old` in a text file.
+    pub(crate) fn replace_text(&mut self, name: &str, old: &str, new: &str) -> Result<()> {
+        self.add(name, self.text(name)?.replacen(old, new, 1).into_bytes());
+        Ok(())
     }
 
     /// Returns the file names in sorted order.
@@ -69,20 +101,6 @@ impl Files {
             std::fs::create_dir_all(parent)
                 .and_then(|()| std::fs::write(&path, bytes))
                 .with_context(|| format!("cannot write {}", path.display()))?;
-        }
-        Ok(())
-    }
-
-    fn add_dir(&mut self, prefix: &str, dir: &Path) -> Result<()> {
-        let read_error = || format!("cannot read {}", dir.display());
-        for entry in std::fs::read_dir(dir).with_context(read_error)? {
-            let entry = entry.with_context(read_error)?;
-            let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
-            if entry.path().is_dir() {
-                self.add_dir(&format!("{name}/"), &entry.path())?;
-            } else {
-                self.add_from_disk(&name, &entry.path())?;
-            }
         }
         Ok(())
     }

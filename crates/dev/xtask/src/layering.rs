@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, Result};
 use serde::Deserialize;
 
-use crate::exec;
+use crate::{exec, files::read_text};
 
 /// Crates with an explicit allowlist of workspace dependencies.
 const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
@@ -162,8 +162,7 @@ fn is_browser_crate(name: &str) -> bool {
 
 /// Reads the workspace crates from the table in `ARCHITECTURE.md`, in order.
 fn read_layers() -> Result<Vec<String>> {
-    let text = std::fs::read_to_string(exec::root().join("ARCHITECTURE.md"));
-    let text = text.context("cannot read ARCHITECTURE.md")?;
+    let text = read_text(&exec::root().join("ARCHITECTURE.md"))?;
     let name = |line: &str| Some(line.strip_prefix("| [`")?.split_once("`](")?.0.to_owned());
     Ok(text.lines().filter_map(name).collect())
 }

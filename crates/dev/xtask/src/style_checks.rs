@@ -5,12 +5,12 @@
 //! working tree, so `cargo test` finds every violation.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, ensure};
 
 use crate::exec;
-use crate::files::find_sources;
+use crate::files::{find_sources, read_text};
 use crate::layering;
 use crate::steps::Progress;
 
@@ -62,11 +62,8 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
     for problem in &problems {
         progress.println(&format!("  {problem}"));
     }
-    if problems.is_empty() {
-        Ok(())
-    } else {
-        bail!("{} style violations", problems.len())
-    }
+    ensure!(problems.is_empty(), "{} style violations", problems.len());
+    Ok(())
 }
 
 /// Returns all violations in a working tree.
@@ -75,7 +72,7 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     let crates = find_sources(&root.join("crates"), "rs")?;
     for file in [crates, find_sources(&root.join("tests"), "rs")?].concat() {
         let name = file.strip_prefix(root)?.display();
-        for problem in check_lengths(&read_file(&file)?) {
+        for problem in check_lengths(&read_text(&file)?) {
             problems.push(format!("{name}:{problem}"));
         }
     }
@@ -101,10 +98,6 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     problems.extend(check_css_classes(root)?);
     problems.extend(crate::links::find_problems(root)?);
     Ok(problems)
-}
-
-fn read_file(path: &Path) -> Result<String> {
-    std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// Reports an overlong file and overlong lines, each with a line number.
@@ -138,9 +131,9 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
             problems.push(format!("www/locales/{name} is missing"));
             continue;
         }
-        let known = parse_fluent_keys(&read_file(&dir.join(&first))?);
+        let known = parse_fluent_keys(&read_text(&dir.join(&first))?);
         for name in &others {
-            let other = parse_fluent_keys(&read_file(&dir.join(name))?);
+            let other = parse_fluent_keys(&read_text(&dir.join(name))?);
             let missing = known.difference(&other);
             problems.extend(missing.map(|key| format!("{name} is missing the key `{key}`")));
             let extra = other.difference(&known);
@@ -152,29 +145,18 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
 
 /// Reports CSS classes that neither the page nor its scripts use.
 fn check_css_classes(root: &Path) -> Result<Vec<String>> {
-    let mut usages =
-        read_file(&root.join("index.html"))? + &read_file(&root.join("www/icons.svg"))?;
-    for dir in [
-        "crates/web/app",
-        "crates/web/app-logic",
-        "crates/lab/lab-worker",
-    ] {
-        for file in find_sources(&root.join(dir), "rs")? {
-            usages.push_str(&read_file(&file)?);
-        }
-    }
-    // Scripts in subdirectories belong to other pages.
     let www = root.join("www");
-    for file in find_sources(&www, "js")? {
-        if file.parent() == Some(&www) {
-            usages.push_str(&read_file(&file)?);
-        }
+    let mut sources = find_sources(&www, "js")?;
+    // Scripts in subdirectories belong to other pages.
+    sources.retain(|file| file.parent() == Some(&www));
+    sources.extend([root.join("index.html"), www.join("icons.svg")]);
+    for dir in ["web/app", "web/app-logic", "lab/lab-worker"] {
+        sources.extend(find_sources(&root.join("crates").join(dir), "rs")?);
     }
-    let mut sheets = String::new();
-    for file in find_sources(&root.join("www/styles"), "css")? {
-        sheets.push_str(&read_file(&file)?);
-    }
-    let unused = unused_classes(&sheets, &usages).into_iter();
+    let concat =
+        |files: &[PathBuf]| -> Result<String> { files.iter().map(|it| read_text(it)).collect() };
+    let sheets = concat(&find_sources(&www.join("styles"), "css")?)?;
+    let unused = unused_classes(&sheets, &concat(&sources)?).into_iter();
     Ok(unused
         .map(|class| format!("www/styles: unused class `{class}`"))
         .collect())

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use anyhow::Result;
 
+use super::INDEX_HTML;
 use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::{self, MDBOOK};
@@ -11,13 +12,10 @@ use crate::{exec, links};
 
 /// Adds the book to the built page in `dist`.
 pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
-    let mut sources = Files::default();
-    for (name, bytes) in Files::from_dir(&exec::root().join("docs"))?.iter() {
-        let bytes = match Path::new(name).extension() {
-            Some(md) if md == "md" => replace_source_links(name, str::from_utf8(bytes)?).into(),
-            _ => bytes.to_vec(),
-        };
-        sources.add(name, bytes);
+    let docs = Files::from_dir(&exec::root().join("docs"))?;
+    let mut sources = docs.clone();
+    for name in docs.names().filter(|name| name.ends_with(".md")) {
+        sources.add(name, replace_source_links(name, docs.text(name)?).into());
     }
     let staging = exec::report_dir("book-sources")?;
     exec::remove_dir(&staging)?;
@@ -28,8 +26,7 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
 
     // The page shows its link to the documentation only if `<html>` has the `data-docs` attribute.
     let mut page = Files::from_dir(dist)?;
-    let html = page.index_html()?.replacen("<html ", "<html data-docs ", 1);
-    page.add("index.html", html.into_bytes());
+    page.replace_text(INDEX_HTML, "<html ", "<html data-docs ")?;
     page.add_offline_manifest()?;
     page.write(dist)
 }

@@ -3,15 +3,15 @@
 
 use anyhow::{Context, Result};
 
+use super::INDEX_HTML;
 use crate::files::Files;
 
-const INDEX_HTML: &str = "index.html";
 const ENGINE_ATTRIBUTE: &str = "data-engine=\"";
 
 impl Files {
     /// The `ENGINE_VERSION` of this page.
     pub(crate) fn engine_version(&self) -> Result<u32> {
-        let page = self.index_html()?;
+        let page = self.text(INDEX_HTML)?;
         let rest = page.split_once(ENGINE_ATTRIBUTE).map(|(_, rest)| rest);
         let engine = rest.and_then(|rest| rest.split('"').next()?.parse().ok());
         engine.context("index.html has no engine version: build it with `cargo xtask build`")
@@ -20,16 +20,7 @@ impl Files {
     pub(super) fn set_engine_version(&mut self, engine: u32) -> Result<()> {
         let [old, new] =
             [self.engine_version()?, engine].map(|engine| format!("{ENGINE_ATTRIBUTE}{engine}"));
-        self.add(
-            INDEX_HTML,
-            self.index_html()?.replacen(&old, &new, 1).into_bytes(),
-        );
-        Ok(())
-    }
-
-    pub(super) fn index_html(&self) -> Result<&str> {
-        let page = self.get(INDEX_HTML).context("index.html is missing")?;
-        str::from_utf8(page).context("index.html is not valid UTF-8")
+        self.replace_text(INDEX_HTML, &old, &new)
     }
 }
 

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use wasmparser::{BinaryReader, TypeRef};
 
-use super::MODULE_SUFFIX;
 use super::sections::{self, IMPORT_SECTION_ID};
+use super::{INDEX_HTML, MODULE_SUFFIX};
 use crate::files::{Files, hex_digest};
 
 /// The length of the hash that identifies a program's bindings, in hexadecimal digits.
@@ -40,9 +40,9 @@ impl Files {
                 self.add(name, script);
             }
         }
-        if let Some(page) = self.get("index.html") {
+        if let Some(page) = self.get(INDEX_HTML) {
             let page = minify_styles(&String::from_utf8_lossy(page));
-            self.add("index.html", page.into_bytes());
+            self.add(INDEX_HTML, page.into_bytes());
         }
         Ok(())
     }

@@ -20,6 +20,8 @@ use crate::files::Files;
 use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 
+const INDEX_HTML: &str = "index.html";
+
 /// The file name suffix of a WebAssembly module. The module's JavaScript bindings have the same
 /// name with the suffix `.js`.
 const MODULE_SUFFIX: &str = "_bg.wasm";
@@ -173,38 +175,22 @@ pub(crate) fn post_process_page() -> Result<()> {
     let dir = std::env::var_os("TRUNK_STAGING_DIR").context("this command must be run by Trunk")?;
     let dir = PathBuf::from(dir);
     let mut files = Files::from_dir(&dir)?;
-    files.allow_autoreload()?;
+    if files.text(INDEX_HTML)?.contains("__TRUNK_ADDRESS__") {
+        // Relax the content security policy for the inline reload script that `trunk serve` adds.
+        files.replace_text(INDEX_HTML, "script-src ", "script-src 'unsafe-inline' ")?;
+    }
     files.minify()?;
     if std::env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release") {
-        files.renumber_locals()?;
+        // Make the modules of a first visit compress better.
+        for name in STARTUP_MODULES {
+            let module = locals::renumber(files.bytes(name)?);
+            files.add(
+                name,
+                module.with_context(|| format!("cannot parse {name}"))?,
+            );
+        }
     }
     files.add_raftkit()?;
     files.add_offline_manifest()?;
     files.write(&dir)
-}
-
-impl Files {
-    /// Makes the modules of a first visit compress better.
-    fn renumber_locals(&mut self) -> Result<()> {
-        for name in STARTUP_MODULES {
-            let module = self
-                .get(name)
-                .with_context(|| format!("{name} is missing"))?;
-            let module =
-                locals::renumber(module).with_context(|| format!("cannot parse {name}"))?;
-            self.add(name, module);
-        }
-        Ok(())
-    }
-
-    /// Relaxes the content security policy for the inline reload script that `trunk serve` adds.
-    /// Other builds are left unchanged.
-    fn allow_autoreload(&mut self) -> Result<()> {
-        let page = self.index_html()?;
-        if page.contains("__TRUNK_ADDRESS__") {
-            let page = page.replacen("script-src ", "script-src 'unsafe-inline' ", 1);
-            self.add("index.html", page.into_bytes());
-        }
-        Ok(())
-    }
 }

@@ -7,15 +7,13 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 
+use super::INDEX_HTML;
 use crate::files::{Files, hex_digest};
 
 /// Length of a build ID in characters.
 const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
 const MANIFEST_FILE: &str = "files.json";
-/// The manifest lists `index.html` separately from the other files, because some hosts redirect it
-/// to the directory URL.
-const INDEX_HTML: &str = "index.html";
 /// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
 const UNCACHED_PREFIXES: [&str; 6] = [
     "docs/",
@@ -30,7 +28,8 @@ const UNCACHED_PREFIXES: [&str; 6] = [
 struct Manifest<'a> {
     /// The build ID, derived from the hashes of all files.
     build: String,
-    /// The hash of `index.html`.
+    /// The hash of `index.html`. It is listed separately, because some hosts redirect that file to
+    /// the directory URL.
     page: String,
     /// The hashes of all other files, in Subresource Integrity format.
     files: BTreeMap<&'a str, String>,
@@ -39,20 +38,14 @@ struct Manifest<'a> {
 impl Files {
     /// Adds or replaces `files.json`.
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
-        let is_cached = |name: &&str| {
-            !UNCACHED_PREFIXES
-                .iter()
-                .any(|prefix| name.starts_with(prefix))
-        };
-        let names = self
-            .names()
-            .filter(is_cached)
-            .filter(|name| *name != MANIFEST_FILE);
-        let hash = |name| {
-            let digest = Sha256::digest(self.get(name).unwrap_or_default());
-            format!("sha256-{}", BASE64_STANDARD.encode(digest))
-        };
-        let mut files: BTreeMap<&str, String> = names.map(|name| (name, hash(name))).collect();
+        let mut files = BTreeMap::new();
+        for (name, bytes) in self.iter() {
+            let is_uncached = UNCACHED_PREFIXES.iter().any(|it| name.starts_with(it));
+            if !is_uncached && name != MANIFEST_FILE {
+                let digest = BASE64_STANDARD.encode(Sha256::digest(bytes));
+                files.insert(name, format!("sha256-{digest}"));
+            }
+        }
         let hashes = serde_json::to_vec(&files).context("cannot serialize the hashes")?;
         let mut build = hex_digest(&hashes);
         build.truncate(BUILD_ID_LEN);

@@ -41,13 +41,13 @@ impl Files {
             .filter(is_code)
             .partition(|name| name.starts_with(BUILDER_DIR));
         let main =
-            Source::parse(self.file_text(MAIN_FILE)?).context("main.go is not in package main")?;
+            Source::parse(self.text(MAIN_FILE)?).context("main.go is not in package main")?;
         let mut imports = BTreeSet::from_iter(main.imports);
         let mut code = main.code.to_owned();
         for name in builder {
             let is_top_level = name.matches('/').count() == 1;
             if is_top_level && ![MAIN_FILE, DISK_LOADER_FILE].contains(&name) {
-                let source = Source::parse(self.file_text(name)?);
+                let source = Source::parse(self.text(name)?);
                 let source = source.with_context(|| format!("{name} is not in package main"))?;
                 imports.extend(source.imports);
                 code += &format!("\n{}", source.code);
@@ -55,7 +55,7 @@ impl Files {
         }
         let mut embedded = String::new();
         for name in packages {
-            let text = self.file_text(name)?;
+            let text = self.text(name)?;
             ensure!(!text.contains('`'), "{name} must not contain a backquote");
             embedded += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
         }
@@ -66,13 +66,6 @@ impl Files {
              func init() {{\n{embedded}}}\n",
             main.comment
         ))
-    }
-
-    fn file_text(&self, name: &str) -> Result<&str> {
-        let bytes = self
-            .get(name)
-            .with_context(|| format!("{name} is missing"))?;
-        std::str::from_utf8(bytes).with_context(|| format!("{name} is not valid UTF-8"))
     }
 }
 

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::{PACKAGE_NAME, VERSION, checksums};
 use crate::exec;
-use crate::files::Files;
+use crate::files::{Files, read_text};
 
 /// The first engine version with its own directory. No published URL refers to an older version.
 const FIRST_ENGINE_VERSION: u32 = 13;
@@ -59,8 +59,7 @@ impl Site {
 
     /// Returns all files of the site, including the checksum file.
     pub(super) fn files(&self) -> Result<Files> {
-        let template = exec::root().join("www/front/front.html");
-        let template = std::fs::read_to_string(template).context("cannot read front.html")?;
+        let template = read_text(&exec::root().join("www/front/front.html"))?;
         let mut files = self.root_files(&template)?;
         for (engine, page) in &self.pages {
             for (name, bytes) in page.iter() {
