@@ -1,7 +1,7 @@
 //! Helpers for running subprocesses and logging their output.
 
 use std::collections::VecDeque;
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
@@ -163,6 +163,13 @@ pub(crate) fn find_program(program: &str) -> Option<PathBuf> {
     std::env::split_paths(&path)
         .map(|dir| dir.join(program))
         .find(|candidate| is_executable(candidate))
+}
+
+/// Returns `PATH` with `dirs` prepended.
+pub(crate) fn prepend_to_path(dirs: &[PathBuf]) -> Result<OsString> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::join_paths(dirs.iter().cloned().chain(std::env::split_paths(&path)))
+        .context("cannot add the tool directories to PATH")
 }
 
 #[cfg(unix)]

@@ -3,7 +3,7 @@
 //! Cargo's test harness and `wasm-bindgen-test-runner` use nearly the same format.
 
 /// Maximum lines of output kept for a failed test.
-const MAX_OUTPUT_LINES: usize = 20;
+pub(crate) const MAX_OUTPUT_LINES: usize = 20;
 
 /// The combined results of all test binaries in a log.
 #[derive(Debug, Default, PartialEq, Eq)]

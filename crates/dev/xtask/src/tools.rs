@@ -439,10 +439,22 @@ impl InstalledTools {
 
     /// Returns `PATH` with the tool directories prepended.
     pub(crate) fn search_path(&self) -> Result<OsString> {
-        let path = std::env::var_os("PATH").unwrap_or_default();
-        let dirs = self.dirs.iter().cloned();
-        std::env::join_paths(dirs.chain(std::env::split_paths(&path)))
-            .context("cannot add the tool directories to PATH")
+        exec::prepend_to_path(&self.dirs)
+    }
+
+    /// Returns the command that generates the bindings of `module` for `target` in `dir`. `module`
+    /// is relative to Cargo's output directory for WebAssembly.
+    pub(crate) fn bindgen_command(
+        &self,
+        module: &str,
+        target: &str,
+        dir: &Path,
+    ) -> Result<Command> {
+        let mut command = exec::command(self.program_path(WASM_BINDGEN.program)?);
+        command.args(["--target", target, "--no-typescript", "--out-dir"]);
+        command.arg(dir);
+        command.arg(exec::target_dir().join(WASM_TARGET).join(module));
+        Ok(command)
     }
 
     /// Returns the full path of an installed program.

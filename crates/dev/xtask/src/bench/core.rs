@@ -12,17 +12,25 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
 use super::Bench;
-use super::program::{PLATFORMS, Program, median};
+use super::program::{Program, median};
 use crate::figures::Figure;
 use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
-use crate::tools;
 
 /// The Protocol Buffers compiler, required to build raft-rs.
 const PROTOC: SystemPackage = SystemPackage {
     programs: &["protoc"],
     packages: &["protobuf-compiler"],
 };
+
+/// Builds the benchmark program with the given Cargo arguments.
+type Build = fn(&[&str], &mut Steps) -> Result<Program>;
+
+/// The platforms that the benchmarks run on, in table order.
+const PLATFORMS: [(&str, Build); 2] = [
+    ("native", Program::build_native),
+    ("wasm", Program::build_wasm),
+];
 
 /// The table rows as `(name, case, reference, operation)`.
 const BENCHMARK_ROWS: [(&str, &str, &str, &str); 6] = [
@@ -51,13 +59,12 @@ struct Sample {
 
 /// Builds and runs the benchmarks and compares the results.
 pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
-    let tools = tools::prepare(&[], steps)?.with_wasm_bindgen(steps)?;
     system_packages::prepare(&[PROTOC], steps)?;
     let mut figures = Vec::new();
-    for platform in PLATFORMS {
+    for (platform, build) in PLATFORMS {
         let measure = |cargo_args: &[&str], rounds: u32, steps: &mut Steps| {
-            let program = Program::build(platform, cargo_args, &tools, steps)?;
-            steps.run(platform.name(), |progress| {
+            let program = build(cargo_args, steps)?;
+            steps.run(platform, |progress| {
                 let samples = BENCHMARK_ROWS.iter().map(|(name, case, reference, _)| {
                     progress.set_detail(name);
                     program.collect_samples::<Sample>(&[case, reference, &rounds.to_string()])
@@ -71,7 +78,7 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
         for (((name, .., operation), timed), counted) in
             BENCHMARK_ROWS.iter().zip(&timed).zip(&counted)
         {
-            let name = format!("{name}.{}", platform.name());
+            let name = format!("{name}.{platform}");
             let comparisons = [
                 compare_speed(&name, operation, timed),
                 compare_allocations(&name, operation, counted),

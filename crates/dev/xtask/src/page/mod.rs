@@ -106,19 +106,13 @@ impl Trunk {
     /// simulation. Only the test server serves it, and it is not part of the page.
     pub(crate) fn build_test_hooks(&self, steps: &mut Steps) -> Result<()> {
         let mut compile = cargo_build_command("quick");
-        steps.run_command(
-            "hooks",
-            compile
-                .args(PROGRAM_AND_TEST_PACKAGE_ARGS)
-                .args(["--bin", "hooks"]),
-        )?;
+        compile.args(PROGRAM_AND_TEST_PACKAGE_ARGS);
+        steps.run_command("hooks", compile.args(["--bin", "hooks"]))?;
         let dir = exec::report_dir("page/hooks")?;
-        let module = exec::target_dir()
-            .join(WASM_TARGET)
-            .join("quick/hooks.wasm");
-        let mut bindgen = exec::command(self.tools.program_path("wasm-bindgen")?);
-        bindgen.args(["--target", "web", "--no-typescript", "--out-dir"]);
-        steps.run_command("bind-hooks", bindgen.arg(dir).arg(module))
+        let mut bindgen = self
+            .tools
+            .bindgen_command("quick/hooks.wasm", "web", &dir)?;
+        steps.run_command("bind-hooks", &mut bindgen)
     }
 }
 
