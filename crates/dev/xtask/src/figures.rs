@@ -6,6 +6,7 @@
 //! Timings have no limits because they depend on the machine.
 
 use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -14,6 +15,7 @@ use clap::Args;
 use serde::{Deserialize, Serialize};
 
 use crate::browsers::Browser;
+use crate::files::{find_sources, read_text};
 use crate::steps::Steps;
 use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
@@ -125,13 +127,13 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
         site = build_site(options, steps)?;
         let mut command = benchmark_command(options.filter.as_deref(), steps)?;
-        for name in saved_benchmark_names()? {
-            std::fs::remove_file(exec::report_dir("bench")?.join(format!("{name}.json")))?;
+        for file in saved_benchmark_files()? {
+            std::fs::remove_file(file)?;
         }
         // If one benchmark fails, the results of the others are still printed.
         outcome = steps.run_command("measure", command.env("E2E_DIST", &site));
-        for name in saved_benchmark_names()? {
-            figures.extend(load_saved_json::<Vec<Figure>>(&name)?);
+        for file in saved_benchmark_files()? {
+            figures.extend(load_saved_json::<Vec<Figure>>(&file)?);
         }
     }
     if options.filter.is_none() && outcome.is_ok() {
@@ -141,12 +143,8 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     outcome?;
     ensure!(!figures.is_empty(), "no benchmark matches the filter");
     let exceeded = describe_exceeded_limits(&figures);
-    if options.check {
-        ensure!(
-            exceeded.is_empty(),
-            "limits exceeded: {}",
-            exceeded.join(", ")
-        );
+    if options.check && !exceeded.is_empty() {
+        bail!("limits exceeded: {}", exceeded.join(", "));
     }
     Ok(())
 }
@@ -192,18 +190,12 @@ fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command>
     Ok(command)
 }
 
-/// Returns the names under which the page's benchmarks have saved their measurements.
-fn saved_benchmark_names() -> Result<BTreeSet<String>> {
-    let mut names = BTreeSet::new();
-    for entry in std::fs::read_dir(exec::report_dir("bench")?)? {
-        let file = entry?.file_name().to_string_lossy().into_owned();
-        if let Some(name) = file.strip_suffix(".json")
-            && name.starts_with("chromium")
-        {
-            names.insert(name.to_owned());
-        }
-    }
-    Ok(names)
+/// Returns the files in which the page's benchmarks have saved their measurements.
+fn saved_benchmark_files() -> Result<Vec<PathBuf>> {
+    let is_saved = |name: &OsStr| name.to_string_lossy().starts_with("chromium");
+    let mut files = find_sources(&exec::report_dir("bench")?, "json")?;
+    files.retain(|file| file.file_name().is_some_and(is_saved));
+    Ok(files)
 }
 
 /// Saves measurements to `target/bench/NAME.json` and prints them as a table.
@@ -217,35 +209,24 @@ pub(crate) fn save_and_print(name: &str, figures: &[Figure]) -> Result<()> {
     Ok(())
 }
 
-/// Reads the measurements saved in `target/bench/NAME.json`.
-fn load_saved_json<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
-    let path = exec::report_dir("bench")?.join(format!("{name}.json"));
-    let text = std::fs::read_to_string(&path).with_context(|| {
-        format!(
-            "{} is missing: run `cargo xtask figures` without --check",
-            path.display()
-        )
-    })?;
+/// Reads saved measurements.
+fn load_saved_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
+    let text = read_text(path).context("run `cargo xtask figures` without --check first")?;
     serde_json::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))
 }
 
 /// Measures the download sizes of a first visit.
 fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
-    let fetched: FetchedPaths = load_saved_json("fetched")?;
+    let fetched: FetchedPaths = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
     let size = |paths: &BTreeSet<String>| -> Result<f64> {
-        let files: Vec<PathBuf> = paths
-            .iter()
-            .map(|path| url_path_to_file(dist, path))
-            .collect();
-        let files: Vec<PathBuf> = files.into_iter().filter(|file| file.is_file()).collect();
+        let files = paths.iter().map(|path| url_path_to_file(dist, path));
+        let files: Vec<PathBuf> = files.filter(|file| file.is_file()).collect();
         Ok(compressed_sizes(&files)?.iter().sum::<usize>() as f64 / 1_024.0)
     };
     let mut until_stage = fetched.until_stage;
     until_stage.insert("/".to_owned());
     let all: BTreeSet<String> = fetched.all.iter().cloned().collect();
-    if all.is_empty() {
-        bail!("no browser requests were recorded");
-    }
+    ensure!(!all.is_empty(), "no browser requests were recorded");
     Ok(vec![
         Figure::new(DEFERRED_DOWNLOAD_LABEL, size(&(&all - &until_stage))?, "KB"),
         Figure::new(INITIAL_DOWNLOAD_LABEL, size(&until_stage)?, "KB"),
