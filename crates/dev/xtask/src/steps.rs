@@ -40,7 +40,9 @@ impl Steps {
         let start = Instant::now();
         let result = work(&progress);
         let elapsed = start.elapsed();
-        progress.finish(elapsed, result.is_ok());
+        progress.bar.finish_and_clear();
+        let status = if result.is_ok() { "done" } else { "FAILED" };
+        println!("{name} {status} in {}", format_duration(elapsed));
         self.completed
             .push((name.to_owned(), elapsed, result.is_ok()));
         result
@@ -81,23 +83,14 @@ impl Steps {
         if self.completed.is_empty() {
             return;
         }
-        let width = self
-            .completed
-            .iter()
-            .map(|(name, ..)| name.len())
-            .max()
-            .unwrap_or(0)
-            .max(5);
+        let widths = self.completed.iter().map(|(name, ..)| name.len());
+        let width = widths.fold("total".len(), usize::max);
+        let total = ("total".to_owned(), self.start.elapsed(), true);
         println!("\ntime per step");
-        for (name, elapsed, ok) in self.completed.drain(..) {
+        for (name, elapsed, ok) in self.completed.drain(..).chain([total]) {
             let mark = if ok { "" } else { "  failed" };
             println!("  {name:width$}  {:>8}{mark}", format_duration(elapsed));
         }
-        println!(
-            "  {:width$}  {:>8}",
-            "total",
-            format_duration(self.start.elapsed())
-        );
     }
 }
 
@@ -112,49 +105,33 @@ pub(crate) fn format_duration(time: Duration) -> String {
 /// The progress display of a running step: a spinner with the latest output, or plain lines.
 #[derive(Debug)]
 pub(crate) struct Progress {
-    name: String,
-    bar: Option<ProgressBar>,
+    /// Hidden if progress is shown as plain lines.
+    bar: ProgressBar,
 }
 
 impl Progress {
     fn start(name: &str, is_terminal: bool) -> Self {
-        let bar = is_terminal.then(|| {
+        let bar = if is_terminal {
             let style = ProgressStyle::with_template("{spinner} {prefix}  {elapsed}  {wide_msg}")
                 .unwrap_or_else(|_| ProgressStyle::default_spinner());
             let bar = ProgressBar::new_spinner().with_style(style);
             bar.set_prefix(name.to_owned());
             bar.enable_steady_tick(Duration::from_millis(120));
             bar
-        });
-        if bar.is_none() {
+        } else {
             println!("{name} …");
-        }
-        Self {
-            name: name.to_owned(),
-            bar,
-        }
+            ProgressBar::hidden()
+        };
+        Self { bar }
     }
 
     /// Shows a line of output next to the spinner. Does nothing without a terminal.
     pub(crate) fn set_detail(&self, line: &str) {
-        if let Some(bar) = &self.bar {
-            bar.set_message(line.trim().to_owned());
-        }
+        self.bar.set_message(line.trim().to_owned());
     }
 
     /// Prints a line above the spinner.
     pub(crate) fn println(&self, line: &str) {
-        match &self.bar {
-            Some(bar) => bar.println(line),
-            None => println!("{line}"),
-        }
-    }
-
-    fn finish(&self, elapsed: Duration, ok: bool) {
-        let status = if ok { "done" } else { "FAILED" };
-        if let Some(bar) = &self.bar {
-            bar.finish_and_clear();
-        }
-        println!("{} {status} in {}", self.name, format_duration(elapsed));
+        self.bar.suspend(|| println!("{line}"));
     }
 }
