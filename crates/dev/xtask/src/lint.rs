@@ -1,6 +1,6 @@
 //! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc and our style checks.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use clap::Args;
 
 use crate::exec;
@@ -20,22 +20,20 @@ pub(crate) struct Lint {
 pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     tools::prepare(&[], steps)?;
     let mut failed = Vec::new();
-    if options.fix && run_cargo("format", "fmt --all", steps).is_err() {
-        failed.push("format");
-    }
-    for (name, arguments) in CARGO_CHECKS {
-        if run_cargo(name, arguments, steps).is_err() {
+    let format = options.fix.then_some(("format", "fmt --all"));
+    for (name, arguments) in format.into_iter().chain(CARGO_CHECKS) {
+        let mut cargo = exec::cargo();
+        cargo.args(arguments.split_whitespace());
+        cargo.env("RUSTDOCFLAGS", "-D warnings");
+        if steps.run_command(name, &mut cargo).is_err() {
             failed.push(name);
         }
     }
     if steps.run("tidy", style_checks::run).is_err() {
         failed.push("tidy");
     }
-    if failed.is_empty() {
-        Ok(())
-    } else {
-        bail!("failed: {}", failed.join(", "))
-    }
+    ensure!(failed.is_empty(), "failed: {}", failed.join(", "));
+    Ok(())
 }
 
 /// The Cargo checks, as `(name, arguments)`. All native checks select the whole workspace so that
@@ -64,9 +62,3 @@ const CARGO_CHECKS: [(&str, &str); 5] = [
         "doc --workspace --no-default-features --no-deps --document-private-items",
     ),
 ];
-
-fn run_cargo(name: &str, arguments: &str, steps: &mut Steps) -> Result<()> {
-    let mut command = exec::cargo();
-    command.args(arguments.split_whitespace());
-    steps.run_command(name, command.env("RUSTDOCFLAGS", "-D warnings"))
-}
