@@ -1,7 +1,7 @@
 //! Demos: an injected bug and the steps that make its effect visible. See `data/demos.txt`.
 
 use serde::{Deserialize, Serialize};
-use strum::{IntoStaticStr, VariantArray};
+use strum::{EnumString, IntoStaticStr};
 
 use i18n::Lang;
 
@@ -51,9 +51,7 @@ pub enum Target {
 }
 
 /// A step of a demo.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray,
-)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Step {
     /// Crash the store.
@@ -101,11 +99,6 @@ pub enum Step {
 }
 
 impl Step {
-    fn from_name(name: &str) -> Option<Self> {
-        let mut steps = Self::VARIANTS.iter().copied();
-        steps.find(|step| step.name() == name)
-    }
-
     /// Returns the step's name, which the data files and the page use.
     #[must_use]
     pub fn name(self) -> &'static str {
@@ -121,7 +114,7 @@ impl Demo {
             "follower" => Target::Follower,
             _ => return Err(entry.value_error("on", on)),
         };
-        let step = |name| Step::from_name(name).ok_or_else(|| entry.value_error("do", name));
+        let step = |name| Step::try_from(name).map_err(|_| entry.value_error("do", name));
         let sees = entry.get("see").split(';').map(str::trim);
         let sees = sees.filter(|condition| !condition.is_empty());
         let mut look = entry.words("look");
