@@ -8,11 +8,11 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Message, facts, format::join_stores, variants},
+    i18n::format::join_stores,
     state::feed::{Line, What},
     view::{
         context::{ViewContext, bool_attr},
-        dock::{lanes, log},
+        dock::{feed, lanes, log},
         lecture, ruler, run_heading, stage, why,
     },
 };
@@ -65,44 +65,30 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
     let (Some(frame), Some(line)) = (&cx.state.frame, cx.state.headline()) else {
         return stage::describe_leader(cx);
     };
-    let done = |sentence: &Message| {
-        let what = cx.format(sentence);
-        cx.tr(
-            "present-action",
-            [("who", cx.actor_name().into()), ("what", what.into())],
-        )
+    let Some((actor, what)) = feed::describe_line(cx, frame, line) else {
+        return String::new();
     };
-    match &line.what {
-        What::Action(action) => done(&variants::describe_action(action)),
-        What::Links { blocked, unblocked } => {
-            done(&variants::describe_link_change(blocked, unblocked))
-        }
-        What::Fact(fact) => {
-            let store = fact.store.to_string();
-            if let FactBody::Raft(RaftFact::RoleChanged {
-                role: Role::Leader,
-                term,
-                ..
-            }) = &fact.fact.body
-                && let Some(voters) = format_voters(cx, frame, &store, *term)
-            {
-                return cx.tr(
-                    "present-leads",
-                    [
-                        ("store", store.into()),
-                        ("term", term.get().to_string().into()),
-                        ("voters", voters.into()),
-                    ],
-                );
-            }
-            let what = cx.format(&facts::describe(fact, frame, &cx.state.history.feed.peers));
-            cx.tr(
-                "present-store",
-                [("store", store.into()), ("what", what.into())],
-            )
-        }
-        What::Late(_) | What::Skipped(_) => String::new(),
+    let what = ("what", cx.format(&what).into());
+    let What::Fact(fact) = &line.what else {
+        return cx.tr("present-action", [("who", actor.into()), what]);
+    };
+    if let FactBody::Raft(RaftFact::RoleChanged {
+        role: Role::Leader,
+        term,
+        ..
+    }) = &fact.fact.body
+        && let Some(voters) = format_voters(cx, frame, &actor, *term)
+    {
+        return cx.tr(
+            "present-leads",
+            [
+                ("store", actor.into()),
+                ("term", term.get().to_string().into()),
+                ("voters", voters.into()),
+            ],
+        );
     }
+    cx.tr("present-store", [("store", actor.into()), what])
 }
 
 /// Formats the stores that voted for `leader` in `term`, such as "S2 and S3". The leader's own vote

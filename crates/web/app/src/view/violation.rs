@@ -11,11 +11,12 @@ use yew::prelude::*;
 use super::{
     button::button,
     context::ViewContext,
+    dock::feed::describe_line,
     icons::icon,
     verdict::{render_detail_row, render_panel_layout},
 };
 use crate::{
-    i18n::{Message, facts, format::format_seconds, injected_bugs, variants, verdicts},
+    i18n::{Message, format::format_seconds, injected_bugs, verdicts},
     state::feed::{Line, What},
     update::{PastMsg, StoreMsg, TimeMsg},
 };
@@ -84,23 +85,13 @@ fn render_causes(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> H
     let last = violation.trace.last();
     let last = last.filter(|_| !reasons.last().is_some_and(|line| is_last(line)));
     let line = |line: &&Line| {
-        let (actor, text) = match &line.what {
-            What::Action(action) => (cx.actor_name(), variants::describe_action(action)),
-            What::Links { blocked, unblocked } => (
-                cx.actor_name(),
-                variants::describe_link_change(blocked, unblocked),
-            ),
-            What::Fact(fact) => (
-                fact.store.to_string(),
-                facts::describe(fact, frame, &cx.state.history.feed.peers),
-            ),
-            What::Late(_) | What::Skipped(_) => return Html::default(),
-        };
-        render_event(cx, actor, &text, line.latest_event_time(), is_last(line))
+        let (actor, text) = describe_line(cx, frame, line)?;
+        let at = line.latest_event_time();
+        Some(render_event(cx, actor, &text, at, is_last(line)))
     };
     html! {
         <ol class="cd-steps" data-testid="verdict-steps">
-            { for reasons.iter().map(line) }
+            { for reasons.iter().filter_map(line) }
             if let Some(step) = last {
                 { render_event(cx, step.store.to_string(),
                     &verdicts::describe_trace_event(&step.seen, &frame.region),

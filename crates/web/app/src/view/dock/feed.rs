@@ -2,7 +2,7 @@
 
 use protocol::Goal;
 use types::{
-    frame::WhyTopic,
+    frame::{Frame, WhyTopic},
     id::{RegionId, StoreId},
     time::VirtualTime,
     view::FactBody,
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        Arg, facts,
+        Arg, Message, facts,
         format::{format_seconds, group_digits},
         variants,
     },
@@ -97,6 +97,22 @@ pub fn render_feed(cx: ViewContext<'_>) -> Html {
             }
         </ol>
     }
+}
+
+/// Returns the actor of a line and what the actor did, or `None` if the line is only a notice.
+pub fn describe_line(cx: ViewContext<'_>, frame: &Frame, line: &Line) -> Option<(String, Message)> {
+    Some(match &line.what {
+        What::Action(action) => (cx.actor_name(), variants::describe_action(action)),
+        What::Links { blocked, unblocked } => (
+            cx.actor_name(),
+            variants::describe_link_change(blocked, unblocked),
+        ),
+        What::Fact(fact) => (
+            fact.store.to_string(),
+            facts::describe(fact, frame, &cx.state.history.feed.peers),
+        ),
+        What::Late(_) | What::Skipped(_) => return None,
+    })
 }
 
 fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
