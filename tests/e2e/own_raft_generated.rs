@@ -37,7 +37,8 @@ struct Report {
 #[derive(Debug, Deserialize)]
 struct ReportedBug {
     line: String,
-    steps: Vec<String>,
+    /// `None` unless a generated run found the bug.
+    steps: Option<Vec<String>>,
 }
 
 async fn run_generated(program: &Path, part: &str, runs: u32) -> Result<Report> {
@@ -99,7 +100,7 @@ async fn no_shrink_keeps_all_steps() -> Result<()> {
         let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
         let report = check_raft(&program, &["--test=3C", "--generated=8", "--no-shrink"]).await?;
         let ReportedBug { steps, .. } = report.bugs.first().context("no bug was found")?;
-        ensure!(steps.len() > 5, "{steps:#?}");
+        ensure!(steps.as_ref().is_some_and(|it| it.len() > 5), "{steps:#?}");
         Ok(())
     })
     .await
@@ -157,7 +158,10 @@ async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
         let report = run_generated(&program, "2B", 4).await?;
         let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
         ensure!(line.starts_with("peer.go:"), "{line}");
-        ensure!(steps.len() <= 12, "{steps:#?}");
+        ensure!(
+            steps.as_ref().is_some_and(|it| it.len() <= 12),
+            "{steps:#?}"
+        );
         Ok(())
     })
     .await
