@@ -171,16 +171,22 @@ fn replaying_recorded_steps_gives_same_run_hash() {
 
 #[test]
 fn replay_keeps_the_delay_of_a_crash_during_recovery() {
-    let crashes_survivor = |pair: &[Step]| {
-        let action = |nth: usize| pair[nth].script_step.as_ref();
+    // Unlike a planned crash, this one is followed by an immediate restart.
+    let crashes_survivor = |steps: &[Step]| {
+        let action = |nth: usize| steps[nth].script_step.as_ref();
         matches!(action(0), Some(ScriptStep::Act(Action::Recover { .. })))
             && matches!(action(1), Some(ScriptStep::Act(Action::Crash { .. })))
+            && matches!(action(2), Some(ScriptStep::Act(Action::Start { .. })))
+            && steps[2].pause_us.is_none()
     };
-    let plans = (0..200).map(|seed| Plan::for_seed(seed, Profile::Store, None));
+    let plans = (0..1_000).map(|seed| Plan::for_seed(seed, Profile::Store, None));
     let mut runs = (plans.filter(|plan| plan.recovers)).map(|it| (hash_and_steps(it.clone()), it));
-    let found = runs.find(|((_, run), _)| run.steps.windows(2).any(crashes_survivor));
-    let ((hash, run), plan) = found.expect("a survivor should crash in some run");
-    assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash);
+    // A single run may have a delay of zero.
+    for _ in 0..2 {
+        let found = runs.find(|((_, run), _)| run.steps.windows(3).any(crashes_survivor));
+        let ((hash, run), plan) = found.expect("a survivor should crash in some run");
+        assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash);
+    }
 }
 
 #[test]
