@@ -49,8 +49,8 @@ impl Bug {
     }
 
     /// The part and the index of the first test that usually fails, and often because of this bug.
-    /// The student sees that failure with `go test` too, and is most likely working on it. Either
-    /// is `usize::MAX` if it does not count.
+    /// The student sees that failure with `go test` too, and is most likely working on it. Both are
+    /// `usize::MAX` if there is no such test.
     fn blocked_test(&self, tests: &[TestOrder], counts: &[TestCount]) -> (usize, usize) {
         let all = self.tests.iter().filter_map(|it| {
             let nth = usize::from(it.test);
@@ -67,7 +67,7 @@ impl Bug {
             let usually_fails = count.failed >= 2 * (count.passed + count.broken);
             is_harmful && usually_fails && 4 * it.failed() >= count.failed
         });
-        // A single failure may be bad luck, and unit tests are ordered by their topics.
+        // One failed run is too small a sample, and unit tests are ordered by topic.
         let position = |it: &BugTest| match self.cause {
             Cause::UnitTest(_) => usize::MAX,
             _ if it.failed() < 2 => usize::MAX,

@@ -13,8 +13,8 @@ use simulator::soak::{Profile, Totals, run};
 const SEED_COUNT: u64 = 8;
 /// Number of additional seeds per profile for `cargo xtask test --all`.
 const LONG_SEED_COUNT: u64 = 32;
-/// The first this many seeds contain every fault and rare event. A change to the engine or to the
-/// soak can shift them. `cargo xtask soak` then shows how many are needed.
+/// Number of fixed seeds that together contain every fault and rare event. A change to the engine
+/// or to the soak alters their runs, and may require more seeds.
 const COVERAGE_SEED_COUNT: u64 = 120;
 const THREADS: u64 = 2;
 
