@@ -59,6 +59,13 @@ impl Region {
         key >= self.start.as_ref() && (self.end.is_empty() || key < self.end.as_ref())
     }
 
+    /// Whether some key lies in both regions.
+    #[must_use]
+    pub fn overlaps(&self, other: &Self) -> bool {
+        let ends_after = |region: &Self, key: &Bytes| region.end.is_empty() || region.end > key;
+        ends_after(self, &other.start) && ends_after(other, &self.start)
+    }
+
     /// The peer on `store`.
     #[must_use]
     pub fn peer_on(&self, store: StoreId) -> Option<PeerMeta> {

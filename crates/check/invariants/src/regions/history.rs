@@ -6,7 +6,7 @@ use types::sorted::{SortedMap, SortedSet};
 use types::store::{Region, RegionEpoch};
 use types::view::{Fact, FactBody, RegionChange};
 
-use super::{ranges_overlap, region_failure};
+use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
 
 /// The regions that stores have reported.
@@ -166,7 +166,7 @@ impl RegionHistory {
     fn check_no_overlap(&self, store: StoreId, region: &Region) -> CheckResult {
         let held = self.held.get(&store).into_iter().flatten();
         for (_, other) in held {
-            if ranges_overlap(other, region) {
+            if other.overlaps(region) {
                 let message = format!("{region:?} overlaps {other:?}");
                 return Err(region_failure(Invariant::DisjointRanges, message));
             }

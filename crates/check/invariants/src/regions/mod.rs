@@ -18,7 +18,6 @@ pub(crate) mod views;
 use types::event::EventId;
 use types::id::StoreId;
 use types::raft::{LogIndex, RaftFact, Term};
-use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
 
 use crate::observation::{DiskChange, Observation};
@@ -41,11 +40,6 @@ pub(crate) struct Regions {
 /// Builds a [`FailedCheck`] for a multi-region invariant, which has no term or log index.
 fn region_failure(invariant: Invariant, message: String) -> FailedCheck {
     failure(invariant, Term::ZERO, LogIndex::ZERO, message)
-}
-
-fn ranges_overlap(a: &Region, b: &Region) -> bool {
-    let reaches = |region: &Region, key: &[u8]| region.end.is_empty() || region.end.as_ref() > key;
-    reaches(a, &b.start) && reaches(b, &a.start)
 }
 
 impl Regions {

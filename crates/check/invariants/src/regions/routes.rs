@@ -6,7 +6,7 @@ use types::scheduler::RouteReply;
 use types::sorted::SortedMap;
 use types::store::Region;
 
-use super::{ranges_overlap, region_failure};
+use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
 
 /// The regions in the scheduler's most recent replies.
@@ -38,13 +38,12 @@ impl Routes {
             .returned
             .values()
             .filter(|known| known.id != current.id);
-        let mut others = others.filter(|known| ranges_overlap(known, current));
+        let mut others = others.filter(|known| known.overlaps(current));
         if let Some(newer) = others.find(|known| known.epoch.version > current.epoch.version) {
             let message = format!("{current:?} was returned but overlaps the newer {newer:?}");
             return Err(region_failure(Invariant::MonotonicRoutes, message));
         }
-        self.returned
-            .retain(|_, known| !ranges_overlap(known, current));
+        self.returned.retain(|_, known| !known.overlaps(current));
         self.returned.insert(current.id, current.clone());
         Ok(())
     }

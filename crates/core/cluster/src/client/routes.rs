@@ -88,7 +88,7 @@ impl Routes {
         if !self.is_current(&region) {
             return false;
         }
-        let overlaps = |cached: &&Route| regions_overlap(&cached.region, &region);
+        let overlaps = |cached: &&Route| cached.region.overlaps(&region);
         let old = self.by_start.values().filter(overlaps);
         let old: Vec<Bytes> = old.map(|cached| cached.region.start.clone()).collect();
         let mut cached = Route::new(region);
@@ -125,9 +125,8 @@ impl Routes {
 
     /// Whether `region` is at least as new as every cached region that overlaps it.
     pub(crate) fn is_current(&self, region: &Region) -> bool {
-        let is_newer = |cached: &Route| {
-            regions_overlap(&cached.region, region) && is_older(region, &cached.region)
-        };
+        let is_newer =
+            |cached: &Route| cached.region.overlaps(region) && is_older(region, &cached.region);
         !self.by_start.values().any(is_newer)
     }
 
@@ -182,11 +181,6 @@ impl Routes {
         let mut all = self.by_start.values_mut();
         all.find(|cached| cached.region.id == region)
     }
-}
-
-fn regions_overlap(a: &Region, b: &Region) -> bool {
-    let ends_after = |region: &Region, key: &Bytes| region.end.is_empty() || region.end > *key;
-    ends_after(a, &b.start) && ends_after(b, &a.start)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use types::{
 };
 
 use super::Store;
-use crate::{refused::Refused, snapshot::Header};
+use crate::{peer::Peer, refused::Refused, snapshot::Header};
 
 impl Store {
     /// Handles a snapshot offer from a leader. The message is passed to Raft once the payload has
@@ -126,7 +126,11 @@ impl Store {
         let source = self.source_covered_by(&peer.region, &header.region);
         let is_disjoint = others.all(|other| other == region || Some(other) == source);
         drop(others);
-        if is_disjoint {
+        let is_still_held = |other: &Peer| {
+            let old = other.region_being_replaced();
+            old.is_some_and(|old| old.id != region && old.overlaps(&header.region))
+        };
+        if is_disjoint && !self.peers.values().any(is_still_held) {
             Ok(header)
         } else {
             // An overlap usually means that this store has not yet applied the split that created

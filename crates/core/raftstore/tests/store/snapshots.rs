@@ -17,10 +17,11 @@ use types::{
     view::SnapshotState,
 };
 
-use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, put, unwrap_raft};
+use crate::harness::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, peer, put, unwrap_raft};
 
 mod crashes;
 mod generation;
+mod released_range;
 
 /// The partitioned store that needs a snapshot. One of the other two is the leader.
 const LAGGING_STORE: u64 = 3;

@@ -190,6 +190,12 @@ impl Peer {
         (!region.peers.is_empty()).then_some(region)
     }
 
+    /// Returns the region from before the snapshot that is being installed, if any. No other peer
+    /// may take its keys yet: this peer still reports that range, and deletes it when destroyed.
+    pub(crate) fn region_being_replaced(&self) -> Option<&Region> {
+        (self.installing.is_some() && self.is_initialized()).then_some(&self.region)
+    }
+
     /// Returns the operations that delete this peer's data, including a partially installed
     /// snapshot. An uninitialized peer has no range and must delete nothing, because all data
     /// belongs to other regions.
