@@ -63,11 +63,15 @@ impl SoakRun {
             all.entry(known.region.id).or_insert(known);
         }
         self.add_wiped_generations(&mut all);
-        self.add_wiped_splits(&mut all);
-        // Replicas from before a recovery may have split off regions that no longer count.
+        // A recovery or a later merge has taken over these keys, even if no tombstone is left.
         let known: Vec<Region> = all.values().map(|it| it.region.clone()).collect();
-        let is_current =
-            |old: &Region| !known.iter().any(|it| it.supersedes(old.epoch, &old.start));
+        let is_current = |old: &Region| {
+            !known.iter().any(|it| {
+                let is_newer = it.epoch.generation() > 0 && it.epoch.version > old.epoch.version;
+                is_newer && it.id != old.id && it.contains(&old.start)
+                    || it.supersedes(old.epoch, &old.start)
+            })
+        };
         all.retain(|_, it| is_current(&it.region));
         in_core.retain(|_, it| is_current(&it.region));
         let merged = self.merged_regions();
@@ -90,42 +94,15 @@ impl SoakRun {
         all.into_iter().map(latest).collect()
     }
 
-    /// Adds the recovered regions that no remaining disk knows of. Only a lost disk excuses that,
-    /// so only the peers on lost disks are listed as voters.
+    /// Adds the ranges of recovered regions that no remaining disk knows of. Only a lost disk
+    /// excuses that, so only the peers on lost disks are listed as voters.
     fn add_wiped_generations(&self, all: &mut Memberships) {
-        let scheduled = self.scheduler_memberships();
-        let reports = self.sim.conductor().recovery_reports();
-        let forced = reports.flat_map(|report| &report.regions);
-        for region in scheduled.iter().map(|it| &it.region).chain(forced) {
-            let generation = region.epoch.generation();
-            // The tombstone of a merged region may have been wiped too.
-            let is_merged = all.values().any(|Membership { region: it, .. }| {
-                it.epoch.version > region.epoch.version && it.contains(&region.start)
-            });
-            let known = all.get(&region.id);
-            if !is_merged && known.is_none_or(|it| it.region.epoch.generation() < generation) {
-                let lost = region
-                    .peers
-                    .iter()
-                    .filter(|it| self.plan.lost_disks.contains(&it.store));
-                let members = ConfState::from_voters(lost.map(|it| it.id).collect());
-                insert_membership_if_newer(all, region, &members);
-            }
-        }
-    }
-
-    /// Adds the halves of recovered regions that lost all of their disks before the scheduler
-    /// learned of them. They only fill gaps, and never replace a region of their generation.
-    fn add_wiped_splits(&self, all: &mut Memberships) {
         for region in self.recoveries.regions.iter().rev() {
-            let mut stores = region.peers.iter().map(|it| it.store);
-            let is_lost = stores.all(|store| self.plan.lost_disks.contains(&store));
-            let overlaps = |Membership { region: it, .. }: &Membership| {
-                it.epoch.generation() >= region.epoch.generation()
-                    && (it.contains(&region.start) || region.contains(&it.start))
-            };
-            if is_lost && !all.values().any(overlaps) {
-                let members = ConfState::from_voters(region.peers.iter().map(|it| it.id).collect());
+            let known = all.get(&region.id);
+            if known.is_none_or(|it| it.region.epoch.version < region.epoch.version) {
+                let peers = region.peers.iter();
+                let lost = peers.filter(|it| self.plan.lost_disks.contains(&it.store));
+                let members = ConfState::from_voters(lost.map(|it| it.id).collect());
                 insert_membership_if_newer(all, region, &members);
             }
         }

@@ -18,7 +18,7 @@ mod text;
 
 use std::collections::BTreeMap;
 
-use invariants::{Checker, Moment};
+use invariants::{Checker, Invariant, Moment};
 use linearizability::{Budget, History, Verdict, check};
 use types::{
     action::Action,
@@ -176,7 +176,21 @@ impl SoakRun {
         self.sim.conductor().moment()
     }
 
+    /// Runs both phases. A gap in the key space is a failure unless a split brain has caused it
+    /// (see "Merges" in `docs/internals/recovery.md`).
     fn run_fault_and_healing_phases(&mut self) -> Result<End, Reason> {
+        match self.run_phases() {
+            Err(Reason::Violation(violation))
+                if violation.invariant == Invariant::KeyCoverage
+                    && self.recoveries.has_split_brain_merge =>
+            {
+                Ok(End::Unavailable(ExpectedUnavailable::SplitBrainMerge))
+            }
+            end => end,
+        }
+    }
+
+    fn run_phases(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.count_replaced_stores();

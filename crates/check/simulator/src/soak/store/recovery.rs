@@ -12,7 +12,7 @@ use types::{
     recovery::{RecoveredState, RecoveryReport},
     store::{AdminCommand, ColumnFamily, Command, CommandResult, Region, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
-    view::FactBody,
+    view::{FactBody, RegionChange},
 };
 
 use super::{Plan, RareEvent, Reason, SeedReport, SoakRun};
@@ -69,7 +69,11 @@ pub(super) struct Recoveries {
     states: Vec<RecoveredState>,
     /// Every reported version of the recovered regions and their descendants, oldest first.
     pub(super) regions: Vec<Region>,
+    /// Each recovered region, with the store whose replica it was created from.
+    survivors: Vec<(StoreId, Region)>,
     has_split_brain: bool,
+    /// Whether old replicas have removed the survivor and then committed a merge.
+    pub(super) has_split_brain_merge: bool,
     /// Each store's latest output with acknowledgments, and the requests that it acknowledged.
     latest: BTreeMap<StoreId, (EventId, Vec<RequestId>)>,
     /// The acknowledgments that a crash may have discarded before they were sent.
@@ -113,7 +117,9 @@ impl Recoveries {
             attempts: BTreeMap::new(),
             states: Vec::new(),
             regions: Vec::new(),
+            survivors: Vec::new(),
             has_split_brain: false,
+            has_split_brain_merge: false,
             latest: BTreeMap::new(),
             unsent: BTreeSet::new(),
         }
@@ -161,13 +167,32 @@ impl Recoveries {
                             .and_modify(|it| it.index = Some(at.index));
                     }
                     FactBody::Recovering(state) => self.states.push((**state).clone()),
-                    FactBody::RegionChanged { region, .. } if region.epoch.generation() > 0 => {
-                        self.regions.push(Region::clone(region));
+                    FactBody::RegionChanged { region, by, .. } => {
+                        self.record_region(*store, region, *by);
                     }
                     _ => {}
                 },
                 _ => {}
             }
+        }
+    }
+
+    fn record_region(&mut self, store: StoreId, region: &Region, by: RegionChange) {
+        let generation = region.epoch.generation();
+        if generation > 0 {
+            self.regions.push(region.clone());
+        }
+        match by {
+            RegionChange::Recovery => self.survivors.push((store, region.clone())),
+            // A merge that was under way at the recovery includes the survivor, and must be safe.
+            RegionChange::CommitMerge => {
+                self.has_split_brain_merge |= self.survivors.iter().any(|(survivor, recovered)| {
+                    recovered.epoch.generation() > generation
+                        && recovered.overlaps(region)
+                        && region.peer_on(*survivor).is_none()
+                });
+            }
+            _ => {}
         }
     }
 
