@@ -206,6 +206,18 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
     line: "func (rf *Raft) readPersist(",
 };
 
+const INSTALLED_SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestSnapshotInstallCrash3D",
+    runs: 2,
+    changes: &[(
+        "rf.persist(args.Data)",
+        "rf.persist(rf.persister.ReadSnapshot())",
+    )],
+    kind: "A server does not persist its snapshot",
+    line: "func (rf *Raft) InstallSnapshot(",
+};
+
 const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestBasicAgree3B",
@@ -326,6 +338,7 @@ async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
             STALE_REPLY_COUNTED,
             LOG_NOT_ENCODED,
             APPLIED_INDEX_NOT_RESTORED,
+            INSTALLED_SNAPSHOT_NOT_PERSISTED,
         ])
         .await
     })

@@ -1,5 +1,7 @@
 package raftkit
 
+import "hash/crc32"
+
 // Saved is called when a server persists its state. Persisting consumes virtual time. Otherwise a
 // test that submits as many commands as it can for a few seconds would submit far too many.
 func Saved(persister any, parts ...[]byte) {
@@ -45,4 +47,43 @@ func (s *Server) tracePersistedState() {
 		s.savedLine = append(s.savedLine[:0], line...)
 		line.write()
 	}
+}
+
+// snapshotIndexes maps the checksum of each snapshot that a service has created to its last index.
+// The checksum of an empty snapshot is 0.
+var snapshotIndexes = map[uint32]int{0: 0}
+
+// savedSnapshotIndex returns the last index of the persister's snapshot: 0 if it has none, and -1
+// if no service has created that snapshot, for example because Raft adds a header.
+func savedSnapshotIndex(persister any) int {
+	if disk, ok := persister.(interface{ ReadSnapshot() []byte }); ok && len(snapshotIndexes) > 1 {
+		if index, isKnown := snapshotIndexes[crc32.ChecksumIEEE(disk.ReadSnapshot())]; isKnown {
+			return index
+		}
+	}
+	return -1
+}
+
+// recordSnapshot remembers the snapshot among the arguments of a call to Snapshot.
+func recordSnapshot(index int, arguments []any) {
+	for _, argument := range arguments {
+		if data, ok := argument.([]byte); ok && len(data) > 0 {
+			sum := crc32.ChecksumIEEE(data)
+			snapshotIndexes[sum] = max(snapshotIndexes[sum], index)
+		}
+	}
+}
+
+// traceUnsavedSnapshot reports a server whose restored log starts after its persisted snapshot
+// ends. The inferred start of a log can be off by one.
+func (s *Server) traceUnsavedSnapshot(earlier *Server) {
+	if s.savedSnapshot < 0 || s.savedSnapshot >= s.log.snapshot-1 {
+		return
+	}
+	function := "InstallSnapshot"
+	if earlier.snapshot >= s.log.snapshot-1 {
+		function = "Snapshot"
+	}
+	line := s.newLine().addInt("unsaved", s.id).addInt("index", s.log.snapshot)
+	line.addInt("has", s.savedSnapshot).addText("in", function).write()
 }

@@ -30,6 +30,7 @@ type Server struct {
 	api               any     // the student's server
 	links             []*link // one per server
 	snapshot          int     // the index of the service's last snapshot, or 0
+	savedSnapshot     int     // the index of the persisted snapshot at startup, or -1 if unknown
 	delivered         int     // the last index that the service received from the apply channel
 	serviceIndex      int     // the last index that the kit's own service applied, or 0 if unknown
 	applier           uint64  // the goroutine that last received from the apply channel, or 0
@@ -71,6 +72,7 @@ const ballastSize = 16 << 20
 
 // MakeCalled is called before Make. It registers a new incarnation of the server.
 func MakeCalled(peers any, me int, persister, applyCh any) *Server {
+	savedSnapshot := savedSnapshotIndex(persister)
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if lastIncarnation++; lastIncarnation == 1 {
@@ -88,7 +90,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	}
 	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
 		disk:      addressOf(persister),
-		persister: persister}
+		persister: persister, savedSnapshot: savedSnapshot}
 	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
 	delete(serversByApplyCh, nil)
 	delete(serversByPersister, nil)
@@ -160,6 +162,7 @@ func (s *Server) MakeReturned(raft any) {
 	s.isMainKnown = s.main != nil
 	for i, other := range running {
 		if other.id == s.id && other.group == s.group {
+			s.traceUnsavedSnapshot(other)
 			running[i] = s
 			return
 		}
@@ -320,10 +323,11 @@ func (s *Server) recordRoleValue(isLeader bool) {
 	}
 }
 
-// SnapshotCalled is called before Snapshot. It records the snapshot index.
-func SnapshotCalled(raft any, index int) {
+// SnapshotCalled is called before Snapshot. It records the snapshot and its index.
+func SnapshotCalled(raft any, index int, arguments ...any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
+	recordSnapshot(index, arguments)
 	if s := servers[addressOf(raft)]; s != nil {
 		s.snapshot = index
 	}

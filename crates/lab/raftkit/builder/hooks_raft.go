@@ -85,7 +85,8 @@ func (f *sourceFile) wrapMake(function *ast.FuncDecl) {
 }
 
 // wrappers holds the wrapper bodies for the methods that the tests call. CALL stands for the
-// student's method. In some solutions, Kill and Snapshot return a value.
+// student's method, and ARGUMENTS for its arguments. In some solutions, Kill and Snapshot return a
+// value.
 var wrappers = map[string]string{
 	"Start": `raftkit.StartCalled(p0)
 	index, term, leads := CALL
@@ -96,7 +97,7 @@ var wrappers = map[string]string{
 	return term, leads`,
 	"Kill": `defer raftkit.KillReturned(raftkitSelf)
 	RETURN CALL`,
-	"Snapshot": `raftkit.SnapshotCalled(raftkitSelf, int(p0))
+	"Snapshot": `raftkit.SnapshotCalled(raftkitSelf, int(p0), ARGUMENTS)
 	defer raftkit.SnapshotReturned(raftkitSelf, int(p0))
 	RETURN CALL`,
 }
@@ -109,7 +110,7 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 	if s.results != "" {
 		isReturned = "return "
 	}
-	body = strings.Replace(body, "RETURN ", isReturned, 1)
+	body = strings.NewReplacer("RETURN ", isReturned, "ARGUMENTS", s.arguments).Replace(body)
 	f.appendWrapper(function, fmt.Sprintf("func (raftkitSelf %s) %s(%s) %s {\n\t%s\n}",
 		f.source(function.Recv.List[0].Type), name, s.parameters, s.results,
 		strings.Replace(body, "CALL", call, 1)))

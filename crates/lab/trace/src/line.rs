@@ -160,6 +160,16 @@ pub enum Line<'a> {
         /// The type of the message.
         call: &'a str,
     },
+    /// A server has restarted with a log that starts after its persisted snapshot ends.
+    UnsavedSnapshot {
+        server: u32,
+        /// The last index that the log has discarded.
+        index: u64,
+        /// The last index of the persisted snapshot, or 0 if there is none.
+        saved: u64,
+        /// The function that should have persisted the snapshot.
+        function: &'a str,
+    },
     /// A goroutine has held a server's mutex for a long time, which suggests a deadlock.
     LockHeld {
         /// The goroutine's ID, as shown in Go's stack dumps.

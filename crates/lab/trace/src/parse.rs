@@ -61,6 +61,12 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
             server: fields.get("by")?,
             index: tag.scalar()?,
         },
+        "unsaved" => Line::UnsavedSnapshot {
+            server: tag.scalar()?,
+            index: fields.get("index")?,
+            saved: fields.get("has")?,
+            function: fields.text("in"),
+        },
         "counted" => Line::StaleMatch {
             server: fields.get("by")?,
             incarnation: fields.get("life")?,

@@ -219,6 +219,12 @@ impl Cluster {
                 service.snapshot = service.snapshot.max(index);
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
+            Line::UnsavedSnapshot {
+                server,
+                index,
+                saved,
+                function,
+            } => self.on_unsaved_snapshot(server, (index, saved), function),
             Line::StaleMatch {
                 server,
                 incarnation,

@@ -409,6 +409,20 @@ impl Cluster {
         Some(())
     }
 
+    /// Records that `server` has restarted without the snapshot that replaced its entries up to
+    /// `index`, which `function` should have persisted. Some solutions save it elsewhere.
+    pub(super) fn on_unsaved_snapshot(
+        &mut self,
+        server: u32,
+        (index, saved): (u64, u64),
+        function: &str,
+    ) {
+        let code = Code::from_function(function);
+        let moment = Moment::proof(self.now, server, code, Event::Restarts);
+        let deviation = Deviation::UnsavedSnapshot { index, saved };
+        self.record_deviation(deviation, server as usize, moment, "");
+    }
+
     /// Checks that a leader does not resend a snapshot that the follower has acknowledged.
     fn check_snapshot(&mut self, message: &Message, after: Receiver) -> Option<()> {
         let leader = self.servers[message.from].current()?;

@@ -48,10 +48,13 @@ pub(super) enum Deviation {
     SilentLeader { ms: u64 },
     /// A follower starts an election shortly after it received a request from its leader.
     EarlyElection { ms: u64 },
+    /// A server restarts with a log that starts after `index`, but with a snapshot that ends at
+    /// `saved`, which is 0 if there is none.
+    UnsavedSnapshot { index: u64, saved: u64 },
 }
 
 impl Deviation {
-    /// Whether one occurrence can make logs diverge. The other deviations only delay progress.
+    /// Whether one occurrence can make logs or states diverge. The other deviations only delay progress.
     pub(super) const fn corrupts_logs(self) -> bool {
         matches!(
             self,
@@ -61,6 +64,7 @@ impl Deviation {
                 | Self::AcceptsMismatch { .. }
                 | Self::OmitsEntry { .. }
                 | Self::MisplacesEntries { .. }
+                | Self::UnsavedSnapshot { .. }
         )
     }
 
@@ -94,6 +98,7 @@ impl Deviation {
             Self::WithholdsEntries { index } => message!("deviation-withholds", index),
             Self::SilentLeader { ms } => message!("deviation-silent-leader", ms),
             Self::EarlyElection { ms } => message!("deviation-early-election", ms),
+            Self::UnsavedSnapshot { index, .. } => message!("deviation-unsaved-snapshot", index),
         }
     }
 

@@ -243,6 +243,11 @@ impl Deviation {
         let find = |patterns| find_line(files, patterns);
         match self {
             Self::SlowBackoff { .. } => find(&["nextindex[ ]--", "nextindex[ ] -= 1"]).or(code),
+            Self::UnsavedSnapshot { saved, .. } => {
+                let erases = find(&[".save( nil)", ".savestateandsnapshot( nil)"]);
+                let erases = erases.filter(|_| saved == 0);
+                erases.or(code).or_else(|| find(&["func snapshot("]))
+            }
             Self::SilentLeader { .. } => find(HEARTBEAT),
             Self::RejectsVote { .. } => code.or_else(|| find(VOTE_HANDLER)),
             Self::IgnoresTerm { .. } => code.or_else(|| find(&["func step("])),

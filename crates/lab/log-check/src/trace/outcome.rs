@@ -75,6 +75,9 @@ impl TraceViolation {
             | ViolationKind::Group(anomaly, ..) => anomaly.invariant(),
             ViolationKind::Answer(_) => Invariant::Linearizable,
             ViolationKind::Shard(violation) => violation.invariant(),
+            ViolationKind::Deviation(Deviation::UnsavedSnapshot { .. }, _) => {
+                Invariant::PersistBeforePromise
+            }
             ViolationKind::Deviation(it, _) if it.corrupts_logs() => Invariant::LogMatching,
             ViolationKind::Deviation(..) => Invariant::Liveness,
         };
@@ -185,8 +188,20 @@ impl TraceViolation {
         )
     }
 
+    /// Whether this deviation, which corrupts logs or states, can have caused `damage`.
+    pub(super) fn explains(&self, damage: &Self) -> bool {
+        let is_state_damage = damage.rule == Invariant::StateMachineSafety;
+        let loses_state = self.rule == Invariant::PersistBeforePromise;
+        self.end_us() <= damage.end_us()
+            && if loses_state {
+                is_state_damage
+            } else {
+                damage.is_log_damage()
+            }
+    }
+
     /// Whether the logs, or the entries committed or applied from them, are wrong.
-    pub(super) fn is_log_damage(&self) -> bool {
+    fn is_log_damage(&self) -> bool {
         use Invariant::{CommittedImmutable, CommittedOnQuorum, LeaderCompleteness, LogMatching};
         match self.anomaly() {
             Some(Anomaly::SentNewerEntry { .. } | Anomaly::OutdatedAnswer { .. }) | None => false,

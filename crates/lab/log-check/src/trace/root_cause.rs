@@ -83,8 +83,7 @@ impl TraceChecker {
                 outcome.consequences.push(violation);
             }
         }
-        let is_cause = |it: &TraceViolation| root.is_log_damage() && it.end_us() <= root.end_us();
-        if let Some(cause) = deviation(true).filter(is_cause) {
+        if let Some(cause) = deviation(true).filter(|it| it.explains(root)) {
             let damage = outcome.broken.replace(cause);
             outcome.consequences.splice(..0, damage);
         }
