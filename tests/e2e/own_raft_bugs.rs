@@ -218,6 +218,15 @@ const INSTALLED_SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
     line: "func (rf *Raft) InstallSnapshot(",
 };
 
+const APPLIER_BLOCKED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test: "TestBasicAgree3B",
+    runs: 1,
+    changes: &[("rf.applyCh <- message", "make(chan ApplyMsg) <- message")],
+    kind: "A blocked goroutine stalls the cluster",
+    line: "<- message",
+};
+
 const HEARTBEAT_DOES_NOT_COMMIT: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestBasicAgree3B",
@@ -338,6 +347,7 @@ async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
             STALE_REPLY_COUNTED,
             LOG_NOT_ENCODED,
             APPLIED_INDEX_NOT_RESTORED,
+            APPLIER_BLOCKED,
             INSTALLED_SNAPSHOT_NOT_PERSISTED,
         ])
         .await

@@ -613,6 +613,7 @@ failure-infinite-loop = Infinite loop
 failure-test = The test fails
 failure-short-log-detail = { $panic }. The last index on disk is too low. Check that SaveReadyState and ApplySnapshot update RaftLocalState and write it to the Raft database.
 failure-rpc-type-detail = { $panic }. An RPC has arguments that its handler does not accept. Check the method name in Call, and pass a pointer to the handler's argument type.
+failure-blocked = A blocked goroutine stalls the cluster
 failure-race = Data race on storeMeta
 failure-race-detail = This line modifies storeMeta without holding its lock, while the store worker may be reading it. With go test, that can end in "concurrent map read and map write". Call Lock before the change and Unlock after it.
 failure-unexported = A message or the persisted state has a lowercase field

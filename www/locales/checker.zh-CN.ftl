@@ -523,6 +523,7 @@ failure-infinite-loop = 死循环
 failure-test = 测试失败
 failure-short-log-detail = { $panic }。磁盘上的最后索引过小。请检查 SaveReadyState 和 ApplySnapshot 是否更新了 RaftLocalState，并将其写入 Raft 数据库。
 failure-rpc-type-detail = { $panic }。某个 RPC 的参数类型与其处理函数不符。请检查 Call 中的方法名，并传入指向处理函数参数类型的指针。
+failure-blocked = 被阻塞的 goroutine 导致集群停滞
 failure-race = storeMeta 上的数据竞争
 failure-race-detail = 这一行修改 storeMeta 时没有持有它的锁，而 store worker 可能正在读取它。用 go test 运行时，这可能导致“concurrent map read and map write”。请在修改前调用 Lock，修改后调用 Unlock。
 failure-unexported = 消息或持久化状态中有小写字段

@@ -28,4 +28,5 @@ func BeforeFatal() {
 	function := strings.TrimPrefix(shortFunctionName(stripDirs(site.Function)), "raftkit")
 	l := newLine().addInt("fatal", 1).addText("at", formatLocation(site)).addText("in", function)
 	l.addCallers(callers).write()
+	traceBlockedGoroutines()
 }

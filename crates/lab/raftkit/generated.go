@@ -70,6 +70,7 @@ func AwaitVerdict(t Test) {
 		t.SkipNow()
 	}
 	if failure != "" {
+		traceBlockedGoroutines()
 		t.Fatal(failure)
 	}
 }

@@ -34,6 +34,7 @@ type Server struct {
 	delivered         int     // the last index that the service received from the apply channel
 	serviceIndex      int     // the last index that the kit's own service applied, or 0 if unknown
 	applier           uint64  // the goroutine that last received from the apply channel, or 0
+	maker             uint64  // the goroutine that called Make, or 0
 	isDirty           bool    // an assignment has run since the state was last read
 	tookFirstSnapshot bool    // it took the first snapshot of the run
 
@@ -91,6 +92,9 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
 		disk:      addressOf(persister),
 		persister: persister, savedSnapshot: savedSnapshot}
+	if goroutineID != nil {
+		s.maker = goroutineID()
+	}
 	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
 	delete(serversByApplyCh, nil)
 	delete(serversByPersister, nil)

@@ -1,7 +1,6 @@
 package raftkit
 
 import (
-	"bytes"
 	"runtime"
 	"strconv"
 	"strings"
@@ -89,39 +88,38 @@ func StoreStopping(store uint64) {
 // traceStall traces the line of the student's code where the worker is blocked, and the function
 // called there.
 func (w *worker) traceStall(store int, stalledFor time.Duration) {
-	stacks := make([]byte, 1<<20)
-	stacks = stacks[:runtime.Stack(stacks, true)]
-	for _, stack := range bytes.Split(stacks, []byte("\n\n")) {
-		id, state := parseGoroutineHeader(stack)
-		if id != w.goroutine {
-			continue
+	stack, calls := goroutineStacks()[uint64(w.goroutine)], ""
+	for _, frame := range parseFrames(stack) {
+		_, name, inRaftstore := strings.Cut(frame.function, "/kv/raftstore.")
+		_, inRaft, isRaft := strings.Cut(frame.function, "/raft.")
+		if isRaft {
+			name = inRaft
 		}
-		calls := ""
-		lines := strings.Split(string(stack), "\n")
-		for i := 1; i+1 < len(lines); i += 2 {
-			function := lines[i][:max(0, strings.LastIndexByte(lines[i], '('))]
-			file, _, _ := strings.Cut(strings.TrimSpace(stripDirs(lines[i+1])), " ")
-			_, name, inRaftstore := strings.Cut(function, "/kv/raftstore.")
-			_, inRaft, isRaft := strings.Cut(function, "/raft.")
-			if isRaft {
-				name = inRaft
+		if inRaftstore || isRaft {
+			if strings.HasPrefix(frame.line, "raft_worker.go") {
+				return // it is idle, waiting for messages
 			}
-			if inRaftstore || isRaft {
-				if strings.HasPrefix(file, "raft_worker.go") {
-					return // it is idle, waiting for messages
-				}
-				kitLock.Lock()
-				defer kitLock.Unlock()
-				l := newLine().addInt("still", store).
-					addInt("since", int(stalledFor/time.Microsecond))
-				l = l.addText("state", state).addText("calls", calls)
-				l.addText("at", file).addText("in", shortFunctionName(name)).write()
-				return
-			}
-			if strings.Contains(function, "/kv/") {
-				calls = shortFunctionName(stripDirs(function))
-			}
+			kitLock.Lock()
+			defer kitLock.Unlock()
+			l := newLine().addInt("still", store).addInt("since", int(stalledFor/time.Microsecond))
+			l = l.addText("state", goroutineState(stack)).addText("calls", calls)
+			l.addText("at", frame.line).addText("in", shortFunctionName(name)).write()
+			return
 		}
-		return
+		if strings.Contains(frame.function, "/kv/") {
+			calls = shortFunctionName(stripDirs(frame.function))
+		}
 	}
+}
+
+// parseFrames returns the frames of a goroutine's stack, innermost first. Function names include
+// the package's path.
+func parseFrames(stack string) (frames []codeLine) {
+	lines := strings.Split(stack, "\n")
+	for i := 1; i+1 < len(lines); i += 2 {
+		function := lines[i][:max(0, strings.LastIndexByte(lines[i], '('))]
+		line, _, _ := strings.Cut(strings.TrimSpace(stripDirs(lines[i+1])), " ")
+		frames = append(frames, codeLine{line: line, function: function})
+	}
+	return frames
 }

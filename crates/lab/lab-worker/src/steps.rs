@@ -51,7 +51,7 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
             code: still.location().cloned(),
             moment: None,
         }),
-        Cause::Crash(Crash::Timeout(waiting)) => {
+        Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) => {
             let waits = |one: &Waiting| at(one.title().into(), &one.code);
             steps.extend(waiting.iter().map(waits));
         }

@@ -48,6 +48,9 @@ pub enum Cause {
     UnexportedField(Code),
     /// An assertion failed in one of TinyKV's unit tests.
     UnitTest(Topic),
+    /// The servers stopped making progress while these goroutines were blocked. The first one is
+    /// sending on a channel.
+    Blocked(Vec<Waiting>),
 }
 
 impl Cause {
@@ -68,6 +71,7 @@ impl Cause {
             Self::Crash(Crash::Timeout(_)) => "failure-timeout",
             Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
             Self::Crash(Crash::Fatal(_)) => "failure-fatal",
+            Self::Blocked(_) => "failure-blocked",
             Self::Flood(_) => "failure-flood",
             Self::StackOverflow(_) => "failure-recursion",
             Self::Hang => "failure-infinite-loop",
@@ -125,7 +129,7 @@ impl Cause {
             Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
                 Message::new("failure-timeout-detail")
             }
-            Self::Crash(Crash::Timeout(waiting)) => {
+            Self::Crash(Crash::Timeout(waiting)) | Self::Blocked(waiting) => {
                 let goroutine = |blocked: &Waiting| {
                     Message::new("goroutine-at")
                         .with("place", blocked.code.place())
@@ -165,7 +169,9 @@ impl Cause {
             Self::Crash(Crash::Fatal(code))
             | Self::DataRace(code)
             | Self::UnexportedField(code) => Some(code),
-            Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
+            Self::Crash(Crash::Timeout(waiting)) | Self::Blocked(waiting) => {
+                waiting.first().map(|blocked| &blocked.code)
+            }
             _ => None,
         }
     }
@@ -209,7 +215,7 @@ impl Cause {
             Self::Crash(_) => 2,
             Self::StackOverflow(_) => 3,
             Self::MemoryLimit => 4,
-            Self::Hang | Self::UnitTest(_) => 5,
+            Self::Hang | Self::UnitTest(_) | Self::Blocked(_) => 5,
             Self::Standstill(_) => 6,
             Self::Failed => 7,
             Self::OutputLimit => 8,
@@ -223,7 +229,7 @@ impl Cause {
     pub const fn is_certain(&self) -> bool {
         match self {
             Self::Standstill(standstill) => standstill.is_certain(),
-            Self::Failed => false,
+            Self::Failed | Self::Blocked(_) => false,
             _ => true,
         }
     }

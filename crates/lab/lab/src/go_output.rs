@@ -66,10 +66,34 @@ pub struct Waiting {
 }
 
 impl Waiting {
+    pub(crate) const fn new(state: String, code: Code) -> Self {
+        Self {
+            state,
+            code,
+            count: 1,
+            is_test: false,
+        }
+    }
+
     /// Whether the goroutines are waiting for a lock.
     #[must_use]
     pub fn waits_for_lock(&self) -> bool {
         is_lock_state(&self.state)
+    }
+
+    pub(crate) fn waits_to_send(&self) -> bool {
+        self.state == "chan send"
+    }
+
+    /// Adds a goroutine to `all`, and returns the index of its location unless `all` is full.
+    pub(crate) fn add_to(self, all: &mut Vec<Self>) -> Option<usize> {
+        if let Some(place) = all.iter().position(|entry| entry.is_same_site(&self)) {
+            all[place].count += 1;
+            return Some(place);
+        }
+        let place = Some(all.len()).filter(|len| *len < MAX_BLOCKED_LOCATIONS)?;
+        all.push(self);
+        Some(place)
     }
 
     fn is_same_site(&self, other: &Self) -> bool {
@@ -296,21 +320,10 @@ impl GoOutput {
                 *found = Some(code);
             }
             Some(Crash::Timeout(all)) => {
-                let waiting = Waiting {
-                    state,
-                    code,
-                    count: 1,
-                    is_test: false,
-                };
+                let waiting = Waiting::new(state, code);
                 let holders = self.holders.for_goroutine(self.id);
                 holders.for_each(|holder| holder.record_blocked_location(&waiting));
-                self.place = all.iter().position(|entry| entry.is_same_site(&waiting));
-                if let Some(place) = self.place {
-                    all[place].count += 1;
-                } else if all.len() < MAX_BLOCKED_LOCATIONS {
-                    self.place = Some(all.len());
-                    all.push(waiting);
-                }
+                self.place = waiting.add_to(all);
             }
             _ => {}
         }
@@ -415,9 +428,7 @@ impl GoOutput {
             let has_lock = all.iter().any(Waiting::waits_for_lock);
             // Ignore idle goroutines. Every server has some that wait for timers or for work.
             let has_test = all.iter().any(|entry| entry.is_test);
-            all.retain(|entry| {
-                has_lock || entry.is_test || !has_test && entry.state == "chan send"
-            });
+            all.retain(|entry| has_lock || entry.is_test || !has_test && entry.waits_to_send());
             all.sort_by_key(|entry| entry.sort_key(has_lock));
             if has_lock {
                 for entry in self.holders.locations(end_us).chain(std::mem::take(all)) {

@@ -35,12 +35,7 @@ impl Holder {
     /// Returns the source locations that explain why the lock is still held: where the goroutine is
     /// blocked, if it is still in the locking function, and where it acquired the lock.
     fn locations(self) -> impl Iterator<Item = Waiting> {
-        let lock_site = Waiting {
-            state: HOLDS_LOCK_STATE.to_owned(),
-            code: self.locked,
-            count: 1,
-            is_test: false,
-        };
+        let lock_site = Waiting::new(HOLDS_LOCK_STATE.to_owned(), self.locked);
         let blocked_at = self.blocked_at.filter(|_| self.is_inside);
         blocked_at.into_iter().chain([lock_site])
     }

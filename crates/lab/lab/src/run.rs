@@ -57,6 +57,8 @@ pub struct Observer<'a> {
     actions: TestActions,
     /// The line of the first data race.
     race: Option<Code>,
+    /// The goroutines that were blocked when the test failed.
+    blocked: Vec<Waiting>,
     /// When a client last received a response, in virtual milliseconds.
     last_response_ms: Option<u64>,
     hash: u64,
@@ -77,6 +79,7 @@ impl<'a> Observer<'a> {
             flood: FloodDetector::default(),
             actions: TestActions::default(),
             race: None,
+            blocked: Vec::new(),
             last_response_ms: None,
             hash: 0,
             lines: include_lines.then(Vec::new),
@@ -102,6 +105,9 @@ impl<'a> Observer<'a> {
                 match &timed.line {
                     Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
                     Line::DataRace(causes) => self.race = causes.location(),
+                    Line::Blocked { state, causes } if let Some(code) = causes.location() => {
+                        Waiting::new((*state).to_owned(), code).add_to(&mut self.blocked);
+                    }
                     _ => {}
                 }
             } else {
@@ -170,6 +176,7 @@ impl<'a> Observer<'a> {
         let failure = Failure {
             fatal,
             has_failed,
+            blocked: self.blocked,
             topic: Topic::of_test(self.program, self.schedule.test),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),
@@ -208,6 +215,7 @@ struct Failure {
     /// The crash, timeout or flood that ended the run.
     fatal: Option<Cause>,
     has_failed: bool,
+    blocked: Vec<Waiting>,
     /// The topic of the test, if it is a unit test.
     topic: Option<Topic>,
     has_delays: bool,
@@ -217,7 +225,7 @@ struct Failure {
 impl Failure {
     /// Returns the possible causes, starting with the root cause.
     fn rank_causes(
-        self,
+        mut self,
         outcome: &mut Outcome,
         program: &Program,
     ) -> impl Iterator<Item = Cause> + use<> {
@@ -239,12 +247,16 @@ impl Failure {
         outcome.blame_failure(crash.map(|_| self.end_us));
         let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
         let minor = outcome.broken.take_if(|it| it.is_minor());
+        // Goroutines that only wait for a lock may be waiting for a slow RPC.
+        self.blocked.sort_by_key(|it| !it.waits_to_send());
+        let is_blocked = stall.is_some() && self.blocked.iter().any(Waiting::waits_to_send);
         let all = [
             to_cause(outcome.broken.take()),
             to_cause(outcome.deviation.take()),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
             self.fatal
                 .filter(|crash| !is_known || !is_harness_failure(crash)),
+            is_blocked.then_some(Cause::Blocked(self.blocked)),
             to_cause(minor.filter(|_| !is_known)),
             stall.map(|it| Cause::Standstill(Box::new(it))),
             self.has_failed

@@ -177,6 +177,12 @@ pub enum Line<'a> {
         /// The source line that locked the mutex.
         causes: Causes<'a>,
     },
+    /// A goroutine that a server depends on is blocked when the test fails.
+    Blocked {
+        /// The goroutine state reported by Go, for example `chan send`.
+        state: &'a str,
+        causes: Causes<'a>,
+    },
     /// A TinyKV store has started or stopped.
     StoreStatus {
         store: u32,
@@ -223,6 +229,7 @@ impl Line<'_> {
             self,
             Self::Undeliverable { .. }
                 | Self::LockHeld { .. }
+                | Self::Blocked { .. }
                 | Self::Fatal(_)
                 | Self::DataRace(_)
                 | Self::StoreStatus { .. }

@@ -85,6 +85,10 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
             goroutine: fields.get("goroutine")?,
             causes: parse_causes(fields),
         },
+        "blocked" => Line::Blocked {
+            state: fields.text("state"),
+            causes: parse_causes(fields),
+        },
         "fatal" => Line::Fatal(parse_causes(fields)),
         "shift" => Line::Shift {
             by: tag.scalar()?,

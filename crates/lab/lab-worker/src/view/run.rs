@@ -163,7 +163,9 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
         // Panics and timeouts need no advice, because the steps already show the details.
-        None | Some(Cause::Crash(Crash::Panic { .. } | Crash::Timeout(_))) => None,
+        None | Some(Cause::Crash(Crash::Panic { .. } | Crash::Timeout(_)) | Cause::Blocked(_)) => {
+            None
+        }
         Some(cause) => Some(cause.detail().into()),
     };
     Card {

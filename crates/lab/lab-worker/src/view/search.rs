@@ -176,7 +176,7 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     };
     let related = bug.related_failures(&build.search.progress.bugs);
     let (quotes, detail) = match cause {
-        Cause::Crash(Crash::Timeout(waiting)) if !waiting.is_empty() => {
+        Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) if !waiting.is_empty() => {
             let waits = |one: &Waiting| quote_source(program, &one.code, one.title(), 0);
             (
                 waiting

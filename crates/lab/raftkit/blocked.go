@@ -1,0 +1,59 @@
+package raftkit
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A server can stop making progress while its main mutex is free, because one of its loops is
+// blocked on a channel. The test then fails without a goroutine dump.
+
+// traceBlockedGoroutines traces the goroutines of the running servers that are blocked on a channel
+// send or a lock. It is called when the test fails. A service's apply loop comes first, because it
+// blocks Raft's.
+func traceBlockedGoroutines() {
+	if len(running) == 0 {
+		return
+	}
+	stacks := goroutineStacks()
+	for _, s := range running {
+		if s.isKilled {
+			continue
+		}
+		s.traceIfBlocked(stacks[s.applier])
+		for _, id := range slices.Sorted(maps.Keys(stacks)) {
+			if id != s.applier && s.dependsOn(stacks[id]) {
+				s.traceIfBlocked(stacks[id])
+			}
+		}
+	}
+}
+
+// dependsOn reports whether a goroutine is one of the server's loops, or a call from outside. The
+// goroutines that it starts for single requests do not count: correct servers often leave them
+// blocked, for example with a vote that arrived after the election.
+func (s *Server) dependsOn(stack string) bool {
+	_, creator, _ := strings.Cut(stack, "\ncreated by ")
+	return strings.Contains(stack, fmt.Sprintf("(%p", s.raft)) &&
+		(!strings.HasPrefix(creator, s.packagePrefix()) ||
+			strings.Contains(creator, fmt.Sprintf(" in goroutine %d\n", s.maker)))
+}
+
+func (s *Server) traceIfBlocked(stack string) {
+	state := goroutineState(stack)
+	if state != "chan send" && !isLockWait(state) {
+		return
+	}
+	for _, frame := range parseFrames(stack) {
+		pkg, _, _ := strings.Cut(stripDirs(frame.function), ".")
+		name := strings.TrimPrefix(shortFunctionName(stripDirs(frame.function)), "raftkit")
+		if pkg != "sync" && pkg != "runtime" && pkg != "raftkit" &&
+			!strings.Contains(LockFunctions, " "+name+" ") {
+			line := newLine().addInt("blocked", s.id).addText("state", state)
+			line.addText("at", frame.line).addText("in", name).write()
+			return
+		}
+	}
+}
