@@ -4,8 +4,8 @@ use i18n::{Arg, Message};
 use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
-use crate::Topic;
 use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
+use crate::{Limit, Topic};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
 /// TinyKV's check of its disk after a restart, and the second is `labrpc` calling a handler.
@@ -51,6 +51,8 @@ pub enum Cause {
     /// The servers stopped making progress while these goroutines were blocked. The first one is
     /// sending on a channel.
     Blocked(Vec<Waiting>),
+    /// The run exceeded one of the tester's resource limits.
+    Limit(Limit),
 }
 
 impl Cause {
@@ -71,6 +73,7 @@ impl Cause {
             Self::Crash(Crash::Timeout(_)) => "failure-timeout",
             Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
             Self::Crash(Crash::Fatal(_)) => "failure-fatal",
+            Self::Limit(limit) => limit.key(),
             Self::Blocked(_) => "failure-blocked",
             Self::Flood(_) => "failure-flood",
             Self::StackOverflow(_) => "failure-recursion",
@@ -116,6 +119,7 @@ impl Cause {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
             Self::UnitTest(topic) => topic.advice(),
+            Self::Limit(limit) => limit.advice(),
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
             }
@@ -216,7 +220,7 @@ impl Cause {
             Self::StackOverflow(_) => 3,
             Self::MemoryLimit => 4,
             Self::Hang | Self::UnitTest(_) | Self::Blocked(_) => 5,
-            Self::Standstill(_) => 6,
+            Self::Standstill(_) | Self::Limit(_) => 6,
             Self::Failed => 7,
             Self::OutputLimit => 8,
             Self::DataRace(_) => 9,
@@ -229,7 +233,7 @@ impl Cause {
     pub const fn is_certain(&self) -> bool {
         match self {
             Self::Standstill(standstill) => standstill.is_certain(),
-            Self::Failed | Self::Blocked(_) => false,
+            Self::Failed | Self::Blocked(_) | Self::Limit(_) => false,
             _ => true,
         }
     }
@@ -292,6 +296,10 @@ mod tests {
             Cause::DataRace(code.clone()),
             Cause::UnexportedField(code.clone()),
             Cause::UnitTest(Topic::Votes),
+            Cause::Limit(Limit::Rpcs),
+            Cause::Limit(Limit::Bytes),
+            Cause::Limit(Limit::LogSize),
+            Cause::Limit(Limit::Latency),
             Cause::Hang,
             Cause::OutputLimit,
             Cause::Failed,

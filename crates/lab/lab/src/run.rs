@@ -10,7 +10,7 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
-use crate::{Length, Program, Schedule, Story, Topic};
+use crate::{Length, Limit, Program, Schedule, Story, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -177,7 +177,9 @@ impl<'a> Observer<'a> {
             fatal,
             has_failed,
             blocked: self.blocked,
-            topic: Topic::of_test(self.program, self.schedule.test),
+            assertion: Topic::of_test(self.program, self.schedule.test)
+                .map(Cause::UnitTest)
+                .or_else(|| Limit::from_reason(reason.as_deref()?).map(Cause::Limit)),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),
         };
@@ -216,8 +218,8 @@ struct Failure {
     fatal: Option<Cause>,
     has_failed: bool,
     blocked: Vec<Waiting>,
-    /// The topic of the test, if it is a unit test.
-    topic: Option<Topic>,
+    /// What the test checks, if its name or its failure message shows that.
+    assertion: Option<Cause>,
     has_delays: bool,
     end_us: u64,
 }
@@ -260,7 +262,7 @@ impl Failure {
             to_cause(minor.filter(|_| !is_known)),
             stall.map(|it| Cause::Standstill(Box::new(it))),
             self.has_failed
-                .then(|| self.topic.map_or(Cause::Failed, Cause::UnitTest)),
+                .then(|| self.assertion.unwrap_or(Cause::Failed)),
         ];
         // Injected delays can exceed the lab's time limits, which is not a bug.
         let all = all.into_iter().flatten();

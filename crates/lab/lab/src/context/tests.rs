@@ -414,6 +414,14 @@ fn deviation_is_reported_only_if_test_fails_without_delays() {
 }
 
 #[test]
+fn exceeded_limit_is_reported_only_without_delays() {
+    let output = "    test_test.go:3: too many RPC bytes; got 9, expected 5\n--- FAIL: TestA\n";
+    let cause = run(1, output).cause.expect("run should fail");
+    assert_eq!(en(&cause.kind()), "The leader sends entries more than once");
+    assert_eq!(run(2, output).cause, None);
+}
+
+#[test]
 fn lowercase_field_is_blamed_only_if_test_fails() {
     let source = "type Args struct {\n\tterm int\n}\ntype Entry struct {\n\tIndex, term int\n}\n";
     let files = [("raft.go".to_owned(), source.to_owned())].into();
