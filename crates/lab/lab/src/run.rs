@@ -1,6 +1,8 @@
 //! Derives the result of a run from its output.
 
-use log_check::trace::{Outcome, Stall, TestActions, TraceChecker, TraceViolation};
+use log_check::trace::{
+    Outcome, Stall, TestActions, TraceChecker, TraceViolation, blame_accessor_caller,
+};
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
 use types::codec;
@@ -247,6 +249,12 @@ impl Failure {
         };
         outcome.deviation.take_if(|_| !is_stalled);
         outcome.blame_failure(crash.map(|_| self.end_us));
+        if let Some(Cause::Crash(Crash::Panic {
+            code: Some(code), ..
+        })) = &mut self.fatal
+        {
+            blame_accessor_caller(code, &program.files);
+        }
         let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
         let minor = outcome.broken.take_if(|it| it.is_minor());
         // Goroutines that only wait for a lock may be waiting for a slow RPC.

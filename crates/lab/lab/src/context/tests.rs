@@ -170,15 +170,18 @@ fn hang_falls_back_to_the_test() {
 }
 
 #[test]
-fn panic_lists_its_callers_but_not_the_parent_goroutine() {
+fn panic_in_accessor_points_to_its_caller() {
+    let stack = panic_at(&[
+        ("raft.(*Raft).entry", "raft.go:9"),
+        ("raft.(*Raft).applier", "raft.go:3"),
+        ("raft.(*KVServer).serve", "raft.go:13"),
+    ]);
     let parent = "created by raft.(*KVServer).serve in goroutine 1\n\t/lab/raft.go:12 +0x1\n";
-    let cause = run(1, &(student_panic() + parent))
-        .cause
-        .expect("run should fail");
+    let cause = run(1, &(stack + parent)).cause.expect("run should fail");
     let code = cause.code().expect("panic should have a line");
     assert_eq!(
         (code.line, &code.callers[..]),
-        (9, &["raft.go:3".to_owned()][..])
+        (3, &["raft.go:13".to_owned()][..])
     );
 }
 
@@ -233,7 +236,7 @@ fn cause_is_ranked_above_a_consequence_that_was_found_first() {
             .map(en)
             .collect::<Vec<_>>()
     };
-    let panic = "Followed by: A server panics (raft.go:9)".to_owned();
+    let panic = "Followed by: A server panics (raft.go:3)".to_owned();
     assert_eq!(
         related(&bugs[0]),
         [format!("Followed by: {early} (raft.go:3)"), panic]
@@ -361,7 +364,7 @@ fn panic_inside_the_kit_is_inconclusive() {
 #[test]
 fn panic_without_a_message_has_a_location() {
     let output = student_panic().replace("panic: oh", "panic: ");
-    assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:9)");
+    assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:3)");
 }
 
 #[test]

@@ -54,7 +54,8 @@ pub use self::landmarks::{find_field, find_line};
 pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
 pub use self::shards::group_name;
 pub use self::sources::{
-    SourceFiles, call_stack, complete_location, function_declarations, locate_line, locate_sender,
+    SourceFiles, blame_accessor_caller, call_stack, complete_location, function_declarations,
+    locate_line, locate_sender,
 };
 pub use self::test_actions::{Fault, TestAction, TestActions};
 

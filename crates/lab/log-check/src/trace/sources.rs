@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 
 use trace::Code;
 
+/// Maximum number of lines in a function that only looks up a log entry.
+const MAX_ACCESSOR_LINES: usize = 9;
+
 /// The contents of the student's Go files, keyed by base name.
 pub type SourceFiles = BTreeMap<String, String>;
 
@@ -264,6 +267,19 @@ pub(super) fn blame_value_origin(code: &mut Code, files: &SourceFiles) {
         let names = parameters.split(',');
         let mut names = names.filter_map(|parameter| parameter.split_whitespace().next());
         names.any(|name| Some(name) == value)
+    });
+}
+
+/// Updates the source location `code` of a panic to the caller that passed an invalid index,
+/// skipping accessors such as `entry(index)`. Each caller needs its own fix.
+pub fn blame_accessor_caller(code: &mut Code, files: &SourceFiles) {
+    walk_callers_while(code, files, |body, _| {
+        let head = body.first().map_or("", |(_, head)| head);
+        let head = head.strip_prefix("func (").unwrap_or(head);
+        let (_, rest) = head.split_once('(').unwrap_or_default();
+        let (parameters, results) = rest.split_once(')').unwrap_or_default();
+        let lines = body.iter().filter(|(_, text)| !text.is_empty());
+        parameters.contains(" int") && results.trim() != "{" && lines.count() <= MAX_ACCESSOR_LINES
     });
 }
 
