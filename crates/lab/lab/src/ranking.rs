@@ -48,21 +48,38 @@ impl Bug {
         }
     }
 
+    /// Whether most runs of the course's tests that have this bug pass anyway. Such a violation is
+    /// also present in runs that fail for other reasons.
+    fn is_mostly_harmless(&self, tests: &[TestOrder]) -> bool {
+        let is_course_test = |it: &&BugTest| {
+            let order = tests.get(usize::from(it.test));
+            order.is_some_and(|order| !order.is_generated)
+        };
+        let all = self.tests.iter().filter(is_course_test);
+        all.clone().map(|it| it.passed).sum::<u32>() >= all.map(BugTest::failed).sum()
+    }
+
     /// The part and the index of the first test that usually fails, and often because of this bug.
     /// The student sees that failure with `go test` too, and is most likely working on it. Both are
     /// `usize::MAX` if there is no such test.
-    fn blocked_test(&self, tests: &[TestOrder], counts: &[TestCount]) -> (usize, usize) {
-        let all = self.tests.iter().filter_map(|it| {
+    fn blocked_test(
+        &self,
+        bugs: &[Self],
+        tests: &[TestOrder],
+        counts: &[TestCount],
+    ) -> (usize, usize) {
+        // A frequent violation comes first in most runs, and is then recorded instead of a crash.
+        let is_crash = matches!(self.cause, Cause::Crash(_));
+        let hides = |it: &&Self| {
+            is_crash && it.context.leads_to(&self.cause) && it.is_mostly_harmless(tests)
+        };
+        let all = bugs.iter().filter(hides).chain([self]);
+        let all = all.flat_map(|bug| &bug.tests).filter_map(|it| {
             let nth = usize::from(it.test);
             let order = tests.get(nth).filter(|order| !order.is_generated)?;
             Some((it, order.part, counts.get(nth)?))
         });
-        // A violation that many passing runs have is also present in runs that fail for other
-        // reasons.
-        let (failed, passed) = all.clone().fold((0, 0), |sum, (it, ..)| {
-            (sum.0 + it.failed(), sum.1 + it.passed)
-        });
-        let is_harmful = passed < failed && self.cause != Cause::Failed;
+        let is_harmful = is_crash || self.cause != Cause::Failed && !self.is_mostly_harmless(tests);
         let blocked = all.filter(|(it, _, count)| {
             let usually_fails = count.failed >= 2 * (count.passed + count.broken);
             is_harmful && usually_fails && 4 * it.failed() >= count.failed
@@ -115,14 +132,15 @@ impl Bug {
 /// first. Equal bugs keep their order.
 pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCount]) {
     for start in 0..bugs.len() {
-        let rest = &mut bugs[start..];
+        let rest = &bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
-            let (part, test) = bug.blocked_test(tests, counts);
-            let is_cause = |it: &Bug| it.precedes(bug) && it.blocked_test(tests, counts).0 == part;
+            let blocked_test = |it: &Bug| it.blocked_test(bugs, tests, counts);
+            let (part, test) = blocked_test(bug);
+            let is_cause = |it: &Bug| it.precedes(bug) && blocked_test(it).0 == part;
             (part, rest.iter().any(is_cause), test, bug.sort_key(tests))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
-        rest[..=next].rotate_right(1);
+        bugs[start..=start + next].rotate_right(1);
     }
 }

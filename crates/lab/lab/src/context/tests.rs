@@ -492,20 +492,13 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
     );
 }
 
-#[test]
-fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
+/// Returns the bugs that a search finds in runs with this test, output and result.
+fn search_two_parts(runs: Vec<(u16, &str, bool)>) -> Vec<Bug> {
     let program = Program {
         tests: vec!["TestAgree2B".to_owned(), "TestSnapshot2D".to_owned()],
         ..program()
     };
     let mut search = Search::new(&program, None);
-    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
-    let mut runs = vec![(0, TERM_DECREASES, true); 3];
-    runs.extend([
-        (0, TERM_DECREASES, false),
-        (1, &both, false),
-        (1, &panic, false),
-    ]);
     for (number, (test, output, has_passed)) in (1..).zip(runs) {
         let schedule = Schedule { test, number };
         search.record(
@@ -517,7 +510,29 @@ fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
             1,
         );
     }
-    let bugs = &search.progress().bugs;
+    search.progress().bugs.clone()
+}
+
+#[test]
+fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
+    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
+    let mut runs = vec![(0, TERM_DECREASES, true); 3];
+    runs.extend([
+        (0, TERM_DECREASES, false),
+        (1, &both, false),
+        (1, &panic, false),
+    ]);
+    let bugs = &search_two_parts(runs);
     assert_eq!(kinds(bugs), ["A server panics", "A term decreases"]);
     assert!(bugs[0].related_failures(bugs).is_empty());
+}
+
+#[test]
+fn harmless_violation_does_not_hide_that_a_panic_blocks_a_test() {
+    let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
+    let mut runs = vec![(0, TERM_DECREASES, true); 9];
+    runs.push((1, &panic, false));
+    runs.extend([(1, &*both, false); 7]);
+    let bugs = search_two_parts(runs);
+    assert_eq!(kinds(&bugs), ["A server panics", "A term decreases"]);
 }
