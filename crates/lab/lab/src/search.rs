@@ -27,6 +27,11 @@ const MAX_EXTRA_WORKERS: usize = 3;
 /// not all choose a test that has not finished yet because it is slow.
 const FIRST_RUN_MS: u64 = 60_000;
 
+/// A test of the course that has failed gets this many times its share of the time, until it has
+/// had `CONFIRMATION_RUNS` runs. The order of the bugs depends on how often such tests fail.
+const CONFIRMATION_WEIGHT: u64 = 4;
+const CONFIRMATION_RUNS: u64 = 8;
+
 /// The generated tests together get at least the total run time divided by this number.
 const GENERATED_TIME_DIVISOR: u64 = 3;
 
@@ -335,11 +340,16 @@ impl Search {
             // has no injected delays.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
             let is_later = test.count > 0 && !is_undecided;
+            let has_failed = counts[*nth].failed > 0 && !self.order[*nth].is_generated;
+            let weight = match has_failed && runs < CONFIRMATION_RUNS {
+                true => CONFIRMATION_WEIGHT,
+                false => 1,
+            };
             (
                 self.has_slow_run(*nth),
                 prefers_generated && !self.order[*nth].is_generated,
                 is_later,
-                test.spent_ms + u64::from(test.running) * average_ms,
+                (test.spent_ms + u64::from(test.running) * average_ms) / weight,
                 test.priority,
             )
         };
@@ -546,6 +556,20 @@ mod tests {
                 .is_some_and(|(most, least)| most - least <= 900),
             "{spent:?}"
         );
+    }
+
+    #[test]
+    fn failed_test_gets_more_time_until_confirmed() {
+        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
+        let mut runs_after = |count| {
+            for _ in 0..count {
+                let schedule = search.next_run().expect("a run should be planned");
+                let cause = (schedule.test == 1).then(|| panic_cause("x"));
+                search.record(make_result(schedule, cause), 100);
+            }
+            [0, 1].map(|test| search.progress().tests[test].runs())
+        };
+        assert_eq!([runs_after(10), runs_after(10)], [[2, 8], [10, 10]]);
     }
 
     #[test]
