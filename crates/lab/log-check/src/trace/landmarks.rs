@@ -237,6 +237,14 @@ impl TraceViolation {
     }
 }
 
+/// Patterns for the line that lowers `nextIndex` after a rejection.
+const BACKOFF: &[&str] = &[
+    "nextindex[ ] = conflict",
+    "nextindex[ ] = .xindex",
+    "nextindex[ ]--",
+    "nextindex[ ] -= ",
+];
+
 impl Deviation {
     /// Returns the line that needs the fix. `code` is the line or the handler that was running.
     pub(super) fn locate(self, code: Option<Code>, files: &SourceFiles) -> Option<Code> {
@@ -248,6 +256,7 @@ impl Deviation {
                 let erases = erases.filter(|_| saved == 0);
                 erases.or(code).or_else(|| find(&["func snapshot("]))
             }
+            Self::RepeatsRejected { .. } => find(BACKOFF).or(code),
             Self::SilentLeader { .. } => find(HEARTBEAT),
             Self::RejectsVote { .. } => code.or_else(|| find(VOTE_HANDLER)),
             Self::IgnoresTerm { .. } => code.or_else(|| find(&["func step("])),
