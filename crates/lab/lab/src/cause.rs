@@ -5,7 +5,7 @@ use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
 use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
-use crate::{Limit, Topic};
+use crate::{TesterCheck, Topic};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
 /// TinyKV's check of its disk after a restart, and the second is `labrpc` calling a handler.
@@ -51,8 +51,8 @@ pub enum Cause {
     /// The servers stopped making progress while these goroutines were blocked. The first one is
     /// sending on a channel.
     Blocked(Vec<Waiting>),
-    /// The run exceeded one of the tester's resource limits.
-    Limit(Limit),
+    /// The run failed a check of the tester, such as a resource limit.
+    TesterCheck(TesterCheck),
 }
 
 impl Cause {
@@ -73,7 +73,7 @@ impl Cause {
             Self::Crash(Crash::Timeout(_)) => "failure-timeout",
             Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
             Self::Crash(Crash::Fatal(_)) => "failure-fatal",
-            Self::Limit(limit) => limit.key(),
+            Self::TesterCheck(check) => check.key(),
             Self::Blocked(_) => "failure-blocked",
             Self::Flood(_) => "failure-flood",
             Self::StackOverflow(_) => "failure-recursion",
@@ -119,7 +119,7 @@ impl Cause {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
             Self::UnitTest(topic) => topic.advice(),
-            Self::Limit(limit) => limit.advice(),
+            Self::TesterCheck(check) => check.advice(),
             Self::Crash(crash) if crash.is_network_error() => {
                 Message::new("failure-network-detail")
             }
@@ -220,7 +220,7 @@ impl Cause {
             Self::StackOverflow(_) => 3,
             Self::MemoryLimit => 4,
             Self::Hang | Self::UnitTest(_) | Self::Blocked(_) => 5,
-            Self::Standstill(_) | Self::Limit(_) => 6,
+            Self::Standstill(_) | Self::TesterCheck(_) => 6,
             Self::Failed => 7,
             Self::OutputLimit => 8,
             Self::DataRace(_) => 9,
@@ -233,7 +233,7 @@ impl Cause {
     pub const fn is_certain(&self) -> bool {
         match self {
             Self::Standstill(standstill) => standstill.is_certain(),
-            Self::Failed | Self::Blocked(_) | Self::Limit(_) => false,
+            Self::Failed | Self::Blocked(_) | Self::TesterCheck(_) => false,
             _ => true,
         }
     }
@@ -296,10 +296,11 @@ mod tests {
             Cause::DataRace(code.clone()),
             Cause::UnexportedField(code.clone()),
             Cause::UnitTest(Topic::Votes),
-            Cause::Limit(Limit::Rpcs),
-            Cause::Limit(Limit::Bytes),
-            Cause::Limit(Limit::LogSize),
-            Cause::Limit(Limit::Latency),
+            Cause::TesterCheck(TesterCheck::Rpcs),
+            Cause::TesterCheck(TesterCheck::Bytes),
+            Cause::TesterCheck(TesterCheck::LogSize),
+            Cause::TesterCheck(TesterCheck::Latency),
+            Cause::TesterCheck(TesterCheck::Snapshot),
             Cause::Hang,
             Cause::OutputLimit,
             Cause::Failed,

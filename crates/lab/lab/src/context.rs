@@ -39,7 +39,7 @@ impl Fallback {
             Cause::Rule(violation) => violation.find_hint(files),
             Cause::Standstill(stall) => stall.find_hint(files),
             Cause::UnitTest(topic) => topic.find_hint(program),
-            Cause::Limit(limit) => limit.find_hint(program),
+            Cause::TesterCheck(check) => check.find_hint(program),
             Cause::Crash(Crash::EpochRejected) => find_line(files, &[".confver +"]),
             Cause::Crash(Crash::Panic { message, .. }) => {
                 let (_, rest) = message.split_once(WRONG_RPC_ARGS_PANIC)?;

@@ -17,7 +17,6 @@ mod go_output;
 mod holders;
 mod kit;
 mod length;
-mod limit;
 mod live;
 mod message;
 mod module;
@@ -31,6 +30,7 @@ mod saved;
 mod schedule;
 mod search;
 mod stores;
+mod tester_check;
 mod topic;
 mod verdict;
 
@@ -41,7 +41,6 @@ pub use self::generated::{GENERATED_TEST_PREFIX, Plan, Story};
 pub use self::go_output::{Crash, Waiting};
 pub use self::kit::{KitLink, KitProgram, KitStatus, kit_for_page};
 pub use self::length::Length;
-pub use self::limit::Limit;
 pub use self::live::{Begin, Live, MAX_COMMAND_LEN, Stopped, encode_order};
 pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
@@ -56,6 +55,7 @@ pub use self::search::{
     Bug, BugStatus, BugTest, EarlierBug, Progress, Search, TestCount, round_robin,
 };
 pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};
+pub use self::tester_check::TesterCheck;
 pub use self::topic::Topic;
 pub use self::verdict::Verdict;
 pub use trace::Outcome;

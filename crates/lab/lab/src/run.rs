@@ -12,7 +12,7 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
-use crate::{Length, Limit, Program, Schedule, Story, Topic};
+use crate::{Length, Program, Schedule, Story, TesterCheck, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -181,7 +181,7 @@ impl<'a> Observer<'a> {
             blocked: self.blocked,
             assertion: Topic::of_test(self.program, self.schedule.test)
                 .map(Cause::UnitTest)
-                .or_else(|| Limit::from_reason(reason.as_deref()?).map(Cause::Limit)),
+                .or_else(|| TesterCheck::from_reason(reason.as_deref()?).map(Cause::TesterCheck)),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),
         };

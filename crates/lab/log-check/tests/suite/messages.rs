@@ -7,11 +7,12 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 6] = [
+const SOURCE_PATHS: [&str; 7] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/lab/lab/src/context.rs",
     "crates/lab/lab/src/generated/story.rs",
+    "crates/lab/lab/src/tester_check.rs",
     "crates/lab/lab/src/topic.rs",
     "crates/dev/cli/src/check_raft.rs",
 ];
@@ -81,7 +82,7 @@ fn keys_in_the_code_match_the_fluent_file() {
     };
     let derived_keys = |key: &str| match key.split('-').next() {
         Some("deviation") => vec![format!("{key}-summary"), format!("{key}-advice")],
-        Some("topic") => vec![format!("{key}-advice")],
+        Some("topic" | "tester") => vec![format!("{key}-advice")],
         _ => Vec::new(),
     };
     let literals = || code.split('"').filter(is_key);
