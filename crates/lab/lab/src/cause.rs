@@ -13,6 +13,7 @@ const EXPLAINED_PANICS: [(&str, &str); 2] = [
     ("unexpected raft log index", "failure-short-log-detail"),
     (WRONG_RPC_ARGS_PANIC, "failure-rpc-type-detail"),
 ];
+const VERBATIM_KEY: &str = "text-verbatim";
 /// Precedes the type of the arguments that an RPC handler cannot accept.
 pub(crate) const WRONG_RPC_ARGS_PANIC: &str = "reflect: Call using ";
 
@@ -114,7 +115,7 @@ impl Cause {
     /// Additional detail, or an empty message if the title is sufficient.
     #[must_use]
     pub fn detail(&self) -> Message {
-        let verbatim = |text: &str| Message::new("text-verbatim").with("text", text);
+        let verbatim = |text: &str| Message::new(VERBATIM_KEY).with("text", text);
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
@@ -160,6 +161,12 @@ impl Cause {
             Self::UnexportedField(_) => Message::new("failure-unexported-detail"),
             Self::Failed => verbatim(""),
         }
+    }
+
+    /// Whether [`Self::detail`] only repeats Go's panic message.
+    #[must_use]
+    pub fn is_unexplained_panic(&self) -> bool {
+        matches!(self, Self::Crash(Crash::Panic { .. })) && self.detail().key == VERBATIM_KEY
     }
 
     /// The line of the student's code that caused the failure, if known.
@@ -355,6 +362,7 @@ mod tests {
         let cause = Cause::Crash(Crash::Panic { message, code });
         let detail = locale(Lang::En).translate(&cause.detail());
         assert!(detail.contains("appliedIndex 16") && detail.contains("SaveReadyState"));
+        assert!(!cause.is_unexplained_panic() && sample_causes()[2].is_unexplained_panic());
     }
 
     #[test]

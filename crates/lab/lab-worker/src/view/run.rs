@@ -162,10 +162,9 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
-        // Panics and timeouts need no advice, because the steps already show the details.
-        None | Some(Cause::Crash(Crash::Panic { .. } | Crash::Timeout(_)) | Cause::Blocked(_)) => {
-            None
-        }
+        // The steps already show the blocked goroutines and the panic's message.
+        None | Some(Cause::Crash(Crash::Timeout(_)) | Cause::Blocked(_)) => None,
+        Some(cause) if cause.is_unexplained_panic() => None,
         Some(cause) => Some(cause.detail().into()),
     };
     Card {

@@ -189,7 +189,9 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         }
         // Omit the cause's detail text, because the view already shows the failure message from the
         // test or the Go runtime.
-        Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => (Vec::from_iter(line), None),
+        _ if matches!(cause, Cause::Rule(_)) || cause.is_unexplained_panic() => {
+            (Vec::from_iter(line), None)
+        }
         _ => (Vec::from_iter(line), Some(cause.detail().into())),
     };
     let reason = bug.reason.clone().map(|reason| Remark {
