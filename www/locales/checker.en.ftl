@@ -639,6 +639,7 @@ failure-conf-ver-detail = The scheduler retries its requests. Increment `ConfVer
 failure-output-detail = The program printed more than 64 MB at once. This does not indicate a bug in your Raft. Turn off debug output and rebuild.
 goroutine-lock = { $function } is waiting for a lock
 goroutine-holds-lock = { $function } acquires a lock and never releases it
+goroutine-votes = { $function } waits for every reply to its vote requests, and a disconnected server does not reply for seconds
 goroutine-send = { $function } is blocked sending on a channel
 goroutine-receive = { $function } is blocked receiving from a channel
 goroutine-select = { $function } is blocked in a select

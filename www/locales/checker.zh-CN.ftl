@@ -549,6 +549,7 @@ failure-conf-ver-detail = 调度器会重复发送请求。只有增加或移除
 failure-output-detail = 它一次输出了超过 64 MB。这与你的 Raft 是否正确无关。请关闭调试输出，然后重新构建。
 goroutine-lock = { $function } 在等锁
 goroutine-holds-lock = { $function } 加锁后一直没有解锁
+goroutine-votes = { $function } 在等待所有投票请求的回复，而断开的服务器数秒内都不会回复
 goroutine-send = { $function } 向 channel 发送，但无人接收
 goroutine-receive = { $function } 在等待 channel，但无人发送
 goroutine-select = { $function } 在 select 中等待

@@ -11,8 +11,8 @@ import (
 // blocked on a channel. The test then fails without a goroutine dump.
 
 // traceBlockedGoroutines traces the goroutines of the running servers that are blocked on a channel
-// send or a lock. It is called when the test fails. A service's apply loop comes first, because it
-// blocks Raft's.
+// send, a lock or an election. It is called when the test fails. A service's apply loop comes
+// first, because it blocks Raft's.
 func traceBlockedGoroutines() {
 	if len(running) == 0 {
 		return
@@ -42,15 +42,20 @@ func (s *Server) dependsOn(stack string) bool {
 }
 
 func (s *Server) traceIfBlocked(stack string) {
-	state := goroutineState(stack)
-	if state != "chan send" && !isLockWait(state) {
+	state := strings.TrimSuffix(goroutineState(stack), " (nil chan)")
+	// A loop that waits for every vote cannot start another election. A leader's loops wait for
+	// replies all the time.
+	isElection := strings.Contains(stack, "Vote") || strings.Contains(stack, "Election")
+	if isElection && (strings.Contains(stack, ").Call(") || state == "sync.WaitGroup.Wait") {
+		state = "vote replies"
+	} else if state != "chan send" && !isLockWait(state) {
 		return
 	}
 	for _, frame := range parseFrames(stack) {
 		pkg, _, _ := strings.Cut(stripDirs(frame.function), ".")
 		name := strings.TrimPrefix(shortFunctionName(stripDirs(frame.function)), "raftkit")
-		if pkg != "sync" && pkg != "runtime" && pkg != "raftkit" &&
-			!strings.Contains(LockFunctions, " "+name+" ") {
+		isHelper := name == "sendRequestVote" || strings.Contains(LockFunctions, " "+name+" ")
+		if !isHelper && !slices.Contains([]string{"sync", "runtime", "raftkit", "labrpc"}, pkg) {
 			line := newLine().addInt("blocked", s.id).addText("state", state)
 			line.addText("at", frame.line).addText("in", name).write()
 			return

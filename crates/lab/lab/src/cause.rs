@@ -4,7 +4,7 @@ use i18n::{Arg, Message};
 use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
-use crate::go_output::{Crash, HOLDS_LOCK_STATE, Waiting};
+use crate::go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting};
 use crate::{TesterCheck, Topic};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
@@ -49,8 +49,8 @@ pub enum Cause {
     UnexportedField(Code),
     /// An assertion failed in one of TinyKV's unit tests.
     UnitTest(Topic),
-    /// The servers stopped making progress while these goroutines were blocked. The first one is
-    /// sending on a channel.
+    /// The servers stopped making progress while these goroutines were blocked. The most likely
+    /// cause is first.
     Blocked(Vec<Waiting>),
     /// The run failed a check of the tester, such as a resource limit.
     TesterCheck(TesterCheck),
@@ -253,7 +253,8 @@ impl Waiting {
         let key = match self.state.as_str() {
             _ if self.waits_for_lock() => "goroutine-lock",
             HOLDS_LOCK_STATE => "goroutine-holds-lock",
-            "chan send" => "goroutine-send",
+            AWAITS_VOTES_STATE => "goroutine-votes",
+            _ if self.waits_to_send() => "goroutine-send",
             "chan receive" => "goroutine-receive",
             "select" => "goroutine-select",
             "sleep" => "goroutine-sleep",

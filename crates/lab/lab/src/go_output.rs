@@ -15,6 +15,8 @@ const MAX_BLOCKED_LOCATIONS: usize = 8;
 const MAX_CALLERS: usize = 6;
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
 pub(crate) const HOLDS_LOCK_STATE: &str = "keeps a lock";
+/// Synthetic [`Waiting`] state that raftkit reports for a loop that waits for its vote requests.
+pub(crate) const AWAITS_VOTES_STATE: &str = "vote replies";
 
 /// How the Go program crashed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +84,7 @@ impl Waiting {
     }
 
     pub(crate) fn waits_to_send(&self) -> bool {
-        self.state == "chan send"
+        self.state.starts_with("chan send")
     }
 
     /// Adds a goroutine to `all`, and returns the index of its location unless `all` is full.
@@ -110,7 +112,7 @@ impl Waiting {
     fn sort_key(&self, has_lock: bool) -> (u8, bool, u32) {
         let rank = match self.state.as_str() {
             _ if !has_lock => 0,
-            "chan send" => 0,
+            _ if self.waits_to_send() => 0,
             _ if self.waits_for_lock() => 1,
             _ => 2,
         };

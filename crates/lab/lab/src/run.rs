@@ -11,7 +11,7 @@ use wasi_host::End;
 use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
-use crate::go_output::{Crash, GoOutput, Waiting};
+use crate::go_output::{AWAITS_VOTES_STATE, Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule, Story, TesterCheck, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
@@ -257,9 +257,13 @@ impl Failure {
         }
         let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
         let minor = outcome.broken.take_if(|it| it.is_minor());
+        // A partitioned candidate waits for votes too, which matters only if there is no leader.
+        let has_leader = !stall.as_ref().is_some_and(Stall::has_no_leader);
+        self.blocked
+            .retain(|it| !has_leader || it.state != AWAITS_VOTES_STATE);
         // Goroutines that only wait for a lock may be waiting for a slow RPC.
-        self.blocked.sort_by_key(|it| !it.waits_to_send());
-        let is_blocked = stall.is_some() && self.blocked.iter().any(Waiting::waits_to_send);
+        self.blocked.sort_by_key(Waiting::waits_for_lock);
+        let is_blocked = stall.is_some() && !self.blocked.iter().all(Waiting::waits_for_lock);
         let all = [
             to_cause(outcome.broken.take()),
             to_cause(outcome.deviation.take()),

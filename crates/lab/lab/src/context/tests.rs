@@ -425,6 +425,27 @@ fn exceeded_limit_is_reported_only_without_delays() {
 }
 
 #[test]
+fn blocked_goroutine_explains_only_a_stall() {
+    let kind = |number, us: u64, state: &str| {
+        let output = format!(
+            "{{\"us\":1,\"start\":0,\"life\":1,\"of\":3}}\n\
+             {{\"us\":{us},\"id\":0,\"life\":1,\"term\":0}}\n\
+             {{\"us\":{us},\"blocked\":0,\"state\":\"{state}\",\"at\":\"raft.go:3\"}}\n\
+             --- FAIL: TestA\n"
+        );
+        run(number, &output)
+            .cause
+            .map(|it| en(&it.summary_with_line()))
+    };
+    let blocked = Some("A blocked goroutine stalls the cluster (raft.go:3)".to_owned());
+    assert_eq!(kind(1, 5_000_000, "chan send"), blocked);
+    assert_eq!(kind(1, 5_000_000, "vote replies"), blocked);
+    assert_ne!(kind(1, 5_000_000, "sync.Mutex.Lock"), blocked);
+    assert_ne!(kind(1, 2, "chan send"), blocked);
+    assert_eq!(kind(2, 5_000_000, "chan send"), None);
+}
+
+#[test]
 fn lowercase_field_is_blamed_only_if_test_fails() {
     let source = "type Args struct {\n\tterm int\n}\ntype Entry struct {\n\tIndex, term int\n}\n";
     let files = [("raft.go".to_owned(), source.to_owned())].into();

@@ -632,6 +632,15 @@ impl Stall {
         matches!(self.kind, StallKind::WorkerWaits { .. })
     }
 
+    /// Whether there is no leader although a server could have been elected.
+    #[must_use]
+    pub const fn has_no_leader(&self) -> bool {
+        matches!(
+            self.kind,
+            StallKind::NoCandidate | StallKind::WinnerInactive { .. }
+        )
+    }
+
     /// Returns the source location associated with the stall, if known.
     #[must_use]
     pub fn location(&self) -> Option<&Code> {
