@@ -446,6 +446,17 @@ fn blocked_goroutine_explains_only_a_stall() {
 }
 
 #[test]
+fn index_returned_twice_explains_failed_test() {
+    let kind = |second: u64| {
+        let start = |index| format!("{{\"us\":1,\"command\":{index},\"to\":0,\"in\":1}}\n");
+        let cause = run(1, &(start(1) + &start(second) + "--- FAIL: TestA\n")).cause;
+        en(&cause.expect("run should fail").kind())
+    };
+    let reused = "A leader gives two commands the same index";
+    assert_eq!([1, 2].map(kind), [reused, "The test fails"]);
+}
+
+#[test]
 fn lowercase_field_is_blamed_only_if_test_fails() {
     let source = "type Args struct {\n\tterm int\n}\ntype Entry struct {\n\tIndex, term int\n}\n";
     let files = [("raft.go".to_owned(), source.to_owned())].into();

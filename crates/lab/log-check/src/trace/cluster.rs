@@ -611,6 +611,7 @@ impl Cluster {
     /// Handles a command proposed to server `id`. Uses the index and term that the student's
     /// `Start` method returned to validate the traced log indexes.
     fn on_proposal(&mut self, id: usize, (index, term): (u64, u64)) {
+        self.check_proposal(id, index, term);
         self.confirm_last_index(id, Some(index));
         let Some(now) = self.servers[id].current() else {
             return;

@@ -136,6 +136,8 @@ pub(super) struct Conformance {
     streaks: Vec<Streak>,
     /// Whether requests number entries from 1, as the trace does. `None` before the first entry.
     has_paper_indexes: Option<bool>,
+    /// The leader, the index and the term that `Start` last returned.
+    proposal: Option<(usize, u64, u64)>,
     /// Keyed by follower.
     replication: BTreeMap<usize, Replication>,
     /// For each server, a needless election: its term, the deviation, the leader and the start. It
@@ -407,6 +409,16 @@ impl Cluster {
         };
         self.record_deviation(deviation, from, message.handler_moment(event), "");
         Some(())
+    }
+
+    /// Checks that leader `id` has given its latest command an index of its own.
+    pub(super) fn check_proposal(&mut self, id: usize, index: u64, term: u64) {
+        let proposal = (id, index, term);
+        if self.conformance.proposal.replace(proposal) == Some(proposal) {
+            let code = Code::from_function("Start");
+            let moment = Moment::proof(self.now, id as u32, code, Event::Leads { term });
+            self.record_deviation(Deviation::ReusesIndex { index }, id, moment, "");
+        }
     }
 
     /// Records that `server` has restarted without the snapshot that replaced its entries up to

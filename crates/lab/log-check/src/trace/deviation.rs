@@ -51,6 +51,8 @@ pub(super) enum Deviation {
     /// A server restarts with a log that starts after `index`, but with a snapshot that ends at
     /// `saved`, which is 0 if there is none.
     UnsavedSnapshot { index: u64, saved: u64 },
+    /// A leader's `Start` returns the same index for two commands.
+    ReusesIndex { index: u64 },
 }
 
 impl Deviation {
@@ -65,6 +67,7 @@ impl Deviation {
                 | Self::OmitsEntry { .. }
                 | Self::MisplacesEntries { .. }
                 | Self::UnsavedSnapshot { .. }
+                | Self::ReusesIndex { .. }
         )
     }
 
@@ -98,6 +101,7 @@ impl Deviation {
             Self::WithholdsEntries { index } => message!("deviation-withholds", index),
             Self::SilentLeader { ms } => message!("deviation-silent-leader", ms),
             Self::EarlyElection { ms } => message!("deviation-early-election", ms),
+            Self::ReusesIndex { index } => message!("deviation-reuses-index", index),
             Self::UnsavedSnapshot { index, .. } => message!("deviation-unsaved-snapshot", index),
         }
     }

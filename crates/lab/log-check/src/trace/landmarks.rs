@@ -257,6 +257,7 @@ impl Deviation {
                 erases.or(code).or_else(|| find(&["func snapshot("]))
             }
             Self::RepeatsRejected { .. } => find(BACKOFF).or(code),
+            Self::ReusesIndex { .. } => find_function("Start", files),
             Self::SilentLeader { .. } => find(HEARTBEAT),
             Self::RejectsVote { .. } => code.or_else(|| find(VOTE_HANDLER)),
             Self::IgnoresTerm { .. } => code.or_else(|| find(&["func step("])),
