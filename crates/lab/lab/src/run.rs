@@ -181,7 +181,10 @@ impl<'a> Observer<'a> {
             blocked: self.blocked,
             assertion: Topic::of_test(self.program, self.schedule.test)
                 .map(Cause::UnitTest)
-                .or_else(|| TesterCheck::from_reason(reason.as_deref()?).map(Cause::TesterCheck)),
+                .or_else(|| {
+                    TesterCheck::from_reason(self.program, reason.as_deref()?)
+                        .map(Cause::TesterCheck)
+                }),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),
         };

@@ -1,4 +1,4 @@
-//! The checks of 6.824's tester that correspond to no rule of Raft, such as its resource limits.
+//! The checks of the courses' testers that correspond to no rule of Raft, such as resource limits.
 //! The tester's message is the only evidence for them.
 
 use i18n::Message;
@@ -20,54 +20,100 @@ pub enum TesterCheck {
     Latency,
     /// The contents of a snapshot that Raft delivers to the service.
     Snapshot,
+    /// The index that `Start` returns.
+    StartIndex,
+    /// The length of a TinyKV log.
+    Compaction,
+    /// The peers of a TinyKV region after a membership change.
+    Membership,
+    /// The number of TinyKV regions.
+    Split,
 }
 
-/// Parts of the tester's messages, in all years of the course.
-const MESSAGES: [(TesterCheck, &str); 9] = [
+/// Parts of the tester's messages, in all years of 6.824.
+const MIT_MESSAGES: &[(TesterCheck, &str)] = &[
     (TesterCheck::Bytes, "too many RPC bytes"),
     (TesterCheck::Rpcs, "too many RPCs"),
     (TesterCheck::Rpcs, "too many or few RPCs"),
     (TesterCheck::LogSize, "Log size too large"),
     (TesterCheck::LogSize, "logs were not trimmed"),
     (TesterCheck::Latency, "Operations completed too slowly"),
-    (
-        TesterCheck::Snapshot,
-        "snapshot doesn't match SnapshotIndex",
-    ),
+    (TesterCheck::Snapshot, "doesn't match SnapshotIndex"),
     (TesterCheck::Snapshot, "nil snapshot"),
     (TesterCheck::Snapshot, "snapshot decode error"),
+    (TesterCheck::StartIndex, "got index "),
+];
+const TINYKV_MESSAGES: &[(TesterCheck, &str)] = &[
+    (TesterCheck::Compaction, "logs were not trimmed"),
+    (TesterCheck::Compaction, "unexpected truncated state"),
+    (TesterCheck::Membership, "have peer: "),
+    (TesterCheck::Membership, "no peer: "),
+    (TesterCheck::Split, "region is not split"),
 ];
 
 impl TesterCheck {
     /// The check that the tester's failure message `reason` is about, if any.
-    pub(crate) fn from_reason(reason: &str) -> Option<Self> {
-        let found = MESSAGES.iter().find(|(_, text)| reason.contains(text));
+    pub(crate) fn from_reason(program: &Program, reason: &str) -> Option<Self> {
+        let messages = if program.is_tinykv() {
+            TINYKV_MESSAGES
+        } else {
+            MIT_MESSAGES
+        };
+        let found = messages.iter().find(|(_, text)| reason.contains(text));
         found.map(|(check, _)| *check)
     }
 
-    pub(crate) const fn key(self) -> &'static str {
+    /// The key of the title, and patterns for [`find_line`] that match the code to read first.
+    const fn key_and_patterns(self) -> (&'static str, &'static [&'static str]) {
         match self {
-            Self::Rpcs => "tester-rpcs",
-            Self::Bytes => "tester-bytes",
-            Self::LogSize => "tester-log-size",
-            Self::Latency => "tester-latency",
-            Self::Snapshot => "tester-snapshot",
+            Self::Rpcs => (
+                "tester-rpcs",
+                &["heartbeat = time.", "sleep( heartbeat", "func ticker("],
+            ),
+            Self::Bytes => ("tester-bytes", &["appendentriesargs{"]),
+            Self::LogSize => ("tester-log-size", &["if maxraftstate", "func ) snapshot("]),
+            Self::Latency => ("tester-latency", &["func *raft) start("]),
+            Self::Snapshot => ("tester-snapshot", &["snapshotvalid true"]),
+            Self::StartIndex => ("tester-start-index", &["func *raft) start("]),
+            Self::Compaction => (
+                "tester-compaction",
+                &["case _compactlog", "func handleraftready("],
+            ),
+            Self::Membership => (
+                "tester-membership",
+                &["group.applyconfchange(", "func handleraftready("],
+            ),
+            Self::Split => ("tester-split", &["case _split", "func handleraftready("]),
         }
+    }
+
+    pub(crate) const fn key(self) -> &'static str {
+        self.key_and_patterns().0
     }
 
     pub(crate) fn advice(self) -> Message {
         Message::new(format!("{}-advice", self.key()))
     }
 
-    /// The student's code that most often needs the fix.
     pub(crate) fn find_hint(self, program: &Program) -> Option<Code> {
-        let patterns: &[&str] = match self {
-            Self::Rpcs => &["heartbeat = time.", "sleep( heartbeat", "func ticker("],
-            Self::Bytes => &["appendentriesargs{"],
-            Self::LogSize => &["if maxraftstate", "func ) snapshot("],
-            Self::Latency => &["func *raft) start("],
-            Self::Snapshot => &["snapshotvalid true"],
+        find_line(&program.files, self.key_and_patterns().1)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn same_message_gets_the_advice_of_each_course() {
+        let check = |course: &str| {
+            let program = Program {
+                course: course.to_owned(),
+                ..Program::default()
+            };
+            TesterCheck::from_reason(&program, "test_test.go:3: logs were not trimmed (9 > 8*1)")
         };
-        find_line(&program.files, patterns)
+        assert_eq!(check(""), Some(TesterCheck::LogSize));
+        assert_eq!(check("tinykv"), Some(TesterCheck::Compaction));
     }
 }

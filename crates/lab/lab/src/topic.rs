@@ -34,12 +34,15 @@ pub enum Topic {
     Membership,
     /// Leadership transfer.
     Transfer,
+    /// Restoring a peer from its storage. It comes last because saved runs store this order.
+    Restart,
 }
 
 /// The words in a test's name that determine its topic. The first match wins.
-const KEYWORDS: [(Topic, &str); 11] = [
+const KEYWORDS: [(Topic, &str); 12] = [
     (Topic::Transfer, "Transfer"),
     (Topic::Membership, "AddNode RemoveNode RawNodePropose"),
+    (Topic::Restart, "RawNodeRestart"),
     (Topic::Ready, "RawNode"),
     (Topic::Snapshots, "Snap Restore"),
     (
@@ -82,7 +85,8 @@ impl Topic {
             Self::Ready => ("topic-ready", "func ) ready("),
             Self::Snapshots => ("topic-snapshots", "func handlesnapshot("),
             Self::Membership => ("topic-membership", "func addnode("),
-            Self::Transfer => ("topic-transfer", "func transfer ("),
+            Self::Transfer => ("topic-transfer", "func *raft) transfer ("),
+            Self::Restart => ("topic-restart", "func newraft("),
         }
     }
 
