@@ -339,7 +339,6 @@ impl Search {
             // If the first run was inconclusive, prioritize the second run, because one of the two
             // has no injected delays.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
-            let is_later = test.count > 0 && !is_undecided;
             let has_failed = counts[*nth].failed > 0 && !self.order[*nth].is_generated;
             let weight = match has_failed && runs < CONFIRMATION_RUNS {
                 true => CONFIRMATION_WEIGHT,
@@ -348,7 +347,8 @@ impl Search {
             (
                 self.has_slow_run(*nth),
                 prefers_generated && !self.order[*nth].is_generated,
-                is_later,
+                !is_undecided,
+                test.count > 0,
                 (test.spent_ms + u64::from(test.running) * average_ms) / weight,
                 test.priority,
             )
