@@ -77,7 +77,8 @@ func recordSnapshot(index int, arguments []any) {
 // traceUnsavedSnapshot reports a server whose restored log starts after its persisted snapshot
 // ends. The inferred start of a log can be off by one.
 func (s *Server) traceUnsavedSnapshot(earlier *Server) {
-	if s.savedSnapshot < 0 || s.savedSnapshot >= s.log.snapshot-1 {
+	if s.savedSnapshot < 0 || s.savedSnapshot >= s.log.snapshot-1 ||
+		!s.layout.log.isReadable() || s.layout.log.hidesEntries {
 		return
 	}
 	function := "InstallSnapshot"

@@ -447,13 +447,21 @@ fn blocked_goroutine_explains_only_a_stall() {
 
 #[test]
 fn index_returned_twice_explains_failed_test() {
-    let kind = |second: u64| {
+    let kind = |(second, peers): (u64, &str)| {
         let start = |index| format!("{{\"us\":1,\"command\":{index},\"to\":0,\"in\":1}}\n");
-        let cause = run(1, &(start(1) + &start(second) + "--- FAIL: TestA\n")).cause;
-        en(&cause.expect("run should fail").kind())
+        let state = format!("{{\"us\":1,\"id\":0,\"life\":1,\"term\":1{peers}}}\n");
+        let output = state + &start(1) + &start(second) + "--- FAIL: TestA\n";
+        en(&run(1, &output).cause.expect("run should fail").kind())
     };
-    let reused = "A leader gives two commands the same index";
-    assert_eq!([1, 2].map(kind), [reused, "The test fails"]);
+    let (reused, failed) = (
+        "A leader gives two commands the same index",
+        "The test fails",
+    );
+    let tinykv = (1, r#","peers":[1]"#);
+    assert_eq!(
+        [(1, ""), (2, ""), tinykv].map(kind),
+        [reused, failed, failed]
+    );
 }
 
 #[test]

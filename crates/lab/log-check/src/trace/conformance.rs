@@ -213,12 +213,17 @@ impl Cluster {
         }
     }
 
-    /// Returns the deviation that most likely made the test fail. If `is_log_damaged` is true, only
-    /// the deviations that can cause such damage count.
-    pub(super) fn suspect_deviation(&self, is_log_damaged: bool) -> Option<&TraceViolation> {
+    /// Returns the deviation that most likely caused `damage`, or else made the test fail.
+    pub(super) fn suspect_deviation(
+        &self,
+        damage: Option<&TraceViolation>,
+    ) -> Option<&TraceViolation> {
         let explains = |it: &&Streak| {
             let is_recent = self.now.saturating_sub(it.last_us) <= STREAK_GAP_US;
-            it.deviation.corrupts_logs() || !is_log_damaged && is_recent && it.count >= MIN_STREAK
+            match it.deviation.corrupts_logs() {
+                true => damage.is_none_or(|damage| it.first.explains(damage)),
+                false => damage.is_none() && is_recent && it.count >= MIN_STREAK,
+            }
         };
         let streaks = self.conformance.streaks.iter().filter(explains);
         // The earliest damage to a log causes the later ones.
@@ -411,10 +416,14 @@ impl Cluster {
         Some(())
     }
 
-    /// Checks that leader `id` has given its latest command an index of its own.
+    /// Checks that leader `id` has given its latest command an index of its own. TinyKV's traces
+    /// repeat an index if a proposal is dropped.
     pub(super) fn check_proposal(&mut self, id: usize, index: u64, term: u64) {
         let proposal = (id, index, term);
-        if self.conformance.proposal.replace(proposal) == Some(proposal) {
+        let is_tinykv = self.servers[id]
+            .current()
+            .is_some_and(|now| now.members.is_some());
+        if self.conformance.proposal.replace(proposal) == Some(proposal) && !is_tinykv {
             let code = Code::from_function("Start");
             let moment = Moment::proof(self.now, id as u32, code, Event::Leads { term });
             self.record_deviation(Deviation::ReusesIndex { index }, id, moment, "");
@@ -432,7 +441,9 @@ impl Cluster {
         let code = Code::from_function(function);
         let moment = Moment::proof(self.now, server, code, Event::Restarts);
         let deviation = Deviation::UnsavedSnapshot { index, saved };
-        self.record_deviation(deviation, server as usize, moment, "");
+        if self.is_confirmed[1] {
+            self.record_deviation(deviation, server as usize, moment, "");
+        }
     }
 
     /// Checks that a leader does not resend a snapshot that the follower has acknowledged.

@@ -56,7 +56,7 @@ pub(super) enum Deviation {
 }
 
 impl Deviation {
-    /// Whether one occurrence can make logs or states diverge. The other deviations only delay progress.
+    /// Whether one occurrence can make logs or states diverge. The others only delay progress.
     pub(super) const fn corrupts_logs(self) -> bool {
         matches!(
             self,

@@ -54,13 +54,11 @@ impl TraceChecker {
         };
         outcome.rollback = explain_first(Cluster::pending_rollback);
         outcome.stale_delivery = explain_first(|group| group.stale_delivery);
-        let deviation = |is_log_damaged| {
-            groups
-                .clone()
-                .find_map(|it| it.suspect_deviation(is_log_damaged))
-                .cloned()
+        let deviation = |damage: Option<&TraceViolation>| {
+            let mut groups = groups.clone();
+            groups.find_map(|it| it.suspect_deviation(damage)).cloned()
         };
-        outcome.deviation = deviation(false);
+        outcome.deviation = deviation(None);
         // A stored violation is either about the clients, or from servers that no longer exist.
         let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
             return;
@@ -83,7 +81,7 @@ impl TraceChecker {
                 outcome.consequences.push(violation);
             }
         }
-        if let Some(cause) = deviation(true).filter(|it| it.explains(root)) {
+        if let Some(cause) = deviation(Some(root)) {
             let damage = outcome.broken.replace(cause);
             outcome.consequences.splice(..0, damage);
         }
