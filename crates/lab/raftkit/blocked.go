@@ -24,7 +24,7 @@ func traceBlockedGoroutines() {
 		}
 		s.traceIfBlocked(stacks[s.applier])
 		for _, id := range slices.Sorted(maps.Keys(stacks)) {
-			if id != s.applier && s.dependsOn(stacks[id]) {
+			if id != s.applier && s.dependsOn(id, stacks[id]) {
 				s.traceIfBlocked(stacks[id])
 			}
 		}
@@ -34,11 +34,10 @@ func traceBlockedGoroutines() {
 // dependsOn reports whether a goroutine is one of the server's loops, or a call from outside. The
 // goroutines that it starts for single requests do not count: correct servers often leave them
 // blocked, for example with a vote that arrived after the election.
-func (s *Server) dependsOn(stack string) bool {
-	_, creator, _ := strings.Cut(stack, "\ncreated by ")
-	return strings.Contains(stack, fmt.Sprintf("(%p", s.raft)) &&
-		(!strings.HasPrefix(creator, s.packagePrefix()) ||
-			strings.Contains(creator, fmt.Sprintf(" in goroutine %d\n", s.maker)))
+func (s *Server) dependsOn(id uint64, stack string) bool {
+	return s.loops[0] <= id && id < s.loops[1] ||
+		strings.Contains(stack, fmt.Sprintf("(%p", s.raft)) &&
+			!strings.Contains(stack, "\ncreated by "+s.packagePrefix())
 }
 
 func (s *Server) traceIfBlocked(stack string) {

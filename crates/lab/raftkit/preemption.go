@@ -23,6 +23,12 @@ var preemptionDisabled uint32
 //go:linkname goroutineID runtime.raftkitGoroutine
 var goroutineID func() uint64
 
+// nextGoroutineID returns an ID above those of all existing goroutines, and at most that of the
+// next one. It is nil if the scheduler is not patched.
+//
+//go:linkname nextGoroutineID runtime.raftkitNextGoroutine
+var nextGoroutineID func() uint64
+
 // kitLock guards this package's variables and disables preemption. Otherwise another goroutine
 // could run while the kit reads a server, and find the server's mutex unlocked.
 var kitLock noPreemptLock

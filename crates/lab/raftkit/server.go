@@ -27,16 +27,16 @@ type Server struct {
 	applyCh           unsafe.Pointer
 	disk              unsafe.Pointer // the persister
 	persister         any
-	api               any     // the student's server
-	links             []*link // one per server
-	snapshot          int     // the index of the service's last snapshot, or 0
-	savedSnapshot     int     // the index of the persisted snapshot at startup, or -1 if unknown
-	delivered         int     // the last index that the service received from the apply channel
-	serviceIndex      int     // the last index that the kit's own service applied, or 0 if unknown
-	applier           uint64  // the goroutine that last received from the apply channel, or 0
-	maker             uint64  // the goroutine that called Make, or 0
-	isDirty           bool    // an assignment has run since the state was last read
-	tookFirstSnapshot bool    // it took the first snapshot of the run
+	api               any       // the student's server
+	links             []*link   // one per server
+	snapshot          int       // the index of the service's last snapshot, or 0
+	savedSnapshot     int       // the index of the persisted snapshot at startup, or -1 if unknown
+	delivered         int       // the last index that the service received from the apply channel
+	serviceIndex      int       // the last index that the kit's own service applied, or 0 if unknown
+	applier           uint64    // the goroutine that last received from the apply channel, or 0
+	loops             [2]uint64 // the half-open range of the IDs of the goroutines that Make started
+	isDirty           bool      // an assignment has run since the state was last read
+	tookFirstSnapshot bool      // it took the first snapshot of the run
 
 	log        logView
 	savedLog   logView
@@ -92,8 +92,8 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
 		disk:      addressOf(persister),
 		persister: persister, savedSnapshot: savedSnapshot}
-	if goroutineID != nil {
-		s.maker = goroutineID()
+	if nextGoroutineID != nil {
+		s.loops[0] = nextGoroutineID()
 	}
 	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
 	delete(serversByApplyCh, nil)
@@ -150,6 +150,9 @@ func (s *Server) MakeReturned(raft any) {
 		return
 	}
 	s.raft, s.api = value.UnsafePointer(), raft
+	if nextGoroutineID != nil {
+		s.loops[1] = nextGoroutineID()
+	}
 	servers[s.raft] = s
 	s.hookMutexes(value.Elem(), 0, map[unsafe.Pointer]bool{})
 	if impl, ok := raft.(interface {

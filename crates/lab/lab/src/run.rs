@@ -260,10 +260,10 @@ impl Failure {
         }
         let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
         let minor = outcome.broken.take_if(|it| it.is_minor());
-        // A partitioned candidate waits for votes too, which matters only if there is no leader.
-        let has_leader = !stall.as_ref().is_some_and(Stall::has_no_leader);
+        // A partitioned candidate waits for votes too, which matters only if elections stop.
+        let is_election = stall.as_ref().is_some_and(Stall::is_election_stuck);
         self.blocked
-            .retain(|it| !has_leader || it.state != AWAITS_VOTES_STATE);
+            .retain(|it| is_election || it.state != AWAITS_VOTES_STATE);
         // Goroutines that only wait for a lock may be waiting for a slow RPC.
         self.blocked.sort_by_key(Waiting::waits_for_lock);
         let is_blocked = stall.is_some() && !self.blocked.iter().all(Waiting::waits_for_lock);

@@ -20,6 +20,9 @@ const lockMistakes = `switch os.Getenv("MISTAKE") {
 		for i := 1; i <= 2*snapshotInterval; i++ {
 			rf.applyCh <- ApplyMsg{CommandValid: true, Command: i, CommandIndex: i}
 		}
+	case "blocked":
+		rf.applyCh = nil
+		go func(*Raft) { make(chan int) <- 1 }(rf)
 	case "slow":
 		for end := time.Now().Add(25 * time.Second); len(rf.log) == 1 && time.Now().Before(end); {
 			rf.peers[(rf.me+1)%3].Call("Raft.RequestVote", &RequestVoteArgs{}, &RequestVoteReply{})
@@ -46,6 +49,11 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 			holders[0]["in"] != "Start" || intField(t, holders[0], "us") > 15e6 {
 			t.Errorf("%s: %v\n%.600s", mistake, holders, trace.output)
 		}
+	}
+	// The applier is blocked without the lock. The goroutine that Start leaks is harmless.
+	blocked := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE=blocked").linesWith("blocked")
+	if len(blocked) != 1 || blocked[0]["in"] != "applier" {
+		t.Errorf("blocked: %v", blocked)
 	}
 	// The lock is held for longer than the timeout, but each reply could have released it.
 	trace := runWasm(t, file, "TestSnapshotBasic3D", 1, "MISTAKE=slow", "RAFTKIT_DELAY=100000")

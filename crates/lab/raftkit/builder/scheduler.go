@@ -35,6 +35,11 @@ var raftkitKept uint32
 //go:linkname raftkitGoroutine
 var raftkitGoroutine = func() uint64 { return getg().goid }
 
+// raftkitNextGoroutine returns a lower bound for the IDs of future goroutines.
+//
+//go:linkname raftkitNextGoroutine
+var raftkitNextGoroutine = func() uint64 { return getg().m.p.ptr().goidcache }
+
 // Each request starts new goroutines, and encoding the lab's messages needs a deep stack. Starting
 // with a larger stack is faster than growing it.
 func init() { debug.adaptivestackstart, startingStackSize = 0, 8<<10 }

@@ -632,9 +632,9 @@ impl Stall {
         matches!(self.kind, StallKind::WorkerWaits { .. })
     }
 
-    /// Whether there is no leader although a server could have been elected.
+    /// Whether no server campaigns, or the winner of an election does not act on it.
     #[must_use]
-    pub const fn has_no_leader(&self) -> bool {
+    pub const fn is_election_stuck(&self) -> bool {
         matches!(
             self.kind,
             StallKind::NoCandidate | StallKind::WinnerInactive { .. }
