@@ -253,8 +253,10 @@ impl Failure {
         outcome.deviation.take_if(|_| !is_stalled);
         outcome.blame_failure(crash.map(|_| self.end_us));
         if let Some(Cause::Crash(Crash::Panic {
-            code: Some(code), ..
+            code: Some(code),
+            message,
         })) = &mut self.fatal
+            && message.contains("out of range")
         {
             blame_accessor_caller(code, &program.files);
         }

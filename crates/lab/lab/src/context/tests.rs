@@ -177,6 +177,8 @@ fn panic_in_accessor_points_to_its_caller() {
         ("raft.(*KVServer).serve", "raft.go:13"),
     ]);
     let parent = "created by raft.(*KVServer).serve in goroutine 1\n\t/lab/raft.go:12 +0x1\n";
+    let other = stack.replace("out of range", "unknown");
+    assert_eq!(describe(&run(1, &other)), "A server panics (raft.go:9)");
     let cause = run(1, &(stack + parent)).cause.expect("run should fail");
     let code = cause.code().expect("panic should have a line");
     assert_eq!(

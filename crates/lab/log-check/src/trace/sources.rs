@@ -273,13 +273,21 @@ pub(super) fn blame_value_origin(code: &mut Code, files: &SourceFiles) {
 /// Updates the source location `code` of a panic to the caller that passed an invalid index,
 /// skipping accessors such as `entry(index)`. Each caller needs its own fix.
 pub fn blame_accessor_caller(code: &mut Code, files: &SourceFiles) {
-    walk_callers_while(code, files, |body, _| {
+    walk_callers_while(code, files, |body, statement| {
         let head = body.first().map_or("", |(_, head)| head);
         let head = head.strip_prefix("func (").unwrap_or(head);
         let (_, rest) = head.split_once('(').unwrap_or_default();
         let (parameters, results) = rest.split_once(')').unwrap_or_default();
+        let text = body.iter().find(|(line, _)| *line == statement);
+        let words = text
+            .map_or("", |it| it.1)
+            .split(|ch: char| !ch.is_alphanumeric());
+        let mut names = parameters
+            .split(',')
+            .filter_map(|it| it.split_whitespace().next());
+        let uses_parameter = names.any(|name| words.clone().any(|word| word == name));
         let lines = body.iter().filter(|(_, text)| !text.is_empty());
-        parameters.contains(" int") && results.trim() != "{" && lines.count() <= MAX_ACCESSOR_LINES
+        uses_parameter && results.trim() != "{" && lines.count() <= MAX_ACCESSOR_LINES
     });
 }
 
