@@ -54,9 +54,9 @@ impl Group {
         }
     }
 
-    /// Returns all findings in detection order.
-    pub(crate) fn all_findings(&self) -> &[Finding] {
-        &self.findings
+    /// Removes and returns the findings, in detection order.
+    pub(crate) fn take_findings(&mut self) -> Vec<Finding> {
+        std::mem::take(&mut self.findings)
     }
 
     /// Discards all state that depends on log indexes. Called when the traced indexes prove to be

@@ -40,8 +40,6 @@ pub(super) struct Cluster {
     /// The number of this group, if the lab is `shardkv`.
     pub(super) shard_group: Option<u32>,
     rules: Group,
-    /// Number of findings from the state checker (`rules`) that have already been processed.
-    processed: usize,
     pub(super) servers: Vec<Server>,
     /// Whether any server is ignored because its ID is at least `MAX_SERVERS`. Such a server may be
     /// the leader.
@@ -498,7 +496,6 @@ impl Cluster {
         if !self.rules.record_claim(&claim, place) {
             // All servers have restarted with empty state.
             self.rules = Group::for_trace(self.servers.len());
-            self.processed = 0;
             self.rules.record_claim(&claim, place);
         }
         self.report_new_findings();
@@ -517,10 +514,7 @@ impl Cluster {
     /// Reports the findings that the state checker (`rules`) has added since the last call, except
     /// for known false positives.
     fn report_new_findings(&mut self) {
-        let found = self.rules.all_findings();
-        let new: Vec<_> = found[self.processed.min(found.len())..].to_vec();
-        self.processed = found.len();
-        for finding in new {
+        for finding in self.rules.take_findings() {
             let steps = (finding.places.0.line, finding.places.1.line);
             let anomaly = match finding.anomaly {
                 Anomaly::CommitDecreased { .. } | Anomaly::OldTermCommitted { .. }
