@@ -763,12 +763,12 @@ mod tests {
 
     #[test]
     fn inconclusive_test_is_rerun_first_without_delays() {
-        let mut search = Search::new(&program_with_tests(&["A", "B"]), None);
+        let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
         execute_runs(&mut search, 1, |_| 1);
         let delayed = search.next_run().expect("a run should be planned");
         search.record(inconclusive_result(delayed), 1_000);
         let runs = execute_runs(&mut search, 2, |_| 1);
         assert_eq!(runs[0], Schedule { test: 1, number: 1 });
-        assert_eq!(runs[1].test, 0);
+        assert_eq!(runs[1].test, 2);
     }
 }

@@ -490,8 +490,10 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         "TestLeaderCycle2AA",
         "TestAllServerStepdown2AA",
         "TestSplitVote2AA",
+        "TestRawNodeRestart2AC",
     ];
-    let source = "func (r *Raft) becomeCandidate() {\n}\nfunc (r *Raft) Step(m pb.Message) {\n}\n";
+    let source = "func (r *Raft) becomeCandidate() {\n}\nfunc (r *Raft) Step(m pb.Message) {\n}\n\
+        func newRaft(c *Config) *Raft {\n}\n";
     let program = Program {
         course: "tinykv".to_owned(),
         tests: tests.map(str::to_owned).into(),
@@ -501,7 +503,7 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         ..Program::default()
     };
     let mut search = Search::new(&program, None);
-    for schedule in [(); 4].map(|()| search.next_run().expect("a run should be planned")) {
+    for schedule in [(); 5].map(|()| search.next_run().expect("a run should be planned")) {
         let mut observer = Observer::new(&program, schedule, false);
         observer.read(b"    raft_test.go:9: state = 1, want 0\n");
         observer.read(b"    raft_test.go:12: msgs = [], want [1]\n--- FAIL: TestA\n");
@@ -530,6 +532,7 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
             "Unit test failed: term handling (Step, 1)",
             "Unit test failed: elections (becomeCandidate, 2)",
             "Unit test failed: voting (Step, 1)",
+            "Unit test failed: restarting (newRaft, 1)",
         ]
     );
 }
