@@ -94,17 +94,25 @@ impl SoakRun {
         all.into_iter().map(latest).collect()
     }
 
-    /// Adds the ranges of recovered regions that no remaining disk knows of. Only a lost disk
-    /// excuses that, so only the peers on lost disks are listed as voters.
+    /// Adds the ranges of recovered regions that are on no remaining disk. Only a lost disk excuses
+    /// that, so the voters are the peers on lost disks and those that can still catch up.
     fn add_wiped_generations(&self, all: &mut Memberships) {
         for region in self.recoveries.regions.iter().rev() {
             let known = all.get(&region.id);
-            if known.is_none_or(|it| it.region.epoch.version < region.epoch.version) {
-                let peers = region.peers.iter();
-                let lost = peers.filter(|it| self.plan.lost_disks.contains(&it.store));
-                let members = ConfState::from_voters(lost.map(|it| it.id).collect());
-                insert_membership_if_newer(all, region, &members);
+            if known.is_some_and(|it| it.region.epoch.version >= region.epoch.version) {
+                continue;
             }
+            let is_earlier = |RegionState { region: it, .. }: RegionState| {
+                it.epoch.generation() == region.epoch.generation()
+                    && !it.peers.is_empty()
+                    && it.overlaps(region)
+            };
+            let voters = region.peers.iter().filter(|it| {
+                self.plan.lost_disks.contains(&it.store)
+                    || self.region_states(it.store).any(is_earlier)
+            });
+            let members = ConfState::from_voters(voters.map(|it| it.id).collect());
+            insert_membership_if_newer(all, region, &members);
         }
     }
 

@@ -88,7 +88,7 @@ pub(crate) fn run_and_state_hashes(seed: u64) -> (u64, u64) {
 enum End {
     /// The core (the healed stores) converged and accepted new writes.
     Converged,
-    /// The healed stores could not converge, which is expected because faults destroyed a quorum.
+    /// The healed stores could not converge, which is expected after these faults.
     Unavailable(ExpectedUnavailable),
 }
 
