@@ -177,8 +177,8 @@ fn panic_in_accessor_points_to_its_caller() {
         ("raft.(*KVServer).serve", "raft.go:13"),
     ]);
     let parent = "created by raft.(*KVServer).serve in goroutine 1\n\t/lab/raft.go:12 +0x1\n";
-    let other = stack.replace("out of range", "unknown");
-    assert_eq!(describe(&run(1, &other)), "A server panics (raft.go:9)");
+    assert_eq!(describe(&run(1, &stack)), "A server panics (raft.go:9)");
+    let stack = stack.replace("panic: oh", "panic: index out of range [7]");
     let cause = run(1, &(stack + parent)).cause.expect("run should fail");
     let code = cause.code().expect("panic should have a line");
     assert_eq!(
@@ -238,7 +238,7 @@ fn cause_is_ranked_above_a_consequence_that_was_found_first() {
             .map(en)
             .collect::<Vec<_>>()
     };
-    let panic = "Followed by: A server panics (raft.go:3)".to_owned();
+    let panic = "Followed by: A server panics (raft.go:9)".to_owned();
     assert_eq!(
         related(&bugs[0]),
         [format!("Followed by: {early} (raft.go:3)"), panic]
