@@ -366,7 +366,7 @@ fn panic_inside_the_kit_is_inconclusive() {
 #[test]
 fn panic_without_a_message_has_a_location() {
     let output = student_panic().replace("panic: oh", "panic: ");
-    assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:3)");
+    assert_eq!(describe(&run(1, &output)), "A server panics (raft.go:9)");
 }
 
 #[test]

@@ -511,14 +511,15 @@ fn allows_old_term_commit_if_entry_is_on_all_servers() {
 
 #[test]
 fn allowed_old_term_commits_do_not_hide_a_violation() {
-    let mut trace = new_cluster(3);
+    let mut trace = new_cluster(5);
     for index in 1..=20 {
         trace.elect(0, &[1, 2]);
         trace.propose(0);
         trace.exchange_append(0, 1);
-        trace.elect(1, &[2]);
+        trace.elect(1, &[2, 3]);
+        trace.exchange_append(1, 0);
         if index < 20 {
-            trace.exchange_append(1, 2);
+            trace.exchange_append(1, 4);
         }
         trace.assert_no_violation();
         trace.set_commit(1, index);
