@@ -132,7 +132,9 @@ func checkInteractiveStoreMessages(t *testing.T, file string) {
 			arrived[intField(t, line, "rpc")-first] = (intField(t, line, "us")/1000 - ms) / 100
 		}
 	}
-	if arrived[0] != 9 || arrived[1] != 3 || len(arrived) < 6 {
+	second := tr.linesWith("takes")[1]
+	due := (intField(t, second, "us") + intField(t, second, "takes")) / 1000
+	if arrived[0] != 9 || arrived[1] != (due+300-ms)/100 || len(arrived) < 6 {
 		t.Errorf("unexpected arrival times, in units of 100 ms: %v", arrived)
 	}
 }
