@@ -247,6 +247,10 @@ impl Failure {
         let stall = outcome.standstill.take().filter(|_| self.has_failed);
         let is_known = stall.as_ref().is_some_and(Stall::is_certain);
         let is_stalled = match &self.fatal {
+            // A tester panics if it cannot decode a snapshot.
+            Some(Cause::Crash(Crash::Panic { code: None, .. })) => {
+                (outcome.deviation.as_ref()).is_some_and(TraceViolation::loses_state)
+            }
             Some(cause) => matches!(cause, Cause::Flood(_)),
             None => self.has_failed && !is_known && !self.has_delays,
         };

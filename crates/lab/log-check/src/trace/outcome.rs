@@ -188,12 +188,17 @@ impl TraceViolation {
         )
     }
 
+    /// Whether a server has not persisted state that it needs after a restart.
+    #[must_use]
+    pub fn loses_state(&self) -> bool {
+        self.rule == Invariant::PersistBeforePromise
+    }
+
     /// Whether this deviation, which corrupts logs or states, can have caused `damage`.
     pub(super) fn explains(&self, damage: &Self) -> bool {
         let is_state_damage = damage.rule == Invariant::StateMachineSafety;
-        let loses_state = self.rule == Invariant::PersistBeforePromise;
         self.end_us() <= damage.end_us()
-            && if loses_state {
+            && if self.loses_state() {
                 is_state_damage
             } else {
                 damage.is_log_damage()
