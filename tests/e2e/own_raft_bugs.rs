@@ -150,7 +150,8 @@ const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
 const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestFailAgree3B",
-    runs: 4,
+    // Only about one schedule in four rejects a vote within a term.
+    runs: 20,
     changes: &[(
         "\treply.Term = rf.currentTerm\n\tisUpToDate",
         "\trf.resetElectionTime()\n\treply.Term = rf.currentTerm\n\tisUpToDate",
@@ -206,16 +207,29 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
     line: "func (rf *Raft) readPersist(",
 };
 
-const INSTALLED_SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
+const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestSnapshotInstallCrash3D",
     runs: 2,
-    changes: &[(
-        "rf.persist(args.Data)",
-        "rf.persist(rf.persister.ReadSnapshot())",
-    )],
+    changes: &[
+        ("\tdead ", "\tsnapshot []byte\n\tdead "),
+        (
+            "rf.persister.Save(buffer.Bytes(), snapshot)",
+            "if len(snapshot) > 0 { rf.snapshot = snapshot }\n\trf.persister.Save(buffer.Bytes(), nil)",
+        ),
+        (
+            "Snapshot: rf.persister.ReadSnapshot(),",
+            "Snapshot: rf.snapshot,",
+        ),
+        ("Term, rf.persister.ReadSnapshot()}", "Term, rf.snapshot}"),
+        // Deliver the snapshot after a restart, as many solutions do.
+        (
+            "rf.commitIndex, rf.lastApplied = rf.lastIncludedIndex, rf.lastIncludedIndex",
+            "rf.commitIndex = rf.lastIncludedIndex",
+        ),
+    ],
     kind: "A server does not persist its snapshot",
-    line: "func (rf *Raft) InstallSnapshot(",
+    line: "rf.persister.Save(buffer.Bytes(), nil)",
 };
 
 const APPLIER_BLOCKED: Mistake = Mistake {
@@ -348,7 +362,7 @@ async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
             LOG_NOT_ENCODED,
             APPLIED_INDEX_NOT_RESTORED,
             APPLIER_BLOCKED,
-            INSTALLED_SNAPSHOT_NOT_PERSISTED,
+            SNAPSHOT_NOT_PERSISTED,
         ])
         .await
     })
