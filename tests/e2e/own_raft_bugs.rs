@@ -215,7 +215,8 @@ const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
         ("\tdead ", "\tsnapshot []byte\n\tdead "),
         (
             "rf.persister.Save(buffer.Bytes(), snapshot)",
-            "if len(snapshot) > 0 { rf.snapshot = snapshot }\n\trf.persister.Save(buffer.Bytes(), nil)",
+            "if len(snapshot) > 0 { rf.snapshot = snapshot }\n\
+            rf.persister.Save(buffer.Bytes(), nil)",
         ),
         (
             "Snapshot: rf.persister.ReadSnapshot(),",
