@@ -155,8 +155,8 @@ struct Test {
 }
 
 /// Chooses runs and collects their results. Each test runs once, and then all tests get equal time,
-/// so frequent bugs are found within seconds and rare ones later. Generated tests get a minimum
-/// share of the time from the start.
+/// so frequent bugs are found within seconds and rare ones later. A test that has failed briefly
+/// gets more, and generated tests get a minimum share from the start.
 #[derive(Debug, Default)]
 pub struct Search {
     tests: Vec<Test>,

@@ -30,7 +30,7 @@ pub enum TesterCheck {
     Split,
 }
 
-/// Parts of the tester's messages, in all years of 6.824.
+/// Parts of the failure messages of 6.824's testers.
 const MIT_MESSAGES: &[(TesterCheck, &str)] = &[
     (TesterCheck::Bytes, "too many RPC bytes"),
     (TesterCheck::Rpcs, "too many RPCs"),
