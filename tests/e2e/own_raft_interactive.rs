@@ -5,8 +5,8 @@ use std::path::Path;
 use std::process::Stdio;
 
 use anyhow::{Context, Result, bail, ensure};
-use lab_protocol::{FromLab, StageRequest, ToLab};
-use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
+use lab_protocol::{FromLab, StageRequest, ToLab, Watch};
+use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use tests::harness::{Dot, Page, TIMEOUT, build_lab, by, choose_file, run_parallel, until};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -34,11 +34,7 @@ const NO_STEP_DOWN_ON_HIGHER_TERM: (&str, &str) = ("\trf.state = follower\n\tif 
 /// The lab test to run. `TEST_INDEX` is its position in the test list.
 const TEST_NAME: &str = "TestFailAgree3B";
 const TEST_INDEX: u16 = 4;
-const FIVE_SERVERS: OtherRun = OtherRun::Servers {
-    servers: 5,
-    delay_us: 8_000,
-    seed: 1,
-};
+const FIVE_SERVERS: StageRequest = StageRequest::StartServers { delay_us: 8_000 };
 
 /// The lab worker, running in a Node process that is killed on drop.
 struct LabWorker {
@@ -78,9 +74,9 @@ impl LabWorker {
         Ok(self.stdin.flush().await?)
     }
 
-    async fn call(&mut self, message: ToConductor) -> Result<FromConductor> {
-        let request = ToLab::Stage(0, StageRequest::Conductor(Box::new(message)));
-        self.send(&codec::encode(&request)).await?;
+    /// Sends `request`, and returns the first reply.
+    async fn request(&mut self, request: StageRequest) -> Result<Option<FromLab>> {
+        self.send(&codec::encode(&ToLab::Stage(0, request))).await?;
         let length = self
             .stdout
             .read_u32_le()
@@ -88,7 +84,19 @@ impl LabWorker {
             .context("failed to read the response")?;
         let mut bytes = vec![0; usize::try_from(length)?];
         self.stdout.read_exact(&mut bytes).await?;
-        match codec::decode::<Vec<FromLab>>(&bytes)?.into_iter().next() {
+        Ok(codec::decode::<Vec<FromLab>>(&bytes)?.into_iter().next())
+    }
+
+    async fn open(&mut self, request: StageRequest) -> Result<ReplayResult> {
+        match self.request(request).await? {
+            Some(FromLab::Watch(_, result)) => Ok((*result)?),
+            other => bail!("{other:?}"),
+        }
+    }
+
+    async fn call(&mut self, message: ToConductor) -> Result<FromConductor> {
+        let request = StageRequest::Conductor(Box::new(message));
+        match self.request(request).await? {
             Some(FromLab::Conductor(response)) => Ok(*response),
             other => bail!("{other:?}"),
         }
@@ -154,10 +162,7 @@ fn put_action(text: &'static str) -> Action {
 
 /// Isolates the leader, then crashes and restarts its successor. Returns the observed frames.
 async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
-    let run = FIVE_SERVERS;
-    worker
-        .request_replay(ToConductor::Watch { id: 1, run })
-        .await?;
+    worker.open(FIVE_SERVERS).await?;
     let (initial, _) = worker.seek(1_500).await?;
     let first = find_leader(&initial)?;
     worker
@@ -210,16 +215,13 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
     command.args(["--runner", &page, "--test", TEST_NAME, "--schedule", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
     ensure!(output.status.success(), "{output:?}");
-    let run = OtherRun::Trace {
-        lines: std::fs::read(&trace)?,
+    let watch = Watch {
         at: VirtualTime::new(1_234_000),
-        server: None,
-        entry: 0,
         schedule: Some((TEST_INDEX, 1)),
+        ..Watch::default()
     };
-    let opened = worker
-        .request_replay(ToConductor::Watch { id: 1, run })
-        .await?;
+    let lines = std::fs::read(&trace)?;
+    let opened = worker.open(StageRequest::OpenTrace(watch, lines)).await?;
     let shown = opened.frame.context("no frame")?;
     let store = find_leader(&shown)?;
     worker.send_action(Action::Crash { store }).await??;
@@ -369,10 +371,7 @@ async fn violation_stops_interactive_servers() -> Result<()> {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), Some(NO_STEP_DOWN_ON_HIGHER_TERM)).await?;
         let mut worker = LabWorker::spawn(&program).await?;
-        let run = FIVE_SERVERS;
-        worker
-            .request_replay(ToConductor::Watch { id: 1, run })
-            .await?;
+        worker.open(FIVE_SERVERS).await?;
         let (initial, _) = worker.seek(1_500).await?;
         let first = find_leader(&initial)?;
         worker

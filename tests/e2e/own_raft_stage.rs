@@ -1,11 +1,10 @@
 //! Tests of a student's recorded run on the stage: its frames, the *Find the line* lesson, and the
 //! *Why?* explanations.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use lab::SavedRun;
-use lab_protocol::{FromLab, StageRequest, ToLab};
+use lab_protocol::{FromLab, StageRequest, ToLab, Watch};
 use lab_worker::Player;
-use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
 use tests::harness::{by, repo_root, run_parallel};
 use types::{codec, time::VirtualTime};
@@ -32,26 +31,16 @@ const HASH_WORKER_RESPONSE: &str = "
 async fn trace_worker_response_matches_native_replay() -> Result<()> {
     run_parallel(|fixture| async move {
         let run = SavedRun::read(&std::fs::read(repo_root().join("www/own-raft.lesson.run"))?)?;
-        let run = OtherRun::Trace {
-            lines: run.result.lines,
+        let watch = Watch {
             at: VirtualTime::new(2_516_747),
-            server: None,
-            entry: 0,
-            schedule: None,
+            ..Watch::default()
         };
-        let watch = ToConductor::Watch { id: 1, run };
-        let request = StageRequest::Conductor(Box::new(watch.clone()));
+        let result = Player::default().open_trace(&watch, run.result.lines.clone())?;
+        ensure!(result.frame.is_some(), "{result:?}");
+        let request = StageRequest::OpenTrace(watch.clone(), run.result.lines);
         let request = codec::encode(&ToLab::Stage(0, request));
-        let response = Player::default()
-            .handle_message(watch)
-            .context("no response")?;
-        let has_frame = |result: &ReplayResult| result.frame.is_some();
-        ensure!(
-            matches!(&response, FromConductor::Replay { result: Ok(r), .. } if has_frame(r)),
-            "{response:?}"
-        );
         let native = codec::encode(&vec![
-            FromLab::Conductor(Box::new(response)),
+            FromLab::Watch(watch, Box::new(Ok(result))),
             FromLab::View(Box::default()),
         ]);
         let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);

@@ -6,8 +6,8 @@ use lab::SavedRun;
 use lab_worker::Player;
 use libfuzzer_sys::fuzz_target;
 use log_check::LogCheck;
-use protocol::{Goal, OtherRun, ReplayJob, ToConductor};
-use types::{id::RegionId, time::VirtualTime};
+use protocol::{Goal, ReplayJob, ToConductor};
+use types::id::RegionId;
 
 fuzz_target!(|bytes: &[u8]| {
     let _ = SavedRun::read(bytes);
@@ -19,14 +19,7 @@ fuzz_target!(|bytes: &[u8]| {
     let _ = check.report(&mut |_| Vec::new());
 
     let mut player = Player::default();
-    let run = OtherRun::Trace {
-        lines: bytes.to_vec(),
-        at: VirtualTime::ZERO,
-        server: None,
-        entry: 0,
-        schedule: None,
-    };
-    player.handle_message(ToConductor::Watch { id: 0, run });
+    let _ = player.open_trace(&Default::default(), bytes.to_vec());
     let end = Goal::Time(cluster::MAX_INSTANT);
     for to in [Goal::Forward, Goal::Forward, end, Goal::Back] {
         let region = RegionId::new(1);

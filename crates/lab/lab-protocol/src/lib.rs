@@ -46,6 +46,10 @@ pub enum StageRequest {
     Select(Option<StoreId>),
     /// The page has stopped showing the run in the cluster diagram.
     Close,
+    /// Plays back a trace that comes from neither a search nor a file. Used by tests.
+    OpenTrace(Watch, Vec<u8>),
+    /// Starts servers with this maximum message delay, without a search. Used by tests.
+    StartServers { delay_us: u32 },
 }
 
 /// A user action that the worker handles.

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use lab_protocol::{Command, FromLab, StageRequest, ToLab, Watch};
-use protocol::{FromConductor, OtherRun, ReplayResult};
+use protocol::{FromConductor, ReplayResult};
 use types::{codec, id::StoreId};
 
 use crate::{
@@ -15,13 +15,8 @@ use crate::{
 
 /// The name of the kit on the site and as a download.
 pub(crate) const KIT_FILE: &str = "raftkit.go";
-/// The cluster configuration for an interactive session without a test.
-const INTERACTIVE_CLUSTER: OtherRun = OtherRun::Servers {
-    servers: 5,
-    // This delay is long enough for the user to see a message in flight.
-    delay_us: 20_000,
-    seed: 1,
-};
+/// The maximum message delay without a test. It is long enough to see a message in flight.
+const INTERACTIVE_DELAY_US: u32 = 20_000;
 
 /// The logic of the lab worker, independent of browser APIs.
 pub struct Controller {
@@ -120,23 +115,16 @@ impl Controller {
 
     fn open_run(&mut self, watch: Watch, lines: Vec<u8>) {
         self.run += 1;
-        let run = if watch.is_live {
+        let story = self.state.shown.as_ref().and_then(|shown| shown.story());
+        self.player.plan = story.map(|story| story.plan.clone());
+        let result = if watch.is_live {
             // Starting the student's servers may hang this worker. Send the view first, so that the
             // user can still click the back button.
             self.flush_replies();
-            INTERACTIVE_CLUSTER
+            self.player.start_servers(INTERACTIVE_DELAY_US)
         } else {
-            OtherRun::Trace {
-                lines,
-                at: watch.at,
-                server: watch.server,
-                entry: watch.entry,
-                schedule: watch.schedule,
-            }
+            self.player.open_trace(&watch, lines)
         };
-        let story = self.state.shown.as_ref().and_then(|shown| shown.story());
-        self.player.plan = story.map(|story| story.plan.clone());
-        let result = self.player.open_run(run);
         // A unit test, or a run that hung or crashed before any server started, has nothing to play
         // back. Its card and its output are shown anyway.
         let has_card = (self.state.shown.as_ref()).is_some_and(|shown| shown.result.is_some());
@@ -169,6 +157,14 @@ impl Controller {
                 }
                 let response = response.map(Box::new).map(FromLab::Conductor);
                 self.replies.extend(response);
+            }
+            StageRequest::OpenTrace(watch, lines) => {
+                let result = Box::new(self.player.open_trace(&watch, lines));
+                self.replies.push(FromLab::Watch(watch, result));
+            }
+            StageRequest::StartServers { delay_us } => {
+                let result = Box::new(self.player.start_servers(delay_us));
+                self.replies.push(FromLab::Watch(Watch::default(), result));
             }
             StageRequest::Select(server) => self.select_server(server),
             StageRequest::Close => self.state.on_stage_closed(),

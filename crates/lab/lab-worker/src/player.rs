@@ -2,8 +2,9 @@
 //! cluster.
 
 use lab::{Begin, Plan, Schedule, encode_order};
+use lab_protocol::Watch;
 use protocol::{
-    FromConductor, Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor,
+    FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, ToConductor,
     watched::MAX_PLAYBACK_STEP_US,
 };
 use trace::Line;
@@ -22,13 +23,15 @@ use crate::{
     run::{Place, TraceRun},
 };
 
-const NO_TRACE_ERROR: &str = "the trace contains no servers";
+/// The number of servers in an interactive session without a test.
+const INTERACTIVE_SERVERS: u32 = 5;
 
 /// Replays one run at a time. If the user's program is loaded, the user can also control the
 /// servers.
 #[derive(Debug, Default)]
 pub struct Player {
-    run: Option<TraceRun>,
+    /// Empty until a run is opened.
+    run: TraceRun,
     /// The current playback position.
     at: PlaybackPoint,
     /// The shown Raft group.
@@ -51,7 +54,7 @@ impl Player {
 
     /// Returns the raw trace of the open run, or an empty slice if no run is open.
     pub(crate) fn trace(&self) -> &[u8] {
-        self.run.as_ref().map_or(&[], TraceRun::text)
+        self.run.text()
     }
 
     /// Whether the user controls the servers, so that the trace can grow.
@@ -62,70 +65,72 @@ impl Player {
     /// Handles a message from the page and returns the response. Most [`ToConductor`] messages do
     /// not apply to a trace and are ignored.
     pub fn handle_message(&mut self, message: ToConductor) -> Option<FromConductor> {
-        let (id, result) = match message {
-            ToConductor::Watch { id, run } => (id, self.open_run(run)),
-            ToConductor::Replay { id, job } => (id, self.run_replay_job(&job)),
+        match message {
+            ToConductor::Replay { id, job } => {
+                let result = self.run_replay_job(&job);
+                Some(FromConductor::Replay { id, result })
+            }
             ToConductor::Act { id, action } => {
                 let result = self.apply_action(&action);
-                return Some(FromConductor::Acted { id, result });
+                Some(FromConductor::Acted { id, result })
             }
-            _ => return None,
-        };
-        Some(FromConductor::Replay { id, result })
+            _ => None,
+        }
     }
 
-    /// Replaces the open run with `run`, and returns the data that the page needs to show it.
-    pub(crate) fn open_run(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
+    /// Replaces the open run with the trace `lines`, and returns what the page needs to show it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the trace contains no servers.
+    pub fn open_trace(
+        &mut self,
+        watch: &Watch,
+        lines: Vec<u8>,
+    ) -> Result<ReplayResult, ReplayError> {
+        self.close_run();
+        self.schedule = watch
+            .schedule
+            .map(|(test, number)| Schedule { test, number });
+        self.run.extend(lines);
+        self.run.entry = watch.entry;
+        self.at = self.run.playback_point_after_step(watch.at, watch.server);
+        self.group = self.run.group_at(self.at.place);
+        self.overview()
+    }
+
+    /// Replaces the open run with new servers whose messages take up to `delay_us` microseconds.
+    pub(crate) fn start_servers(&mut self, delay_us: u32) -> Result<ReplayResult, ReplayError> {
+        self.close_run();
+        let program = self.program.take();
+        let program = program.ok_or_else(|| replay_error("no program is loaded"))?;
+        let begin = Begin::Servers {
+            seed: 1,
+            servers: INTERACTIVE_SERVERS,
+            delay_us,
+        };
+        let session = self
+            .session
+            .insert(Session::new(program, begin, &mut self.run));
+        self.at = session.latest_playback_point(&self.run);
+        self.group = u32::from(self.run.is_tinykv());
+        self.overview()
+            .map_err(|_| replay_error("no server started"))
+    }
+
+    /// Drops the open run, so that the next one can reuse its memory and the program.
+    fn close_run(&mut self) {
         let ended = self.session.take().map(Session::into_program);
         self.program = ended.or(self.program.take());
-        match run {
-            OtherRun::Trace {
-                lines,
-                at,
-                server,
-                entry,
-                schedule,
-            } => {
-                self.schedule = schedule.map(|(test, number)| Schedule { test, number });
-                // The previous run is dropped first, so that its memory is reused.
-                let run = self.run.insert(TraceRun::default());
-                run.extend(lines);
-                if run.stores().is_empty() {
-                    return Err(replay_error(NO_TRACE_ERROR));
-                }
-                run.entry = entry;
-                self.at = run.playback_point_after_step(at, server);
-                self.group = run.group_at(self.at.place);
-            }
-            OtherRun::Servers {
-                servers,
-                delay_us,
-                seed,
-            } => {
-                let program = self.program.take();
-                let program = program.ok_or_else(|| replay_error("no program is loaded"))?;
-                let begin = Begin::Servers {
-                    seed,
-                    servers,
-                    delay_us,
-                };
-                let run = self.run.insert(TraceRun::default());
-                let session = self.session.insert(Session::new(program, begin, run));
-                if run.stores().is_empty() {
-                    return Err(replay_error("no server started"));
-                }
-                self.at = session.latest_playback_point(run);
-                self.group = u32::from(run.is_tinykv());
-            }
-            _ => return Err(replay_error("unsupported kind of run")),
-        }
-        self.overview()
+        self.run = TraceRun::default();
     }
 
     /// Everything the page needs to show a newly opened run.
     fn overview(&self) -> Result<ReplayResult, ReplayError> {
-        let run = self.run.as_ref();
-        let (run, at) = (run.ok_or_else(|| replay_error("no run is open"))?, self.at);
+        let (run, at) = (&self.run, self.at);
+        if run.stores().is_empty() {
+            return Err(replay_error("the trace contains no servers"));
+        }
         Ok(ReplayResult {
             frames: run.timeline_frames(at.place, self.group),
             happenings: run.timeline_actions(),
@@ -137,7 +142,7 @@ impl Player {
     /// Applies a user action at the current playback time. From then on, the user controls the
     /// servers instead of the test.
     fn apply_action(&mut self, action: &Action) -> Result<ActionOutcome, Misuse> {
-        let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
+        let run = &mut self.run;
         // Validate the action first, because taking over requires a slow rerun of the test. Message
         // IDs can be checked only after that rerun.
         match encode_order(action, run.is_tinykv(), 0, None) {
@@ -151,11 +156,8 @@ impl Player {
                 let schedule = self.schedule.ok_or(Misuse::OwnServers)?;
                 let program = self.program.take().ok_or(Misuse::OwnServers)?;
                 let (plan, us) = (self.plan.clone(), now.get());
-                none.insert(Session::new(
-                    program,
-                    Begin::Test { schedule, plan, us },
-                    run,
-                ))
+                let begin = Begin::Test { schedule, plan, us };
+                none.insert(Session::new(program, begin, run))
             }
         };
         let result = session.apply_action(run, now, action);
@@ -176,8 +178,7 @@ impl Player {
         let stopped = self.session.as_ref().and_then(Session::stop_reason);
         let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
         let violation = live::violation_from_stop_reason(stopped).filter(is_shown);
-        let blamed = self.run.as_ref().zip(violation);
-        let violation = blamed.map(|(run, violation)| run.attribute_to_store(violation));
+        let violation = violation.map(|it| self.run.attribute_to_store(it));
         Ok(ReplayResult {
             frame,
             violation: violation.map(Box::new),
@@ -187,7 +188,7 @@ impl Player {
 
     /// Advances an interactive session if `to` lies beyond the end of its trace.
     fn advance_session(&mut self, to: Goal) -> Goal {
-        let (Some(session), Some(run)) = (&mut self.session, &mut self.run) else {
+        let (Some(session), run) = (&mut self.session, &mut self.run) else {
             return to;
         };
         let known = session.now();
@@ -210,9 +211,7 @@ impl Player {
 
     fn seek(&mut self, to: Goal) -> Result<Frame, ReplayError> {
         let to = self.advance_session(to);
-        let run = self.run.as_ref();
-        let run = run.ok_or_else(|| replay_error("no run is open"))?;
-        let before = self.at;
+        let (run, before) = (&self.run, self.at);
         let end_of_instant = |now| PlaybackPoint {
             place: run.position_after_time(now),
             now,

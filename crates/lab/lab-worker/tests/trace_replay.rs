@@ -1,7 +1,8 @@
 //! Replays short handwritten traces in raftkit's trace format.
 
+use lab_protocol::Watch;
 use lab_worker::Player;
-use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
+use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use types::{
     action::Action,
     frame::{Frame, MessageDetail, ProcessStatus, TimelineItem},
@@ -21,15 +22,21 @@ fn send_request(player: &mut Player, message: ToConductor) -> ReplayResult {
     }
 }
 
-fn open_election_trace(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
-    let run = OtherRun::Trace {
-        lines: ELECTION_TRACE.as_bytes().to_vec(),
-        at: VirtualTime::new(at),
+fn watch_at(us: u64, server: Option<u64>) -> Watch {
+    Watch {
+        at: VirtualTime::new(us),
         server: server.map(StoreId::new),
-        entry: 0,
-        schedule: None,
-    };
-    send_request(player, ToConductor::Watch { id: 1, run })
+        ..Watch::default()
+    }
+}
+
+fn open(player: &mut Player, watch: &Watch, lines: impl Into<Vec<u8>>) -> ReplayResult {
+    let result = player.open_trace(watch, lines.into());
+    result.expect("trace should open")
+}
+
+fn open_election_trace(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
+    open(player, &watch_at(at, server), ELECTION_TRACE)
 }
 
 fn seek(player: &mut Player, to: Goal) -> Frame {
@@ -79,14 +86,7 @@ fn crash_removes_pending_rpcs() {
 {"us":30,"kill":0,"life":1}
 "#;
     let mut player = Player::default();
-    let run = OtherRun::Trace {
-        lines: lines.to_vec(),
-        at: VirtualTime::new(25),
-        server: None,
-        entry: 0,
-        schedule: None,
-    };
-    send_request(&mut player, ToConductor::Watch { id: 1, run });
+    open(&mut player, &watch_at(25, None), lines);
     let mut in_flight = |us| {
         seek(&mut player, Goal::Time(VirtualTime::new(us)))
             .messages
@@ -176,21 +176,9 @@ fn timeline_includes_role_changes_and_test_actions() {
 #[test]
 fn rejects_non_trace_and_tolerates_extreme_numbers() {
     let mut player = Player::default();
-    let watch = |lines: &str| ToConductor::Watch {
-        id: 1,
-        run: OtherRun::Trace {
-            lines: lines.as_bytes().to_vec(),
-            at: VirtualTime::new(5),
-            server: Some(StoreId::new(7)),
-            entry: 0,
-            schedule: None,
-        },
-    };
-    let response = player.handle_message(watch("nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n"));
-    assert!(matches!(
-        response,
-        Some(FromConductor::Replay { result: Err(_), .. })
-    ));
+    let watch = watch_at(5, Some(7));
+    let no_servers = "nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n";
+    assert!(player.open_trace(&watch, no_servers.into()).is_err());
     let max = u64::MAX;
     let extreme = format!(
         "{{\"us\":{max},\"start\":4000000000,\"life\":1,\"of\":4000000000}}\n\
@@ -200,7 +188,7 @@ fn rejects_non_trace_and_tolerates_extreme_numbers() {
          \"args\":{{\"Term\":{max},\"PrevLogIndex\":{},\"Entries\":[[{max},1]]}}}}\n",
         i64::MAX
     );
-    let result = send_request(&mut player, watch(&extreme));
+    let result = open(&mut player, &watch, extreme);
     assert!(result.frame.is_some_and(|frame| frame.stores.len() == 16));
 }
 
@@ -211,14 +199,7 @@ const REGIONS_TRACE: &str = include_str!("regions.jsonl");
 #[test]
 fn tinykv_regions_have_own_peers_and_leaders() {
     let mut player = Player::default();
-    let run = OtherRun::Trace {
-        lines: REGIONS_TRACE.as_bytes().to_vec(),
-        at: VirtualTime::new(9),
-        server: Some(StoreId::new(1)),
-        entry: 0,
-        schedule: None,
-    };
-    let opened = send_request(&mut player, ToConductor::Watch { id: 1, run });
+    let opened = open(&mut player, &watch_at(9, Some(1)), REGIONS_TRACE);
     let frame = opened.frame.expect("expected a frame");
     // The trace was opened at an event of region 2, so that region is selected.
     assert_eq!(frame.region.id, RegionId::new(2));
@@ -250,14 +231,7 @@ fn tinykv_regions_have_own_peers_and_leaders() {
 const STORES_TRACE: &str = include_str!("stores.jsonl");
 
 fn open_stores_trace(player: &mut Player) -> ReplayResult {
-    let run = OtherRun::Trace {
-        lines: STORES_TRACE.as_bytes().to_vec(),
-        at: VirtualTime::new(5_000),
-        server: None,
-        entry: 0,
-        schedule: None,
-    };
-    send_request(player, ToConductor::Watch { id: 1, run })
+    open(player, &watch_at(5_000, None), STORES_TRACE)
 }
 
 #[test]
@@ -304,14 +278,11 @@ fn frame_includes_focused_entry_and_dedups_lost_messages() {
 {"us":5,"rpc":1,"is":"lost"}
 {"us":6,"rpc":2,"is":"lost"}
 "#;
-    let run = OtherRun::Trace {
-        lines: lines.into(),
-        at: VirtualTime::new(6),
-        server: None,
+    let watch = Watch {
         entry: 50,
-        schedule: None,
+        ..watch_at(6, None)
     };
-    let opened = send_request(&mut Player::default(), ToConductor::Watch { id: 1, run });
+    let opened = open(&mut Player::default(), &watch, lines);
     let frame = opened.frame.expect("expected a frame");
     let term = |index: u64| {
         let mut entries = frame.stores[0].entries.iter();
@@ -334,15 +305,8 @@ fn frame_reflects_held_and_delayed_messages() {
 {"us":3000,"rpc":1,"is":"held"}
 {"us":5000,"rpc":1,"is":"released"}
 "#;
-    let run = OtherRun::Trace {
-        lines: lines.into(),
-        at: VirtualTime::new(1),
-        server: None,
-        entry: 0,
-        schedule: None,
-    };
     let mut player = Player::default();
-    send_request(&mut player, ToConductor::Watch { id: 1, run });
+    open(&mut player, &watch_at(1, None), lines);
     let frames = [2_500, 4_000, 6_000].map(|us| {
         let frame = seek(&mut player, Goal::Time(VirtualTime::new(us)));
         let message = &frame.messages[0];

@@ -207,29 +207,6 @@ pub enum OtherRun {
     Scene(String),
     /// The content of a scenario file.
     Scenario(String),
-    /// A run of the user's own servers. The lab worker handles it instead of the conductor.
-    Trace {
-        /// The raw trace.
-        lines: Vec<u8>,
-        /// The time at which the run opens.
-        at: VirtualTime,
-        /// The server that took a step at time `at`, if known.
-        server: Option<StoreId>,
-        /// The log index to focus on, or 0 for none.
-        entry: u64,
-        /// The test index and schedule number of the run. If `None`, the user cannot control the
-        /// servers.
-        schedule: Option<(u16, u32)>,
-    },
-    /// The user's own servers, controlled interactively without a test.
-    Servers {
-        /// Number of servers, 1 to 9.
-        servers: u32,
-        /// Maximum message delay in microseconds.
-        delay_us: u32,
-        /// The RNG seed.
-        seed: u32,
-    },
     /// The demonstration of an injected bug, or the same run with the correct rules.
     Bug {
         /// The demo to run.

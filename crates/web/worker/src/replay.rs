@@ -229,10 +229,6 @@ fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayE
             found.test = Some(Box::new(result.run));
             return Ok(result.recording);
         }
-        // Traces and runs of the user's own servers are played by the lab worker.
-        OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
-            return Err(unreadable("the run does not use the built-in stores"));
-        }
     };
     let (recording, moment) =
         scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(prepare_error)?;
