@@ -90,12 +90,8 @@ impl Controller {
                     self.run += 1;
                     self.replies.push(FromLab::Close);
                 }
-                Effect::BackToLog => self.replies.push(FromLab::BackToLog),
+                Effect::Reply(reply) => self.replies.push(reply),
                 Effect::Watch(watch, lines) => self.open_run(watch, lines),
-                Effect::SaveKit(bytes) => {
-                    let name = KIT_FILE.to_owned();
-                    self.replies.push(FromLab::Save { name, bytes });
-                }
                 Effect::Select => {
                     let choices = self.state.choices.0.clone();
                     self.replies.push(FromLab::Remember(choices));

@@ -126,6 +126,8 @@ pub(crate) struct ShownRun {
     pub log: Option<Rc<LoggedRun>>,
     /// The user's progress in the lesson, if this is the lesson's run.
     pub lesson: Option<Lesson>,
+    /// Whether this is an interactive session that runs without a test.
+    pub is_interactive: bool,
     /// Whether the user has taken over the servers, which suspends the test.
     pub is_taken_over: bool,
     /// Whether the run was opened for playback. Playback events apply only to such a run.
@@ -172,8 +174,6 @@ pub(crate) struct State {
     pub shown: Option<ShownRun>,
     /// The collapsible lists that the user has expanded.
     pub unfolded: BTreeSet<Fold>,
-    /// The interactive session that runs without a test, if one is open.
-    pub servers: Option<ShownRun>,
     /// Whether the user has switched from this page to the simulated cluster.
     pub is_hidden: bool,
     /// Whether to resume the search when the user returns to this page, or when a build ends
@@ -195,8 +195,7 @@ impl State {
     /// Returns the run that is open for playback in the cluster diagram. When an event removes that
     /// run, [`Self::update`] closes the diagram.
     pub(crate) fn playback_run_mut(&mut self) -> Option<&mut ShownRun> {
-        let shown = self.shown.as_mut().or(self.servers.as_mut());
-        shown.filter(|shown| shown.is_staged)
+        self.shown.as_mut().filter(|shown| shown.is_staged)
     }
 
     /// Returns the bug that the search found with the schedule `run`, if any.

@@ -18,6 +18,7 @@ use protocol::watched::WatchedMoment;
 use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 
+use crate::controller::KIT_FILE;
 use crate::groups::ShardedRun;
 use crate::lesson::{self, Lesson};
 use crate::state::{
@@ -71,10 +72,8 @@ pub(crate) enum Effect {
     Watch(Watch, Vec<u8>),
     /// Close the playback view.
     Close,
-    /// Return to the dialog with the user's log.
-    BackToLog,
-    /// Save `raftkit.go` as a download.
-    SaveKit(Vec<u8>),
+    /// Send this message to the page.
+    Reply(FromLab),
     /// Store the new choice of tests, and apply it to the search.
     Select,
 }
@@ -202,7 +201,8 @@ impl State {
             Event::Kit(kit) => return self.on_kit_changed(kit),
             Event::KitFetched(kit) => {
                 self.failure = kit.is_none().then_some(Failure::NoKit);
-                return kit.map(Effect::SaveKit);
+                let (name, bytes) = (KIT_FILE.to_owned(), kit?);
+                return Some(Effect::Reply(FromLab::Save { name, bytes }));
             }
         }
         None
@@ -234,11 +234,8 @@ impl State {
         let was_open = self
             .playback_run_mut()
             .and_then(|shown| shown.stage_us.take());
-        if was_open.is_some() {
-            self.servers = None;
-            self.shown
-                .take_if(|shown| shown.log.is_some() || shown.lesson.is_some());
-        }
+        let is_test = |it: &ShownRun| it.log.is_none() && it.lesson.is_none() && !it.is_interactive;
+        self.shown.take_if(|it| was_open.is_some() && !is_test(it));
     }
 
     /// Starts loading a saved run that is bundled with the site.
@@ -301,7 +298,7 @@ impl State {
             server: last.and_then(|last| last.server),
             ..Watch::default()
         };
-        (self.servers, self.opening, self.failure) = (None, None, None);
+        (self.opening, self.failure) = (None, None);
         self.shown = Some(ShownRun {
             is_staged: true,
             log: Some(log),
@@ -381,7 +378,6 @@ impl State {
         let is_own = shown.saved.is_none();
         let build = self.build.as_ref().filter(|_| is_own);
         let is_interactive = build.is_some_and(|build| build.program.is_interactive);
-        self.servers = None;
         let watch = Watch {
             moments: steps::timeline_markers(&steps),
             at: first.map_or(end, |first| first.at),
@@ -425,12 +421,15 @@ impl State {
             Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => {
-                self.servers = None;
-                return self.shown.take()?.log.map(|_| Effect::BackToLog);
+                return self
+                    .shown
+                    .take()?
+                    .log
+                    .map(|_| Effect::Reply(FromLab::BackToLog));
             }
             Command::StartServers => {
-                self.shown = None;
-                self.servers = Some(ShownRun {
+                self.shown = Some(ShownRun {
+                    is_interactive: true,
                     is_staged: true,
                     ..ShownRun::new(NO_SCHEDULE)
                 });

@@ -27,13 +27,10 @@ use crate::{
 const MAX_BUILD_OUTPUT_CHARS: usize = 4_000;
 
 pub(crate) fn view(state: &State) -> View {
-    let page = match (&state.build, state.shown.as_ref(), &state.servers) {
-        (_, Some(shown), _) => Page::Run(Box::new(run::run_view(state, shown))),
-        (Some(build), None, Some(servers)) => {
-            Page::Run(Box::new(run::interactive_session_view(build, servers)))
-        }
-        (Some(build), None, None) => Page::Tests(Box::new(search::tests_view(state, build))),
-        (None, None, _) => Page::Start,
+    let page = match (&state.build, &state.shown) {
+        (_, Some(shown)) => Page::Run(Box::new(run::run_view(state, shown))),
+        (Some(build), None) => Page::Tests(Box::new(search::tests_view(state, build))),
+        (None, None) => Page::Start,
     };
     let file = match &state.opening {
         Some(file) => Some(FileStatus::Opening(file.name.clone())),

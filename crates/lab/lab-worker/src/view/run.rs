@@ -30,6 +30,7 @@ const OUTPUT_LINES_AFTER: usize = 4;
 pub(super) fn run_view(state: &State, shown: &ShownRun) -> Run {
     let program = match (&shown.saved, &state.build) {
         (Some(saved), _) => &*saved.program,
+        (None, Some(build)) if shown.is_interactive => return session_view(build, shown),
         (None, Some(build)) => &*build.program,
         (None, None) => &Program::default(),
     };
@@ -281,7 +282,7 @@ fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
 }
 
 /// Builds the view of an interactive session without a test.
-pub(super) fn interactive_session_view(build: &Build, shown: &ShownRun) -> Run {
+fn session_view(build: &Build, shown: &ShownRun) -> Run {
     let (title, more) = match build.program.is_tinykv() {
         true => ("stores-title", "stores-title-more"),
         false => ("hand-title", "hand-title-more"),
