@@ -2,6 +2,7 @@
 
 use i18n::format::{display_bounds, display_bytes};
 use lab::DiskRow;
+use postcard::take_from_bytes;
 
 /// A human-readable row.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -271,25 +272,16 @@ impl<'a> Message<'a> {
 /// A protobuf field: its number, its integer value and its bytes.
 type WireField<'a> = (u64, u64, &'a [u8]);
 
-/// The first field of a message, and the bytes after it.
+/// The first field of a message, and the bytes after it. Postcard uses the same varints as
+/// protobuf, both for integers and for the lengths of byte strings.
 fn parse_field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
-    let (key, rest) = parse_varint(bytes)?;
-    let (value, rest) = parse_varint(rest)?;
-    match key & 7 {
-        0 => Some(((key >> 3, value, &[]), rest)),
-        2 => {
-            let (inner, rest) = rest.split_at_checked(value.try_into().ok()?)?;
-            Some(((key >> 3, 0, inner), rest))
-        }
-        _ => None,
-    }
-}
-
-fn parse_varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
-    let last = bytes.iter().take(10).position(|byte| *byte < 0x80)?;
-    let (digits, rest) = bytes.split_at(last + 1);
-    let add = |number: u64, digit: &u8| number << 7 | u64::from(digit & 0x7f);
-    Some((digits.iter().rev().fold(0, add), rest))
+    let (key, rest) = take_from_bytes::<u64>(bytes).ok()?;
+    let field = match key & 7 {
+        0 => take_from_bytes(rest).map(|(value, rest)| ((key >> 3, value, &[][..]), rest)),
+        2 => take_from_bytes(rest).map(|(inner, rest)| ((key >> 3, 0, inner), rest)),
+        _ => return None,
+    };
+    field.ok()
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Limits the memory of a WebAssembly module.
 
+use postcard::{take_from_bytes, to_allocvec};
+
 /// Memory limit per run, in bytes. Correct solutions need 10 to 150 MB.
 pub(crate) const MAX_MEMORY: u32 = 512 << 20;
 /// WebAssembly page size in bytes.
@@ -19,49 +21,20 @@ pub fn limit_memory(module: &[u8]) -> Vec<u8> {
     try_limit_memory(module).unwrap_or_else(|| module.to_vec())
 }
 
+/// Postcard encodes integers and the lengths of byte strings in LEB128, as WebAssembly does.
 fn try_limit_memory(module: &[u8]) -> Option<Vec<u8>> {
-    let mut at = HEADER_SIZE;
+    let mut rest = module.get(HEADER_SIZE..)?;
     loop {
-        let kind = *module.get(at)?;
-        let (size, start) = read_leb128(module, at + 1)?;
-        let end = start.checked_add(usize::try_from(size).ok()?)?;
-        let content = module.get(start..end)?;
-        if kind == MEMORY_SECTION_ID {
-            // Layout: memory count (1), flags, initial size.
-            let flags = *content.get(1).filter(|_| content[0] == 1)?;
-            let (pages, _) = read_leb128(content, 2)?;
-            let mut limited = vec![1, flags | 1];
-            write_leb128(&mut limited, pages);
-            write_leb128(&mut limited, MAX_MEMORY / PAGE_SIZE);
-            let mut all = module[..=at].to_vec();
-            write_leb128(&mut all, u32::try_from(limited.len()).ok()?);
-            all.extend(limited);
-            all.extend(&module[end..]);
-            return Some(all);
+        let ((id, content), after) = take_from_bytes::<(u8, &[u8])>(rest).ok()?;
+        if id == MEMORY_SECTION_ID {
+            let ((count, flags, pages), _) = take_from_bytes::<(u8, u8, u32)>(content).ok()?;
+            let limited = to_allocvec(&(count, flags | 1, pages, MAX_MEMORY / PAGE_SIZE)).ok()?;
+            let section = to_allocvec(&(id, limited)).ok()?;
+            let before = &module[..module.len() - rest.len()];
+            return (count == 1).then(|| [before, &section, after].concat());
         }
-        at = end;
+        rest = after;
     }
-}
-
-/// Reads a LEB128 number at `from`, and returns it with the offset of the next byte.
-fn read_leb128(bytes: &[u8], from: usize) -> Option<(u32, usize)> {
-    let mut number = 0;
-    for nth in 0..5 {
-        let byte = *bytes.get(from + nth)?;
-        number |= u32::from(byte & 0x7f).checked_shl(7 * u32::try_from(nth).ok()?)?;
-        if byte < 0x80 {
-            return Some((number, from + nth + 1));
-        }
-    }
-    None
-}
-
-fn write_leb128(bytes: &mut Vec<u8>, mut number: u32) {
-    while number >= 0x80 {
-        bytes.push(number.to_le_bytes()[0] | 0x80);
-        number >>= 7;
-    }
-    bytes.push(number.to_le_bytes()[0]);
 }
 
 #[cfg(test)]
@@ -91,6 +64,16 @@ mod tests {
             limited
         );
         assert_eq!(limit_memory(&limited), limited);
+    }
+
+    /// Go's linker pads each section's size to five bytes.
+    #[test]
+    fn limit_memory_reads_padded_sizes() {
+        let padded = b"\0asm\x01\0\0\0\x05\x83\x80\x80\x80\0\x01\0\x02";
+        assert_eq!(
+            limit_memory(padded),
+            b"\0asm\x01\0\0\0\x05\x05\x01\x01\x02\x80\x40"
+        );
     }
 
     #[test]
