@@ -373,16 +373,16 @@ fn process_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue);
 fn fd_host_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
     [
         ("fd_write", function!(host, [file, parts, count, out_ptr], |system, memory| {
-            system.fd_write(memory, file, [parts, count], out_ptr)
+            system.fd_write(memory, file, [parts, count], None, out_ptr)
         })),
         ("fd_pwrite", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
-            system.write_file(memory, file, [parts, count], Some(from), out_ptr)
+            system.fd_write(memory, file, [parts, count], Some(from), out_ptr)
         })),
         ("fd_read", function!(host, [file, parts, count, out_ptr], |system, memory| {
-            system.fd_read(memory, file, [parts, count], out_ptr)
+            system.fd_read(memory, file, [parts, count], None, out_ptr)
         })),
         ("fd_pread", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
-            system.read_file(memory, file, [parts, count], Some(from), out_ptr)
+            system.fd_read(memory, file, [parts, count], Some(from), out_ptr)
         })),
         ("fd_seek", function!(host, [file, offset: i64, from, out_ptr], |system, memory| {
             system.fd_seek(memory, file, offset, from, out_ptr)

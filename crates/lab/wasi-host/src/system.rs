@@ -293,7 +293,7 @@ mod tests {
             memory.write(100, text);
             memory.write_u32(0, 100);
             memory.write_u32(4, saturating_u32(text.len()));
-            assert_eq!(system.fd_write(&mut memory, 1, [0, 1], 8), Ok(()));
+            assert_eq!(system.fd_write(&mut memory, 1, [0, 1], None, 8), Ok(()));
             assert_eq!(memory.read_u32(8), saturating_u32(text.len()));
         };
         print(&mut system, b"one\ntw");
@@ -352,7 +352,7 @@ mod tests {
             system.trace(&memory, at, 40);
             system.clock_time_get(&mut memory, 0, at);
             system.arguments.write_strings(&mut memory, at, at);
-            let _ = system.fd_write(&mut memory, 1, [at, 2], at);
+            let _ = system.fd_write(&mut memory, 1, [at, 2], None, at);
             let _ = system.poll_oneoff(&mut memory, [at, at, 3], at);
         }
         assert_eq!(

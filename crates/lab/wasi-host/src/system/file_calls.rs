@@ -18,30 +18,8 @@ const FILETYPE_REGULAR_FILE: u8 = 4;
 const DIRENT_SIZE: usize = 24;
 
 impl System {
-    /// Writes to a file. Standard output and standard error are line-buffered.
+    /// Writes at offset `at`, or at the file offset if `at` is `None`. Also implements `fd_pwrite`.
     pub fn fd_write(
-        &mut self,
-        memory: &mut impl Memory,
-        file: u32,
-        list: [u32; 2],
-        result_ptr: u32,
-    ) -> Result {
-        let Some(nth) = OUTPUT_FDS.iter().position(|output| *output == file) else {
-            return self.write_file(memory, file, list, None, result_ptr);
-        };
-        let mut bytes = std::mem::take(&mut self.partial[nth]);
-        let before = bytes.len();
-        let gathered = gather_from_iovecs(memory, list, &mut bytes);
-        memory.write_u32(result_ptr, saturating_u32(bytes.len() - before));
-        let whole = bytes.iter().rposition(|byte| *byte == b'\n');
-        let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
-        self.append_output(&bytes);
-        self.partial[nth] = rest;
-        gathered
-    }
-
-    /// Writes at offset `at`, or at the file offset if `at` is `None`. Implements `fd_pwrite`.
-    pub fn write_file(
         &mut self,
         memory: &mut impl Memory,
         file: u32,
@@ -50,32 +28,29 @@ impl System {
         result_ptr: u32,
     ) -> Result {
         let mut bytes = Vec::new();
-        gather_from_iovecs(memory, list, &mut bytes)?;
-        self.files.write(file, at, &bytes, self.wall_clock_ns())?;
+        for [from, size] in read_iovecs(memory, list)? {
+            memory.read(from, size, &mut bytes);
+        }
+        match (OUTPUT_FDS.iter().position(|output| *output == file), at) {
+            (Some(stream), None) => self.write_line_buffered(stream, &bytes),
+            _ => self.files.write(file, at, &bytes, self.wall_clock_ns())?,
+        }
         memory.write_u32(result_ptr, saturating_u32(bytes.len()));
         Ok(())
     }
 
-    /// Reads from a file or from standard input. Never blocks.
-    pub fn fd_read(
-        &mut self,
-        memory: &mut impl Memory,
-        file: u32,
-        list: [u32; 2],
-        result_ptr: u32,
-    ) -> Result {
-        if file == STDIN_FD {
-            let parts = read_iovecs(memory, list)?;
-            let size = total_iovec_size(&parts).min(self.input.len());
-            let bytes: Vec<u8> = self.input.drain(..size).collect();
-            scatter_to_iovecs(memory, parts, &bytes, result_ptr);
-            return Ok(());
-        }
-        self.read_file(memory, file, list, None, result_ptr)
+    /// Writes to the stream with this index in [`OUTPUT_FDS`].
+    fn write_line_buffered(&mut self, stream: usize, bytes: &[u8]) {
+        let mut lines = std::mem::take(&mut self.partial[stream]);
+        lines.extend_from_slice(bytes);
+        let end = lines.iter().rposition(|byte| *byte == b'\n');
+        self.partial[stream] = lines.split_off(end.map_or(0, |last| last + 1));
+        self.append_output(&lines);
     }
 
-    /// Reads at offset `at`, or at the file offset if `at` is `None`. Implements `fd_pread`.
-    pub fn read_file(
+    /// Reads at offset `at`, or at the file offset if `at` is `None`. Also implements `fd_pread`.
+    /// Reading from standard input never blocks.
+    pub fn fd_read(
         &mut self,
         memory: &mut impl Memory,
         file: u32,
@@ -84,8 +59,13 @@ impl System {
         result_ptr: u32,
     ) -> Result {
         let parts = read_iovecs(memory, list)?;
-        let bytes = self.files.read(file, at, total_iovec_size(&parts))?;
-        scatter_to_iovecs(memory, parts, bytes, result_ptr);
+        let size: usize = parts.iter().map(|[_, size]| *size as usize).sum();
+        if file == STDIN_FD && at.is_none() {
+            let bytes: Vec<u8> = self.input.drain(..size.min(self.input.len())).collect();
+            scatter_to_iovecs(memory, parts, &bytes, result_ptr);
+        } else {
+            scatter_to_iovecs(memory, parts, self.files.read(file, at, size)?, result_ptr);
+        }
         Ok(())
     }
 
@@ -301,10 +281,6 @@ fn read_iovecs(memory: &impl Memory, list: [u32; 2]) -> Result<Vec<[u32; 2]>> {
     }
 }
 
-fn total_iovec_size(parts: &[[u32; 2]]) -> usize {
-    parts.iter().map(|[_, size]| *size as usize).sum()
-}
-
 /// Copies `bytes` into the buffers and stores the byte count at address `result_ptr`.
 fn scatter_to_iovecs(
     memory: &mut impl Memory,
@@ -318,14 +294,6 @@ fn scatter_to_iovecs(
         memory.write(to, part);
         bytes = rest;
     }
-}
-
-/// Appends the contents of the buffers in an `iovec` array to `bytes`.
-fn gather_from_iovecs(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
-    for [at, size] in read_iovecs(memory, list)? {
-        memory.read(at, size, bytes);
-    }
-    Ok(())
 }
 
 #[cfg(test)]
@@ -361,7 +329,7 @@ mod tests {
         system.push_stdin(b"crash 1\n");
         let mut read = |size| {
             let list = write_iovec(&mut memory, 200, size);
-            assert_eq!(system.fd_read(&mut memory, STDIN_FD, list, 8), Ok(()));
+            assert_eq!(system.fd_read(&mut memory, STDIN_FD, list, None, 8), Ok(()));
             let size = memory.read_u32(8) as usize;
             memory[200..200 + size].to_vec()
         };
@@ -377,30 +345,24 @@ mod tests {
         let file = open(&mut system, &mut memory, "tmp/log", 1);
         memory.write(100, b"hello");
         let list = write_iovec(&mut memory, 100, 5);
-        assert_eq!(system.fd_write(&mut memory, file, list, 8), Ok(()));
-        assert_eq!(
-            system.write_file(&mut memory, file, list, Some(3), 8),
-            Ok(())
-        );
+        assert_eq!(system.fd_write(&mut memory, file, list, None, 8), Ok(()));
+        assert_eq!(system.fd_write(&mut memory, file, list, Some(3), 8), Ok(()));
         assert_eq!(memory.read_u32(8), 5);
         assert_eq!(system.fd_seek(&mut memory, file, 1, 0, 8), Ok(()));
         let list = write_iovec(&mut memory, 200, 100);
-        assert_eq!(system.fd_read(&mut memory, file, list, 8), Ok(()));
+        assert_eq!(system.fd_read(&mut memory, file, list, None, 8), Ok(()));
         assert_eq!(
             (memory.read_u32(8), &memory[200..207]),
             (7, b"elhello".as_slice())
         );
-        assert_eq!(
-            system.read_file(&mut memory, file, list, Some(6), 8),
-            Ok(())
-        );
+        assert_eq!(system.fd_read(&mut memory, file, list, Some(6), 8), Ok(()));
         assert_eq!(
             (memory.read_u32(8), &memory[200..202]),
             (2, b"lo".as_slice())
         );
         assert_eq!(system.fd_close(file), Ok(()));
         assert_eq!(
-            system.fd_read(&mut memory, file, list, 8),
+            system.fd_read(&mut memory, file, list, None, 8),
             Err(FileError::NotOpen)
         );
         assert!(
@@ -457,8 +419,8 @@ mod tests {
                 write_iovec(&mut memory, at, u32::MAX),
             ] {
                 for file in [0, 1, file, u32::MAX] {
-                    let _ = system.fd_write(&mut memory, file, list, at);
-                    let _ = system.fd_read(&mut memory, file, list, at);
+                    let _ = system.fd_write(&mut memory, file, list, None, at);
+                    let _ = system.fd_read(&mut memory, file, list, None, at);
                 }
             }
             let _ = system.path_filestat_get(&mut memory, ROOT_FD, [at, at], at);
