@@ -22,8 +22,8 @@ use crate::place::Place;
 pub(crate) use self::incarnation::OldIncarnation;
 use self::logs::{Committed, LeaderCommit, TermStart};
 pub(crate) use self::progress::Progress;
+use self::timeline::Timeline;
 pub(crate) use self::timeline::{Axis, StateChange};
-use self::timeline::{ServerInfo, Timeline};
 
 /// Maximum servers per group. Lines from additional servers are not checked.
 const MAX_SERVERS: usize = 64;
@@ -157,29 +157,29 @@ impl Group {
             }
             return !self.are_all_servers_reset();
         }
-        let line = LogLine {
-            server: id,
-            incarnation: self.servers[id].starts,
-            place,
-            grade: Grade::Definite,
-        };
+        let line = self.line_of(id, place);
         self.progress.record_claim(id, claim, place);
         // A raftkit trace can be played back directly, so record state changes only for other logs.
         if !self.is_traced {
-            let author = ServerInfo {
-                server: id,
-                incarnation: line.incarnation,
-                vote: claim.vote.and_then(|name| self.find_or_add_server(name)),
-            };
+            let vote = claim.vote.and_then(|name| self.find_or_add_server(name));
             let has_finding = !self.findings.is_empty();
-            self.timeline
-                .record_claim(author, claim, place, has_finding);
+            self.timeline.record_claim(line, vote, claim, has_finding);
         }
         if let Some(term) = claim.term {
             self.enter_term(term, claim.source, line);
             self.check_claim(term, claim, line);
         }
         true
+    }
+
+    /// Refers to the line at `place`, which the current incarnation of `server` wrote.
+    fn line_of(&self, server: usize, place: Place) -> LogLine {
+        LogLine {
+            server,
+            incarnation: self.servers[server].starts,
+            place,
+            grade: Grade::Definite,
+        }
     }
 
     fn check_claim(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {

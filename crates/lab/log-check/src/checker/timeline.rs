@@ -5,6 +5,7 @@ use trace::ServerState;
 use crate::claim::Claim;
 use crate::place::Place;
 
+use super::LogLine;
 use super::progress::LineStamp;
 
 /// Maximum number of state changes kept per group. At this limit, the older half is evicted. Once a
@@ -38,22 +39,15 @@ pub(crate) struct Timeline {
     has_multiple_files: bool,
 }
 
-/// The server that wrote a line and the server that it voted for, as indexes in the group.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct ServerInfo {
-    pub(super) server: usize,
-    pub(super) incarnation: u32,
-    pub(super) vote: Option<usize>,
-}
-
 impl Timeline {
-    /// Records the state change in `claim`, if any. If `has_finding` is true, old changes are not
-    /// evicted, so that the events leading up to the violation are kept.
+    /// Records the state change in `claim`, if any. `vote` is its vote as an index in the group. If
+    /// `has_finding` is true, old changes are not evicted, so that the events leading up to the
+    /// violation are kept.
     pub(super) fn record_claim(
         &mut self,
-        by: ServerInfo,
+        by: LogLine,
+        vote: Option<usize>,
         claim: &Claim<'_>,
-        place: Place,
         has_finding: bool,
     ) {
         if self.end.is_some() {
@@ -61,7 +55,7 @@ impl Timeline {
         }
         self.lacks_time |= claim.us.is_none();
         let first = self.changes.first();
-        self.has_multiple_files |= first.is_some_and(|first| first.at.place.file != place.file);
+        self.has_multiple_files |= first.is_some_and(|first| first.at.place.file != by.place.file);
         let size = self.newest.len().max(by.server + 1);
         self.newest.resize(size, None);
         let newest = &mut self.newest[by.server];
@@ -75,13 +69,13 @@ impl Timeline {
             newest.state.clear_volatile_state();
             newest.state.vote = None;
         }
-        if !merge_claim(&mut newest.state, term, by.vote, claim) && !has_started {
+        if !merge_claim(&mut newest.state, term, vote, claim) && !has_started {
             return;
         }
-        (newest.at.us, newest.at.place) = (claim.us, place);
+        (newest.at.us, newest.at.place) = (claim.us, by.place);
         let change = newest.clone();
         match (self.changes.len() >= MAX_CHANGES, has_finding) {
-            (true, true) => return self.end = Some(place),
+            (true, true) => return self.end = Some(by.place),
             (true, false) => self.evict_older_half(),
             (false, _) => {}
         }
@@ -174,11 +168,12 @@ mod tests {
         }
     }
 
-    const fn server_info(server: usize) -> ServerInfo {
-        ServerInfo {
+    fn line_at(server: usize, number: u32) -> LogLine {
+        LogLine {
             server,
             incarnation: 0,
-            vote: None,
+            place: place_at(number),
+            grade: crate::Grade::Definite,
         }
     }
 
@@ -191,7 +186,7 @@ mod tests {
             };
             // The second server logs only once.
             let server = usize::from(number == 2);
-            timeline.record_claim(server_info(server), &claim, place_at(number), has_finding);
+            timeline.record_claim(line_at(server, number), None, &claim, has_finding);
         }
         timeline
     }
@@ -222,7 +217,7 @@ mod tests {
                 leads,
                 ..Claim::default()
             };
-            timeline.record_claim(server_info(0), &claim, Place::default(), false);
+            timeline.record_claim(line_at(0, 0), None, &claim, false);
         }
         let roles = timeline.changes.iter().map(|one| one.state.is_leader());
         assert_eq!(roles.collect::<Vec<_>>(), [false, true]);

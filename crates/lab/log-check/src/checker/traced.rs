@@ -1,10 +1,10 @@
 //! Support for raftkit traces, in which lines are chronological, indexes are validated, and
 //! incarnation IDs are unique.
 
-use crate::finding::{Anomaly, Finding, Grade};
+use crate::finding::{Anomaly, Finding};
 use crate::place::Place;
 
-use super::{Group, LogLine, MAX_SERVERS, Vote};
+use super::{Group, MAX_SERVERS, Vote};
 
 impl Group {
     /// Creates a group of `size` servers, each named after its index.
@@ -28,12 +28,7 @@ impl Group {
 
     /// Records that `server` granted its vote to `to` in `term`, as observed in a raftkit trace.
     pub(crate) fn record_grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
-        let line = LogLine {
-            server,
-            incarnation: self.servers[server].starts,
-            place,
-            grade: Grade::Definite,
-        };
+        let line = self.line_of(server, place);
         match self.vote_in_term(term, line) {
             None => self.record_first_vote(Vote {
                 term,
