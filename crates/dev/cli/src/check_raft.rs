@@ -6,7 +6,6 @@
 
 mod runner;
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -210,7 +209,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         context: result.context.clone(),
         shrunk: result.story.is_some().then(|| Box::new(result.clone())),
     };
-    println!("{}", format_bug(&bug, &[], &program, &options.locale()));
+    print_bug(&bug, &[], &program, &options.locale());
     Ok(verdict)
 }
 
@@ -274,7 +273,8 @@ fn print_results(
             kind: locale.translate(&bug.cause.kind()),
             title: locale.translate(&bug.cause.title()),
             detail: locale.translate(&bug.cause.detail()),
-            line: locate_bug(bug, program, locale).map(|(code, _)| format_location(&code)),
+            line: locate_bug(bug, program, locale)
+                .map(|(code, _)| code.known_place().unwrap_or_default()),
             related: related_failures(bug, &progress.bugs, locale),
             steps: bug
                 .story()
@@ -290,12 +290,10 @@ fn print_results(
         };
         println!("{}", serde_json::to_string(&report)?);
     } else {
-        let bugs = progress
-            .bugs
-            .iter()
-            .map(|bug| format_bug(bug, &progress.bugs, program, locale));
-        println!("{}", bugs.collect::<Vec<_>>().join("\n"));
-        println!("{}", format_table(program, progress, locale));
+        for bug in &progress.bugs {
+            print_bug(bug, &progress.bugs, program, locale);
+        }
+        print_table(program, progress, locale);
         let runs = progress.runs;
         println!("{runs} runs, {} bugs found", progress.bugs.len());
         if program.is_tinykv() {
@@ -305,31 +303,23 @@ fn print_results(
     Ok(())
 }
 
-/// Formats one line per test with its verdict and run counts by outcome, followed by the totals.
-fn format_table(program: &Program, progress: &Progress, locale: &Locale) -> String {
+/// Prints one line per test with its verdict and run counts by outcome, followed by the totals.
+fn print_table(program: &Program, progress: &Progress, locale: &Locale) {
     use Verdict::{Failed, Inconclusive, NotRun, Passed};
-    let mut text = String::new();
+    let counted = |count, verdict| format!("{count} {}", verdict_label(verdict, locale));
     for (name, test) in program.tests.iter().zip(&progress.tests) {
         let runs = [
             (test.passed, Passed),
             (test.failed + test.broken, Failed),
             (test.inconclusive, Inconclusive),
         ];
-        let runs =
-            runs.map(|(count, verdict)| format!("{count} {}", verdict_label(verdict, locale)));
+        let runs = runs.map(|(count, verdict)| counted(count as usize, verdict));
         let verdict = verdict_label(test.verdict(), locale);
-        let _ = writeln!(text, "{verdict:<12}  {name} ({})", runs.join(", "));
+        println!("{verdict:<12}  {name} ({})", runs.join(", "));
     }
-    let total = |verdict| {
-        format!(
-            "{} {}",
-            progress.count(verdict),
-            verdict_label(verdict, locale)
-        )
-    };
+    let total = |verdict| counted(progress.count(verdict), verdict);
     let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
-    let totals = locale.tr("cli-totals", [("totals", totals.into())]);
-    format!("{text}\n{totals}")
+    println!("\n{}", locale.tr("cli-totals", [("totals", totals.into())]));
 }
 
 /// Runs the schedules of a search, one at a time.
@@ -385,7 +375,7 @@ impl Worker<'_> {
             let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
             let new_cause = cause.filter(|it| !is_shrinking && is_new(it));
             if let (Some(cause), Some(title)) = (new_cause, &title) {
-                let line = cause.code().map(format_location).unwrap_or_default();
+                let line = cause.code().and_then(Code::known_place).unwrap_or_default();
                 // A search takes minutes, so report new bugs immediately.
                 eprintln!("{name} #{}: {title}  {line}", schedule.number);
             }
@@ -434,14 +424,6 @@ impl CheckRaft {
     }
 }
 
-/// Returns `file:line`, or an empty string if only the function is known.
-fn format_location(code: &Code) -> String {
-    match code.line {
-        0 => String::new(),
-        _ => code.place(),
-    }
-}
-
 /// Returns the source line to show for a bug, and its label.
 fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, String)> {
     let fallback = bug
@@ -460,64 +442,56 @@ fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
     related.iter().map(|it| locale.translate(it)).collect()
 }
 
-/// Formats one of `all` bugs for the terminal.
-fn format_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) -> String {
+/// Prints one of `all` bugs, followed by an empty line.
+fn print_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) {
     let shrunk = bug.shrunk.as_ref().and_then(|run| run.cause.as_ref());
     let cause = shrunk.unwrap_or(&bug.cause);
-    let mut text = format!("{}\n", locale.translate(&cause.title()));
-    // Writing to a `String` cannot fail.
+    println!("{}", locale.translate(&cause.title()));
     if let Some((code, label)) = locate_bug(bug, program, locale) {
         let line = program.line(&code.file, code.line).unwrap_or_default();
-        let quote = format!("{} {label}: {line}", format_location(&code));
-        let _ = writeln!(text, "  {}", quote.trim());
+        let quote = format!("{} {label}: {line}", code.known_place().unwrap_or_default());
+        println!("  {}", quote.trim());
         if !code.callers.is_empty() {
             let lines = [("lines", code.callers.join(", ").into())];
-            let _ = writeln!(text, "  {}", locale.tr("cli-called-from", lines));
+            println!("  {}", locale.tr("cli-called-from", lines));
         }
     }
     let detail = locale.translate(&cause.detail());
     if !detail.is_empty() {
-        let _ = writeln!(text, "  {detail}");
+        println!("  {detail}");
     }
     if let Some(story) = bug.story() {
         let (title, Schedule { test, number }) = (locale.translate(&story.title()), bug.shortest.1);
-        let _ = writeln!(
-            text,
-            "  {} #{number}: {title}",
-            program.tests[usize::from(test)]
-        );
+        let name = &program.tests[usize::from(test)];
+        println!("  {name} #{number}: {title}");
         for line in story.lines() {
-            let _ = writeln!(text, "    {}", locale.translate(&line));
+            println!("    {}", locale.translate(&line));
         }
     }
     for moment in cause.moments() {
         let marker = if moment.is_proof { '!' } else { ' ' };
-        let _ = write!(
-            text,
+        print!(
             "  {marker} {} s  {}",
             format_seconds(moment.us),
             locale.translate(&moment.title())
         );
         if let Some(code) = &moment.code {
-            let _ = write!(text, "  ({} {})", code.place(), code.function);
+            print!("  ({} {})", code.place(), code.function);
         }
-        text.push('\n');
+        println!();
     }
     for related in related_failures(bug, all, locale) {
-        let _ = writeln!(text, "  {related}");
+        println!("  {related}");
     }
     if let Some(reason) = &bug.reason {
-        let _ = writeln!(text, "  {reason}");
+        println!("  {reason}");
     }
     for test in &bug.tests {
         let name = &program.tests[usize::from(test.test)];
         let first: Vec<String> = test.schedules.iter().take(5).map(u32::to_string).collect();
         let (runs, passed) = (test.runs, test.passed);
         let numbers = first.join(", ");
-        let _ = writeln!(
-            text,
-            "  {name}: {runs} runs, {passed} passed (schedules {numbers})"
-        );
+        println!("  {name}: {runs} runs, {passed} passed (schedules {numbers})");
     }
-    text
+    println!();
 }

@@ -34,6 +34,12 @@ impl Code {
         format!("{}:{}", self.file, self.line)
     }
 
+    /// Like [`Self::place`], but returns `None` if only the function is known.
+    #[must_use]
+    pub fn known_place(&self) -> Option<String> {
+        (self.line > 0).then(|| self.place())
+    }
+
     /// Parses `raft.go:187`, optionally followed by a space and a function.
     fn parse(text: &str) -> Option<Self> {
         let (place, function) = text.split_once(' ').unwrap_or((text, ""));

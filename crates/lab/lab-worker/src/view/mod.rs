@@ -135,7 +135,7 @@ fn new_step(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
 /// Quotes the source line at `code`, with `around` lines of context on each side.
 fn quote_source(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
     Quote {
-        location: (code.line > 0).then(|| code.place()),
+        location: code.known_place(),
         label: label.into(),
         lines: source::source_excerpt(program, code, around),
     }

@@ -124,10 +124,7 @@ fn search_control_button(search: &Search) -> Button {
 fn changes_since_last_build(progress: &Progress) -> Vec<Status> {
     let name = |cause: &Cause, code: Option<&Code>| match code {
         Some(code) => {
-            let place = match code.line {
-                0 => code.function.clone(),
-                _ => code.place(),
-            };
+            let place = code.known_place().unwrap_or_else(|| code.function.clone());
             Arg::join("pair-dot", [Text::from(cause.kind()), place.into()])
         }
         None => cause.kind().into(),
