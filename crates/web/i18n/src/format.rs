@@ -3,6 +3,12 @@
 /// Maximum number of bytes of a key or value to display. Megabytes of text would freeze the page.
 pub const MAX_SHOWN_BYTES: usize = 512;
 
+/// Formats bytes as hexadecimal without spaces.
+#[must_use]
+pub fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 /// Formats bytes for display. Escapes anything but printable UTF-8 and truncates long values.
 #[must_use]
 pub fn display_bytes(bytes: &[u8]) -> String {

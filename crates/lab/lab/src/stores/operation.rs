@@ -2,8 +2,7 @@
 //!
 //! The trace repeats this text, so the action can be decoded from the trace.
 
-use std::fmt::Write as _;
-
+use i18n::format::hex;
 use trace::from_hex;
 use types::{
     action::{Action, Misuse},
@@ -53,11 +52,7 @@ pub(crate) fn encode(action: &Action) -> Result<String, Misuse> {
         return Err(Misuse::EmptyKey);
     }
     let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
-    let (cf, key, value) = (
-        fields.cf.name(),
-        encode_hex(fields.key),
-        encode_hex(fields.value),
-    );
+    let (cf, key, value) = (fields.cf.name(), hex(fields.key), hex(fields.value));
     Ok(format!(
         "{verb} {region} {store} {other} {cf} {key} {value}"
     ))
@@ -110,14 +105,6 @@ fn region_fields(verb: &str, region: RegionId, store: StoreId) -> Fields<'_> {
         store: store.get(),
         ..Fields::default()
     }
-}
-
-fn encode_hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut digits, byte| {
-        // Writing to a `String` cannot fail.
-        let _ = write!(digits, "{byte:02x}");
-        digits
-    })
 }
 
 /// Decodes an action, or returns `None` if the text is invalid.

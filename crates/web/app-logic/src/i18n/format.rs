@@ -1,7 +1,7 @@
 //! Formats bytes and numbers.
 
 pub use i18n::{
-    format::{MAX_SHOWN_BYTES, display_bounds, display_bytes, format_seconds, truncate},
+    format::{MAX_SHOWN_BYTES, display_bounds, display_bytes, format_seconds, hex, truncate},
     group_digits,
 };
 use types::{
@@ -25,12 +25,6 @@ pub fn column_family_prefix(cf: ColumnFamily) -> String {
         ColumnFamily::Default => String::new(),
         ColumnFamily::Lock | ColumnFamily::Write => format!("{}:", cf.name()),
     }
-}
-
-/// Formats bytes as hexadecimal without spaces.
-#[must_use]
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Formats bytes as pairs of hexadecimal digits, eliding the middle of long values.
