@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use trace::Line;
-use types::{action::Action, frame::TimelineItem};
+use types::{action::Action, frame::TimelineItem, time::VirtualTime};
 
 use crate::{
     message::{event_id, store_id},
@@ -17,10 +17,11 @@ impl TraceRun {
     /// Returns the crashes, restarts and network changes to mark on the timeline, oldest first. The
     /// initial start of a server is omitted.
     pub(crate) fn timeline_actions(&self) -> Vec<TimelineItem> {
-        let mut actions = Vec::new();
+        let mut actions: Vec<(VirtualTime, Place, Action)> = Vec::new();
         let mut blocked = BTreeSet::new();
         let mut started = BTreeSet::new();
         for place in 0..self.end_position() {
+            let at = self.playback_point_at(place + 1).now;
             let action = match self.line_at(place) {
                 // In TinyKV, these trace lines refer to individual peers. Crashes and restarts of
                 // whole stores come from `store_actions` instead.
@@ -44,33 +45,23 @@ impl TraceRun {
                     }
                     // A test disconnects a server by cutting all of its network links at once, so
                     // merge these cuts into one action.
-                    if self.is_simultaneous_cut(place, actions.last()) {
-                        actions.pop();
-                    }
+                    actions
+                        .pop_if(|(last, _, it)| *last == at && matches!(it, Action::Block { .. }));
                     Action::Block {
                         ways: blocked.iter().copied().collect(),
                     }
                 }
                 _ => continue,
             };
-            let event = event_id(place);
-            let at = self.playback_point_at(place + 1).now;
-            actions.push(TimelineItem::Act { at, event, action });
+            actions.push((at, place, action));
         }
         actions.extend(self.store_actions());
-        actions.sort_by_key(|action| match action {
-            TimelineItem::Act { at, .. } => Some(*at),
-            _ => None,
-        });
+        actions.sort_by_key(|(at, ..)| *at);
         let surplus = actions.len().saturating_sub(MAX_ACTIONS);
-        actions.split_off(surplus)
-    }
-
-    fn is_simultaneous_cut(&self, place: Place, last: Option<&TimelineItem>) -> bool {
-        let now = self.playback_point_at(place + 1).now;
-        matches!(
-            last,
-            Some(TimelineItem::Act { at, action: Action::Block { .. }, .. }) if *at == now
-        )
+        let item = |(at, place, action)| {
+            let event = event_id(place);
+            TimelineItem::Act { at, event, action }
+        };
+        actions.into_iter().skip(surplus).map(item).collect()
     }
 }

@@ -2,15 +2,15 @@
 
 use types::{
     action::Action,
-    frame::{Frame, ProcessStatus, TimelineItem},
+    frame::{Frame, ProcessStatus},
     raft::Preset,
     time::VirtualTime,
     verdict::{Invariant, Violation},
 };
 
 use crate::{
-    message::{INSTANT_LATENCY_US, clamp_for_js, event_id, store_id},
-    run::{MessageRecord, TraceRun},
+    message::{INSTANT_LATENCY_US, clamp_for_js, store_id},
+    run::{MessageRecord, Place, TraceRun},
     world::World,
 };
 
@@ -57,7 +57,7 @@ impl TraceRun {
     }
 
     /// Store crashes and restarts, and the user's region operations, in no particular order.
-    pub(crate) fn store_actions(&self) -> impl Iterator<Item = TimelineItem> {
+    pub(crate) fn store_actions(&self) -> impl Iterator<Item = (VirtualTime, Place, Action)> {
         let lives = self.history.status_changes.iter().filter_map(|change| {
             let before = self
                 .history
@@ -74,8 +74,7 @@ impl TraceRun {
         let operations = operations.map(|item| (item.started_us, item.action.clone()));
         lives.chain(operations).map(|(us, action)| {
             let at = VirtualTime::new(clamp_for_js(us));
-            let event = event_id(self.position_after_time(at));
-            TimelineItem::Act { at, event, action }
+            (at, self.position_after_time(at), action)
         })
     }
 
