@@ -59,8 +59,8 @@ func (c *Callback) Done(response Response) {
 func storeCallers(stack *callStack) []string {
 	var lines []string
 	for _, pc := range stack.pcs {
-		if code := resolveStorePC(pc); code.line != "" && len(lines) <= maxStoreCallers {
-			lines = append(lines, code.line)
+		if site := resolveCallSite(pc); site.isInRaftstore && len(lines) <= maxStoreCallers {
+			lines = append(lines, site.line)
 		}
 	}
 	return lines[min(1, len(lines)):]

@@ -1,7 +1,9 @@
 package raftkit
 
 import (
+	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,28 +31,53 @@ var LockFunctions string
 // packagePrefix returns the path of the student's package, followed by a dot.
 func (s *Server) packagePrefix() string { return s.layout.goType.PkgPath() + "." }
 
+// resolvePC returns the location of pc, or the zero value if it is outside the student's package.
 func resolvePC(pkgPrefix string, pc uintptr) codeLine {
-	if code, isKnown := codeLines[pc]; isKnown {
+	code, isKnown := codeLines[pc]
+	if isKnown {
 		return code
 	}
-	code := codeLine{}
-	for frames, more := runtime.CallersFrames([]uintptr{pc}), true; more && code.line == ""; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		name, inPackage := strings.CutPrefix(frame.Function, pkgPrefix)
-		function := shortFunctionName(name)
-		original := strings.TrimPrefix(function, "raftkit")
-		if inPackage && frame.Line > 0 && !strings.Contains(LockFunctions, " "+original+" ") {
-			code = codeLine{formatLocation(frame), original,
-				strings.HasSuffix(frame.File, "_test.go")}
-			switch function {
-			case "Make", "Start", "Kill", "GetState", "Snapshot":
-				code.isEntry = true // the kit's wrapper around the student's function
-			}
-		}
+	site := resolveCallSite(pc)
+	original := strings.TrimPrefix(site.function, "raftkit")
+	isLock := strings.Contains(LockFunctions, " "+original+" ")
+	if site.pkgPrefix == pkgPrefix && site.hasLine && !isLock {
+		isEntry := site.isTest || slices.Contains(wrappers, site.function)
+		code = codeLine{site.line, original, isEntry}
 	}
 	codeLines[pc] = code
 	return code
+}
+
+// wrappers lists the kit's wrappers around the student's functions that tests call.
+var wrappers = []string{"Make", "Start", "Kill", "GetState", "Snapshot"}
+
+// A callSite is the source location of a program counter, in any package.
+type callSite struct {
+	line, function  string
+	pkgPrefix       string // the package's path, followed by a dot
+	hasLine, isTest bool
+	isInRaftstore   bool
+}
+
+// knownCallSites caches the result of resolveCallSite by program counter.
+var knownCallSites = map[uintptr]*callSite{}
+
+// resolveCallSite resolves a result of runtime.Callers, which lists inlined calls separately. The
+// caller must hold kitLock.
+func resolveCallSite(pc uintptr) *callSite {
+	site := knownCallSites[pc]
+	if site == nil {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		_, name, _ := strings.Cut(stripDirs(frame.Function), ".")
+		site = &callSite{
+			line: formatLocation(frame), function: shortFunctionName(name),
+			pkgPrefix: strings.TrimSuffix(frame.Function, name),
+			hasLine:   frame.Line > 0, isTest: strings.HasSuffix(frame.File, "_test.go"),
+			isInRaftstore: strings.Contains(frame.Function, "/kv/raftstore."),
+		}
+		knownCallSites[pc] = site
+	}
+	return site
 }
 
 // formatLocation formats the location of a frame, for example "raft.go:123".
@@ -70,21 +97,14 @@ func shortFunctionName(name string) string {
 		name = method
 	}
 	parts := strings.Split(name, ".")
-	if len(parts) > 1 && !isClosureName(parts[1]) {
+	if len(parts) > 1 && !closureName.MatchString(parts[1]) {
 		return parts[1] // Log.last: a method with a value receiver
 	}
 	return parts[0]
 }
 
-// isClosureName reports whether name is one that the compiler generates for anonymous functions.
-func isClosureName(name string) bool {
-	for _, start := range []string{"func", "gowrap", "deferwrap"} {
-		if rest, ok := strings.CutPrefix(name, start); ok && rest != "" && rest[0] <= '9' {
-			return true
-		}
-	}
-	return false
-}
+// closureName matches the names that the compiler generates for anonymous functions.
+var closureName = regexp.MustCompile("^(func|gowrap|deferwrap)[0-9]")
 
 // appendLocation appends to l the source location and function that are currently executing in the
 // student's code.
@@ -145,13 +165,10 @@ func formatCallers(pkgPrefix string, stack []uintptr) string {
 // appendTestLine appends to l the source location that is currently executing in the test.
 func (l line) appendTestLine() line {
 	var stack [24]uintptr
-	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack[:])])
-	for more := true; more; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		if strings.HasSuffix(frame.File, "_test.go") &&
-			!strings.HasSuffix(frame.File, interactiveTestFile) {
-			return l.addText("at", formatLocation(frame))
+	for _, pc := range stack[:runtime.Callers(3, stack[:])] {
+		site := resolveCallSite(pc)
+		if site.isTest && !strings.HasPrefix(site.line, interactiveTestFile) {
+			return l.addText("at", site.line)
 		}
 	}
 	return l

@@ -131,7 +131,7 @@ func (s *Server) isDeadlocked(stacks map[uint64]string) bool {
 func isLockWait(state string) bool { return strings.HasSuffix(state, "Lock") }
 
 func goroutineState(stack string) string {
-	_, state := parseGoroutineHeader([]byte(stack))
+	_, state := parseGoroutineHeader(stack)
 	return state
 }
 
@@ -144,8 +144,8 @@ func goroutineStacks() map[uint64]string {
 	}
 	stacks := map[uint64]string{}
 	for _, stack := range strings.Split(string(dump[:size]), "\n\n") {
-		id, _ := parseGoroutineHeader([]byte(stack))
-		stacks[uint64(id)] = stack
+		id, _ := parseGoroutineHeader(stack)
+		stacks[id] = stack
 	}
 	return stacks
 }

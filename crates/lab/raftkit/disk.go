@@ -3,9 +3,7 @@ package raftkit
 import (
 	"bytes"
 	"encoding/binary"
-	"runtime"
 	"slices"
-	"strings"
 )
 
 var (
@@ -249,28 +247,11 @@ func (l line) appendStoreLocation() line { return l.appendStoreFrame(captureStac
 // appendStoreFrame appends to l the innermost frame of stack that is in the student's raftstore.
 func (l line) appendStoreFrame(stack *callStack) line {
 	for _, pc := range stack.pcs {
-		if code := resolveStorePC(pc); code.line != "" {
-			return l.addText("at", code.line).addText("in", code.function)
+		if site := resolveCallSite(pc); site.isInRaftstore {
+			return l.addText("at", site.line).addText("in", site.function)
 		}
 	}
 	return l
-}
-
-// storeLines caches the result of resolveStorePC by program counter.
-var storeLines = map[uintptr]codeLine{}
-
-// resolveStorePC returns the location of pc, or the zero value if it is outside the raftstore
-// package.
-func resolveStorePC(pc uintptr) codeLine {
-	code, isKnown := storeLines[pc]
-	if !isKnown {
-		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-		if _, name, ok := strings.Cut(frame.Function, "/kv/raftstore."); ok {
-			code = codeLine{line: formatLocation(frame), function: shortFunctionName(name)}
-		}
-		storeLines[pc] = code
-	}
-	return code
 }
 
 // A protoField is a field in the protobuf wire format.

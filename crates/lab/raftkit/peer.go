@@ -1,10 +1,8 @@
 package raftkit
 
 import (
-	"runtime"
 	"slices"
 	"sort"
-	"strings"
 )
 
 // A Peer observes the Raft instance of one TinyKV peer. The builder adds it as a field to the
@@ -105,7 +103,7 @@ func (p *Peer) appendSender(l line, m Message) line {
 		return l
 	}
 	stack := p.senders[[2]uint64{uint64(m.Kind), m.To}]
-	code := resolveCaller(stack.pcs[0])
+	code := resolveCallSite(stack.pcs[0])
 	via := line{}.addText("at", stack.callSites(code.pkgPrefix))
 	return l.addText("at", code.line).addText("in", code.function).addObject("via", via)
 }
@@ -166,30 +164,11 @@ func (p *Peer) traceState(now PeerState) {
 	full = append(full, l...)
 	// Skip the stack frames of Leave and the hook, so that the location is in the student's code.
 	if pcs := captureStack(3).pcs; len(pcs) > 0 {
-		code := resolveCaller(pcs[0])
+		code := resolveCallSite(pcs[0])
 		peerPackagePrefix = code.pkgPrefix
 		full = full.addText("at", code.line).addText("in", code.function)
 	}
 	full.appendCauses(peerPackagePrefix, &p.changed.causes).write()
-}
-
-// A caller is a source line that changed a peer. pkgPrefix is its package path, followed by a dot.
-type caller struct{ line, function, pkgPrefix string }
-
-// knownCallers caches the result of resolveCaller by program counter.
-var knownCallers = map[uintptr]caller{}
-
-func resolveCaller(pc uintptr) caller {
-	code, isKnown := knownCallers[pc]
-	if !isKnown {
-		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-		name := stripDirs(frame.Function)
-		pkgPrefix := strings.TrimSuffix(frame.Function,
-			name) + name[:strings.IndexByte(name, '.')+1]
-		code = caller{formatLocation(frame), shortFunctionName(name), pkgPrefix}
-		knownCallers[pc] = code
-	}
-	return code
 }
 
 // appendMembers appends the replica numbers of the given peers. An unknown peer is written as 0.

@@ -10,7 +10,7 @@ import (
 // A worker is the goroutine that drives a store's peers. A healthy worker ticks regularly, so it is
 // considered stalled if it makes no progress for stallTimeout.
 type worker struct {
-	goroutine int
+	goroutine uint64
 	steps     int // a progress counter
 	seen      int // steps at the last check
 	since     time.Time
@@ -26,24 +26,21 @@ var workers = map[int]*worker{}
 func (r *replica) recordProgress() {
 	w := workers[r.store]
 	if w == nil {
-		w = &worker{}
+		var stack [64]byte
+		id, _ := parseGoroutineHeader(string(stack[:runtime.Stack(stack[:], false)]))
+		w = &worker{goroutine: id}
 		workers[r.store] = w
 	}
 	if w.steps++; w.isStalled {
 		w.isStalled = false
 		newLine().addInt("group", r.region).addInt("moves", r.store).write()
 	}
-	if w.goroutine == 0 {
-		var stack [64]byte
-		w.goroutine, _ = parseGoroutineHeader(stack[:runtime.Stack(stack[:], false)])
-	}
 }
 
 // parseGoroutineHeader parses a stack header such as "goroutine 7 [chan send, 2 minutes]:".
-func parseGoroutineHeader(stack []byte) (id int, state string) {
-	text, _ := strings.CutPrefix(string(stack), "goroutine ")
-	number, rest, _ := strings.Cut(text, " ")
-	id, _ = strconv.Atoi(number)
+func parseGoroutineHeader(stack string) (id uint64, state string) {
+	number, rest, _ := strings.Cut(strings.TrimPrefix(stack, "goroutine "), " ")
+	id, _ = strconv.ParseUint(number, 10, 64)
 	state, _, _ = strings.Cut(strings.TrimPrefix(rest, "["), "]")
 	state, _, _ = strings.Cut(state, ",")
 	return id, state
@@ -88,7 +85,7 @@ func StoreStopping(store uint64) {
 // traceStall traces the line of the student's code where the worker is blocked, and the function
 // called there.
 func (w *worker) traceStall(store int, stalledFor time.Duration) {
-	stack, calls := goroutineStacks()[uint64(w.goroutine)], ""
+	stack, calls := goroutineStacks()[w.goroutine], ""
 	for _, frame := range parseFrames(stack) {
 		_, name, inRaftstore := strings.Cut(frame.function, "/kv/raftstore.")
 		_, inRaft, isRaft := strings.Cut(frame.function, "/raft.")
