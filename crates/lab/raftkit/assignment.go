@@ -1,7 +1,9 @@
 package raftkit
 
 import (
+	"cmp"
 	"reflect"
+	"slices"
 	"strings"
 	"unsafe"
 )
@@ -16,6 +18,12 @@ type Assignment struct {
 	Fields string
 	// OnlyInMake is true if the statement runs only in Make, before the server is shared.
 	OnlyInMake bool
+}
+
+// changesAny reports whether the statement can change a field with one of these qualified names.
+func (a Assignment) changesAny(names []string) bool {
+	isChanged := func(name string) bool { return strings.Contains(a.Fields, name) }
+	return slices.ContainsFunc(names, isChanged)
 }
 
 var (
@@ -60,10 +68,8 @@ func (l *layout) computeAssignmentParts() {
 	assignmentParts = make([]uint8, len(Assignments))
 	mark := func(which part, names ...string) {
 		for i, assignment := range Assignments {
-			for _, name := range names {
-				if strings.Contains(assignment.Fields, name) {
-					assignmentParts[i] |= 1 << which
-				}
+			if assignment.changesAny(names) {
+				assignmentParts[i] |= 1 << which
 			}
 		}
 	}
@@ -92,9 +98,7 @@ func qualifiedFieldNames(goType reflect.Type, path string) (all []string) {
 			return nil
 		}
 		owner, _, _ := strings.Cut(goType.Name(), "[")
-		if owner == "" {
-			owner = "struct"
-		}
+		owner = cmp.Or(owner, "struct")
 		all = append(all, " "+owner+"."+name+" ", " "+owner+". ")
 		field, _ := goType.FieldByName(name)
 		goType = field.Type

@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"unsafe"
@@ -50,10 +51,7 @@ func (e *entryType) lastPositionInTerm(slice unsafe.Pointer, i, length int) int 
 	offset := e.term.offsets[0]
 	term := *(*int64)(unsafe.Add(e.entryAt(slice, i), offset))
 	for next := i + 1; next < length; next++ {
-		entry := unsafe.Add(slice, uintptr(next)*e.size)
-		if e.isPointer {
-			entry = *(*unsafe.Pointer)(entry)
-		}
+		entry := e.entryAt(slice, next)
 		if entry == nil || *(*int64)(unsafe.Add(entry, offset)) != term {
 			return next - 1
 		}
@@ -66,30 +64,34 @@ var entryTypes = map[reflect.Type]*entryType{}
 // entryTypeOf returns the layout of a log entry type, or nil if goType is not one.
 func entryTypeOf(goType reflect.Type) *entryType {
 	entry, isKnown := entryTypes[goType]
-	if isKnown {
-		return entry
+	if !isKnown {
+		entry = cmp.Or(structTypeOf(goType), tupleTypeOf(goType))
+		entryTypes[goType] = entry
 	}
-	if inner, isPointer := derefType(goType); inner.Kind() == reflect.Struct {
-		all := fieldsOf(inner)
-		term := entryTermName.findInteger(all)
-		if term == nil {
-			term = findTermByElimination(all)
-		}
-		if term != nil && !slices.ContainsFunc(all, isRPCEndpoint) {
-			entry = &entryType{isPointer: isPointer, size: goType.Size(), term: term}
-			entry.findIndexFields(all)
-			for _, f := range all {
-				if entry.command == nil && f.kind == reflect.Interface {
-					entry.command = f
-				}
-			}
-		}
-	}
-	if entry == nil {
-		entry = tupleTypeOf(goType)
-	}
-	entryTypes[goType] = entry
 	return entry
+}
+
+// structTypeOf returns the layout of an entry that is a struct or a pointer to one. It returns nil
+// for other types.
+func structTypeOf(goType reflect.Type) *entryType {
+	inner, isPointer := derefType(goType)
+	if inner.Kind() != reflect.Struct {
+		return nil
+	}
+	all := fieldsOf(inner)
+	e := &entryType{isPointer: isPointer, size: goType.Size(), term: entryTermName.findInteger(all),
+		command: findField(all, (*field).isInterface)}
+	if e.term == nil && e.command != nil {
+		e.term = findTermByElimination(all)
+	}
+	if e.term == nil || slices.ContainsFunc(all, isRPCEndpoint) {
+		return nil
+	}
+	e.index, e.serviceIndex = logIndexName.findInteger(all), serviceIndexName.findInteger(all)
+	if e.index == nil || e.serviceIndex == nil {
+		e.index, e.serviceIndex = entryIndexName.findInteger(all), nil
+	}
+	return e
 }
 
 // isRPCEndpoint reports whether f is an RPC endpoint. This distinguishes a per-peer struct from a
@@ -99,30 +101,16 @@ func isRPCEndpoint(f *field) bool {
 	return inner.Name() == "ClientEnd"
 }
 
-func (e *entryType) findIndexFields(all []*field) {
-	e.index, e.serviceIndex = logIndexName.findInteger(all), serviceIndexName.findInteger(all)
-	if e.index == nil || e.serviceIndex == nil {
-		e.index, e.serviceIndex = entryIndexName.findInteger(all), nil
-	}
-}
-
-// findTermByElimination finds a term field with an unconventional name: the only integer, other
-// than the index, in a struct that has a command.
+// findTermByElimination finds a term field with an unconventional name: the only integer other than
+// the index.
 func findTermByElimination(all []*field) (term *field) {
-	hasCommand := false
 	for _, f := range all {
-		switch {
-		case f.kind == reflect.Interface:
-			hasCommand = true
-		case !isInteger(f.kind) || entryIndexName.matches(f.name):
-		case term != nil:
-			return nil
-		default:
+		if isInteger(f.kind) && !entryIndexName.matches(f.name) {
+			if term != nil {
+				return nil
+			}
 			term = f
 		}
-	}
-	if !hasCommand {
-		return nil
 	}
 	return term
 }

@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"slices"
@@ -193,6 +194,23 @@ func isStudentType(goType reflect.Type) bool {
 	return true
 }
 
+// findField returns the first field that the first test accepts. If there is none, it tries the
+// next test. It returns nil if no test accepts any field.
+func findField(all []*field, tests ...func(*field) bool) *field {
+	for _, accepts := range tests {
+		if i := slices.IndexFunc(all, accepts); i >= 0 {
+			return all[i]
+		}
+	}
+	return nil
+}
+
+func (f *field) isInterface() bool { return f.kind == reflect.Interface }
+
+func (f *field) isIntegerSlice() bool {
+	return f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind())
+}
+
 // A namePattern matches the names that students commonly give to a field.
 type namePattern struct{ include, exclude *regexp.Regexp }
 
@@ -217,38 +235,24 @@ func (p namePattern) excludes(name string) bool {
 // of the parent field, so that lastLog.Term is not mistaken for the server's term, and
 // snapshot.Index is recognized as the start of the log.
 func (p namePattern) findInteger(all []*field) *field {
-	for _, accept := range []func(f *field) bool{
+	isOther := func(f *field) bool { return !isInteger(f.kind) }
+	return findField(slices.DeleteFunc(slices.Clone(all), isOther),
 		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.nameWithParent()) },
 		func(f *field) bool { return p.matches(f.name) },
-		func(f *field) bool { return p.matches(f.nameWithParent()) },
-	} {
-		for _, f := range all {
-			if isInteger(f.kind) && accept(f) {
-				return f
-			}
-		}
-	}
-	return nil
+		func(f *field) bool { return p.matches(f.nameWithParent()) })
 }
 
 // findStateField finds a state variable of the server. It prefers the name used in the Raft paper,
 // because leaderCommitIndex may be declared before commitIndex. The value may be held in an
 // interface, such as an atomic.Value.
 func (p namePattern) findStateField(all []*field, paperName string) *field {
-	for _, f := range all {
-		if isInteger(f.kind) && strings.EqualFold(f.path, paperName) {
-			return f
-		}
+	isExact := func(f *field) bool {
+		return isInteger(f.kind) && strings.EqualFold(f.path, paperName)
 	}
-	if f := p.findInteger(all); f != nil {
-		return f
+	isBoxed := func(f *field) bool {
+		return f.isInterface() && f.goType.NumMethod() == 0 && p.matches(f.name)
 	}
-	for _, f := range all {
-		if f.kind == reflect.Interface && f.goType.NumMethod() == 0 && p.matches(f.name) {
-			return f
-		}
-	}
-	return nil
+	return cmp.Or(findField(all, isExact), p.findInteger(all), findField(all, isBoxed))
 }
 
 const nonStateNamePattern = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"

@@ -1,9 +1,9 @@
 package raftkit
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
-	"strings"
 	"unsafe"
 )
 
@@ -55,11 +55,8 @@ func layoutOf(goType reflect.Type) *layout {
 		applied: appliedName.findStateField(all, "lastApplied"),
 		role:    findRoleField(all),
 		leaders: map[int]bool{},
-		log:     findLogLayout(all),
-		match:   findMatchField(allFields),
-	}
-	if l.log == nil {
-		l.log = findLogLayout(allFields)
+		log:     cmp.Or(findLogLayout(all), findLogLayout(allFields)),
+		match:   findField(allFields, holdsMatchIndexes),
 	}
 	l.findVoteFields(all, allFields)
 	layouts[goType] = l
@@ -69,17 +66,13 @@ func layoutOf(goType reflect.Type) *layout {
 
 // findRoleField finds an integer, string or bool field that holds the role. It falls back to an
 // interface, since each role may be its own type.
-func findRoleField(all []*field) (role *field) {
-	for _, f := range all {
-		switch {
-		case !roleName.matches(f.name):
-		case isInteger(f.kind) || f.kind == reflect.String || f.kind == reflect.Bool:
-			return f
-		case role == nil && f.kind == reflect.Interface:
-			role = f
-		}
+func findRoleField(all []*field) *field {
+	isScalar := func(f *field) bool {
+		return isInteger(f.kind) || f.kind == reflect.String || f.kind == reflect.Bool
 	}
-	return role
+	return findField(all,
+		func(f *field) bool { return isScalar(f) && roleName.matches(f.name) },
+		func(f *field) bool { return f.isInterface() && roleName.matches(f.name) })
 }
 
 // initialize records the initial field values of the first server that starts, whose log is still
@@ -134,17 +127,8 @@ func readInitialIndex(f *field, server unsafe.Pointer) int {
 // skeleton declares fields that many students never use.
 func (f *field) isAssignedAfterMake(server reflect.Type) bool {
 	names := qualifiedFieldNames(server, f.path)
-	if names == nil || len(Assignments) == 0 {
-		return true
-	}
-	for _, assignment := range Assignments {
-		for _, name := range names {
-			if !assignment.OnlyInMake && strings.Contains(assignment.Fields, name) {
-				return true
-			}
-		}
-	}
-	return false
+	isChange := func(a Assignment) bool { return !a.OnlyInMake && a.changesAny(names) }
+	return names == nil || len(Assignments) == 0 || slices.ContainsFunc(Assignments, isChange)
 }
 
 type namedField struct {

@@ -68,8 +68,7 @@ func findLogLayout(all []*field) *logLayout {
 		}
 	}
 	for _, f := range all {
-		if log == nil && f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind()) &&
-			logTermsName.matches(f.name) {
+		if log == nil && f.isIntegerSlice() && logTermsName.matches(f.name) {
 			number := f.goType.Elem()
 			term := &field{offsets: []uintptr{0}, kind: number.Kind(), goType: number}
 			log = &logLayout{field: f, entry: &entryType{size: number.Size(), term: term}}
@@ -79,13 +78,11 @@ func findLogLayout(all []*field) *logLayout {
 		return nil
 	}
 	log.base = logBaseName.findInteger(all)
+	parentPath := strings.TrimSuffix(log.field.path, log.field.name)
 	for _, f := range all {
 		if isInteger(f.kind) && !entryTermName.include.MatchString(f.name) {
 			log.candidates = append(log.candidates, baseCandidate{field: f})
 		}
-	}
-	parentPath := strings.TrimSuffix(log.field.path, log.field.name)
-	for _, f := range all {
 		isEnd := isInteger(f.kind) && endName.matches(f.name) &&
 			!endName.excludes(f.nameWithParent())
 		if isEnd && strings.HasPrefix(f.path, parentPath) {

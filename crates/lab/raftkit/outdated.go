@@ -1,7 +1,5 @@
 package raftkit
 
-import "reflect"
-
 // outdatedRequests holds the requests whose replies arrived after the sender was reelected in a
 // later term, keyed by the goroutine that handles the reply. The sender must ignore such a reply.
 var outdatedRequests = map[uint64]*request{}
@@ -57,12 +55,5 @@ func (s *Server) matchIndex(follower int) int {
 	return reflectValueToInt(match.Index(follower))
 }
 
-// findMatchField returns the field that holds the followers' match indexes, or nil.
-func findMatchField(all []*field) *field {
-	for _, f := range all {
-		if f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind()) && matchName.matches(f.name) {
-			return f
-		}
-	}
-	return nil
-}
+// holdsMatchIndexes reports whether f holds the followers' match indexes.
+func holdsMatchIndexes(f *field) bool { return f.isIntegerSlice() && matchName.matches(f.name) }

@@ -10,13 +10,10 @@ import (
 // findVoteFields finds the fields that store the server's vote among the mutable fields. It also
 // searches allFields for the server's own name, because some solutions store votes as names.
 func (l *layout) findVoteFields(mutable, allFields []*field) {
-	l.vote, l.voteTerm = voteName.findStateField(mutable,
-		"votedFor"), voteTermName.findInteger(mutable)
-	for _, f := range allFields {
-		if l.ownName == nil && f.kind == reflect.String && ownName.matches(f.name) {
-			l.ownName, l.ids = f, map[string]int{}
-		}
-	}
+	l.vote = voteName.findStateField(mutable, "votedFor")
+	l.voteTerm = voteTermName.findInteger(mutable)
+	isOwnName := func(f *field) bool { return f.kind == reflect.String && ownName.matches(f.name) }
+	l.ownName, l.ids = findField(allFields, isOwnName), map[string]int{}
 	for _, f := range mutable {
 		// The vote may be a struct with nested fields, as in "votedFor struct{ Value int; Valid
 		// bool }".
