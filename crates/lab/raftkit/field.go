@@ -165,6 +165,14 @@ func derefType(goType reflect.Type) (inner reflect.Type, isPointer bool) {
 	return goType, false
 }
 
+// derefValue follows pointers and interfaces. It returns the zero Value if one of them is nil.
+func derefValue(v reflect.Value) reflect.Value {
+	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	return v
+}
+
 // unwrapAtomic redirects f to the value inside an atomic.Int32 or a similar type, and reports
 // whether it succeeded.
 func (f *field) unwrapAtomic() bool {

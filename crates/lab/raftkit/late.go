@@ -46,7 +46,7 @@ func (r *request) delayReply(reply any) {
 		return
 	}
 	s, wait, isLong := r.sender, 0, false
-	if !r.isVoteRequest && !s.hasLateReply && isSuccessReply(reflect.ValueOf(reply)) {
+	if !r.isVoteRequest && !s.hasLateReply && isSuccessReply(derefValue(reflect.ValueOf(reply))) {
 		wait, isLong, s.hasLateReply = maxExtraDelay, true, true
 		defer func() { s.hasLateReply = false }()
 	} else if randomBelow(8) == 0 {
@@ -71,9 +71,6 @@ func (r *request) delayReply(reply any) {
 
 // isSuccessReply reports whether a reply has a bool field that is true, or has no bool fields.
 func isSuccessReply(reply reflect.Value) bool {
-	for reply.Kind() == reflect.Pointer || reply.Kind() == reflect.Interface {
-		reply = reply.Elem()
-	}
 	hasFlag := false
 	for i := 0; reply.Kind() == reflect.Struct && i < reply.NumField(); i++ {
 		if flag := reply.Field(i); flag.Kind() == reflect.Bool {
@@ -114,7 +111,7 @@ func (s *Server) delayRequest(args any) {
 	if s.hasLateRequest {
 		return
 	}
-	terms := s.newAliasedEntriesHasher(reflect.ValueOf(args))
+	terms := s.newAliasedEntriesHasher(reflect.Indirect(reflect.ValueOf(args)))
 	if terms == nil || randomBelow(4) != 0 {
 		return
 	}
@@ -138,9 +135,6 @@ func (s *Server) delayRequest(args any) {
 func (s *Server) newAliasedEntriesHasher(args reflect.Value) func() int {
 	if s.layout == nil || !s.layout.log.isReadable() || s.layout.log.isMap {
 		return nil
-	}
-	if args.Kind() == reflect.Pointer || args.Kind() == reflect.Interface {
-		args = args.Elem()
 	}
 	log := s.layout.log
 	header := (*[3]uintptr)(log.field.address(s.raft))

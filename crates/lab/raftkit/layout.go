@@ -93,16 +93,13 @@ func (l *layout) initialize(server unsafe.Pointer) {
 		l.leaders[l.readRole(server)] = false
 	}
 	l.initVoteFields(server)
-	line := newLine()
-	line = append(line.addKey("kit"), '{')
+	var fields line
 	for _, named := range l.namedFields() {
 		if named.field != nil {
-			line = line.addText(named.name, named.field.path)
+			fields = fields.addText(named.name, named.field.path)
 		}
 	}
-	line = line.addBool("dummy", l.log != nil && l.log.hasDummy)
-	line[len(line)-1] = '}'
-	append(line, ',').write()
+	newLine().addObject("kit", fields.addBool("dummy", l.log != nil && l.log.hasDummy)).write()
 }
 
 // adjustInitialIndexes adjusts commitStart and appliedStart after the log's indexes are shifted. If

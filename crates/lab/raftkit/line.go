@@ -32,6 +32,14 @@ func (l line) addKey(name string) line {
 	return append(append(append(l, '"'), name...), '"', ':')
 }
 
+// closeList ends an array or object whose elements each end with a comma.
+func (l line) closeList(bracket byte) line {
+	if l[len(l)-1] == ',' {
+		l = l[:len(l)-1]
+	}
+	return append(l, bracket)
+}
+
 // addInt appends an integer field.
 func (l line) addInt(name string, n int) line {
 	return append(strconv.AppendInt(l.addKey(name), int64(n), 10), ',')
@@ -50,13 +58,10 @@ func (l line) addText(name, text string) line {
 // addInts appends a field that holds an array of integers.
 func (l line) addInts(name string, all []int) line {
 	l = append(l.addKey(name), '[')
-	for i, n := range all {
-		if i > 0 {
-			l = append(l, ',')
-		}
-		l = strconv.AppendInt(l, int64(n), 10)
+	for _, n := range all {
+		l = append(strconv.AppendInt(l, int64(n), 10), ',')
 	}
-	return append(l, ']', ',')
+	return append(l.closeList(']'), ',')
 }
 
 // addValue appends an abbreviated form of an arbitrary value from the student's code.
@@ -69,8 +74,8 @@ func (l line) addObject(name string, fields line) line {
 	if len(fields) == 0 {
 		return l
 	}
-	l = append(append(l.addKey(name), '{'), fields[:len(fields)-1]...)
-	return append(l, '}', ',')
+	l = append(append(l.addKey(name), '{'), fields...)
+	return append(l.closeList('}'), ',')
 }
 
 // write terminates a line and sends it to the host. The line must not be used afterward.
@@ -81,11 +86,8 @@ func (l line) write() {
 }
 
 func appendQuoted(l line, text string) line {
-	if len(text) > maxTextLen {
-		text = text[:maxTextLen]
-	}
 	l = append(l, '"')
-	for i := 0; i < len(text); i++ {
+	for i := range min(len(text), maxTextLen) {
 		switch c := text[i]; {
 		case c == '"' || c == '\\':
 			l = append(l, '\\', c)
@@ -101,10 +103,7 @@ func appendQuoted(l line, text string) line {
 func appendValueSummary(l line, v reflect.Value, depth int) line {
 	switch kind := v.Kind(); {
 	case kind == reflect.Pointer || kind == reflect.Interface:
-		if v.IsNil() {
-			return append(l, "null"...)
-		}
-		return appendValueSummary(l, v.Elem(), depth)
+		return appendValueSummary(l, v.Elem(), depth) // null if v is nil
 	case v.CanInt():
 		return strconv.AppendInt(l, v.Int(), 10)
 	case v.CanUint():
@@ -116,31 +115,21 @@ func appendValueSummary(l line, v reflect.Value, depth int) line {
 	case kind == reflect.String:
 		return appendQuoted(l, v.String())
 	case kind == reflect.Struct && depth < maxTraceDepth:
-		return appendStructSummary(l, v, depth+1)
+		l = append(l, '{')
+		for i := range v.NumField() {
+			l = l.addKey(v.Type().Field(i).Name)
+			l = append(appendValueSummary(l, v.Field(i), depth+1), ',')
+		}
+		return l.closeList('}')
 	case kind == reflect.Slice:
 		if entry := entryTypeOf(v.Type().Elem()); entry != nil {
 			return appendEntryRuns(l, v, entry)
 		}
-		return appendSizeObject(l, v.Len())
+		fallthrough
 	case kind == reflect.Map:
-		return appendSizeObject(l, v.Len())
+		return append(l, '{').addInt("size", v.Len()).closeList('}')
 	}
 	return append(l, "null"...)
-}
-
-func appendStructSummary(l line, v reflect.Value, depth int) line {
-	l = append(l, '{')
-	for i := range v.NumField() {
-		if i > 0 {
-			l = append(l, ',')
-		}
-		l = appendValueSummary(l.addKey(v.Type().Field(i).Name), v.Field(i), depth)
-	}
-	return append(l, '}')
-}
-
-func appendSizeObject(l line, n int) line {
-	return append(strconv.AppendInt(append(l, "{\"size\":"...), int64(n), 10), '}')
 }
 
 // appendEntryRuns appends entries in run-length encoding, as pairs of count and term.
@@ -163,13 +152,10 @@ func addEntryToRuns(runs [][2]int, term int) [][2]int {
 
 func appendPairs(l line, all [][2]int) line {
 	l = append(l, '[')
-	for i, p := range all {
-		if i > 0 {
-			l = append(l, ',')
-		}
-		l = appendPair(l, p[0], p[1])
+	for _, p := range all {
+		l = append(appendPair(l, p[0], p[1]), ',')
 	}
-	return append(l, ']')
+	return l.closeList(']')
 }
 
 func appendPair(l line, a, b int) line {

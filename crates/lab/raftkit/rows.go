@@ -36,19 +36,16 @@ func newRowsLine(database any, rows []Row) line {
 // appendRows appends each row as its key, value and value size. The value of a deleted row is null.
 func (l line) appendRows(rows []Row) line {
 	l = append(l.addKey("rows"), '[')
-	for i, row := range rows {
-		if i > 0 {
-			l = append(l, ',')
-		}
+	for _, row := range rows {
 		l = append(appendHex(append(l, '['), row.Key), ',')
 		if row.Value == nil {
 			l = append(l, "null"...)
 		} else {
 			l = appendHex(l, row.Value[:min(len(row.Value), maxRowValueLen)])
 		}
-		l = append(strconv.AppendInt(append(l, ','), int64(len(row.Value)), 10), ']')
+		l = append(strconv.AppendInt(append(l, ','), int64(len(row.Value)), 10), ']', ',')
 	}
-	return append(l, ']', ',')
+	return append(l.closeList(']'), ',')
 }
 
 func appendHex(l line, data []byte) line {

@@ -112,10 +112,7 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 // findEndpoints finds the slice of a server's RPC endpoints. Some solutions wrap the endpoints in a
 // transport struct. The result is empty if no endpoints are found within depth levels of nesting.
 func findEndpoints(peers reflect.Value, depth int) reflect.Value {
-	for peers.Kind() == reflect.Pointer || peers.Kind() == reflect.Interface {
-		peers = peers.Elem()
-	}
-	if peers.Kind() == reflect.Slice {
+	if peers = derefValue(peers); peers.Kind() == reflect.Slice {
 		return peers
 	}
 	hasFields := depth > 0 && peers.Kind() == reflect.Struct && peers.CanAddr()
@@ -375,10 +372,7 @@ func traceApplyMsg(applyCh, message any) bool {
 // applyMsgIndex returns the index in an apply message. Only one of its index fields is set:
 // CommandIndex or SnapshotIndex, or Index before 2018.
 func applyMsgIndex(message any) (index int) {
-	v := reflect.ValueOf(message)
-	if v.Kind() == reflect.Pointer {
-		v = v.Elem()
-	}
+	v := reflect.Indirect(reflect.ValueOf(message))
 	for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
 		if part := v.Field(i); part.CanInt() && strings.HasSuffix(v.Type().Field(i).Name, "Index") {
 			index = max(index, int(part.Int()))

@@ -179,9 +179,7 @@ func readConfig(v reflect.Value) (number int, owners []int) {
 // visitFields calls visit for v and the values in it, down to depth levels. It skips maps and lists
 // of plain values, which hold the data of a migrating shard.
 func visitFields(v reflect.Value, depth int, visit func(reflect.Value)) {
-	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
-		v = v.Elem()
-	}
+	v = derefValue(v)
 	visit(v)
 	switch {
 	case depth == 0:

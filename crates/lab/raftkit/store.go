@@ -118,8 +118,7 @@ func FiltersCleared() {
 
 func traceCutLinks(isUp bool) {
 	for _, link := range cutLinks {
-		line := newLine().addKey("link")
-		append(appendPair(line, link[0], link[1]), ',').addBool("up", isUp).appendTestLine().write()
+		traceLink(link[0], link[1], isUp)
 	}
 }
 
