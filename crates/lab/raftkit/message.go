@@ -136,39 +136,32 @@ type delayedMessage struct {
 // delivers them until the queue is empty.
 var delayed = map[[2]uint64][]delayedMessage{}
 
-// lastArrival holds the arrival time of the latest message for each sender and receiver.
-var lastArrival = map[[2]uint64]time.Time{}
-
 func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	ends, arrival := [2]uint64{m.From, m.To}, time.Now().Add(randomLatency())
-	if arrival.After(lastArrival[ends]) {
-		lastArrival[ends] = arrival
+	earlier := delayed[ends]
+	if n := len(earlier); n > 0 && earlier[n-1].arrival.After(arrival) {
+		arrival = earlier[n-1].arrival
 	}
-	sent.traceArrival(m, lastArrival[ends])
-	_, isBusy := delayed[ends]
-	delayed[ends] = append(delayed[ends], delayedMessage{arrival, deliver})
-	if !isBusy {
-		go func() {
-			for next := popDelayedMessage(ends); next != nil; next = popDelayedMessage(ends) {
-				time.Sleep(time.Until(next.arrival))
-				_ = next.deliver() // as on a real network, the sender gets no result
-			}
-		}()
+	sent.traceArrival(m, arrival)
+	delayed[ends] = append(earlier, delayedMessage{arrival, deliver})
+	if len(earlier) == 0 {
+		go deliverDelayed(ends, delayed[ends])
 	}
 }
 
-func popDelayedMessage(ends [2]uint64) *delayedMessage {
-	kitLock.Lock()
-	defer kitLock.Unlock()
-	all := delayed[ends]
-	if len(all) == 0 {
-		delete(delayed, ends)
-		return nil
+// deliverDelayed removes each message only after its delivery, so that a queue is empty only if no
+// goroutine serves it.
+func deliverDelayed(ends [2]uint64, queue []delayedMessage) {
+	for len(queue) > 0 {
+		time.Sleep(time.Until(queue[0].arrival))
+		_ = queue[0].deliver() // as on a real network, the sender gets no result
+		kitLock.Lock()
+		queue = delayed[ends][1:]
+		delayed[ends] = queue
+		kitLock.Unlock()
 	}
-	delayed[ends] = all[1:]
-	return &all[0]
 }
 
 // HasDelays reports whether delivery may be delayed. If so, a message must not change once sent.
