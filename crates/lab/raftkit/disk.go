@@ -85,20 +85,20 @@ func RowsCommitted(database any, rows []Row) {
 		// TinyKV reads regions and applied indexes only from the KV database.
 		isRegion := key[1] == regionPrefix && hasData
 		switch r, value := findReplica(store, region), decodeProto(row.Value); {
-		case r == nil && isRegion && value.uintField(1) != peerStateTombstone:
-			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.bytesField(2))
+		case r == nil && isRegion && value.get(1).value != peerStateTombstone:
+			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.get(2).bytes)
 		case r == nil:
 		case isRegion:
-			r.recordSavedRegion(value.bytesField(2), value.uintField(1))
+			r.recordSavedRegion(value.get(2).bytes, value.get(1).value)
 			if r.isRemoved {
 				removed = append(removed, r)
 			}
 		case key[1] == raftPrefix && key[10] == raftStateSuffix:
-			hard := decodeProto(value.bytesField(1))
-			r.disk.hasRaft, r.disk.last = true, value.uintField(2)
-			r.disk.term, r.disk.vote = hard.uintField(1), hard.uintField(2)
+			hard := decodeProto(value.get(1).bytes)
+			r.disk.hasRaft, r.disk.last = true, value.get(2).value
+			r.disk.term, r.disk.vote = hard.get(1).value, hard.get(2).value
 		case key[1] == raftPrefix && key[10] == applyStateSuffix && hasData:
-			applied[r] = value.uintField(1)
+			applied[r] = value.get(1).value
 		}
 	}
 	traceAppliedWrites(database, applied, data, removed)
@@ -207,22 +207,22 @@ const peerStateTombstone = 2
 
 // recordSavedRegion records and traces a peer's region if it differs from the one persisted before.
 func (r *replica) recordSavedRegion(region []byte, state uint64) {
-	if state != peerStateTombstone && bytes.Equal(region, r.disk.region) {
+	isRemoved := state == peerStateTombstone
+	if !isRemoved && bytes.Equal(region, r.disk.region) {
 		return
 	}
-	r.disk.region, r.isRemoved = nil, state == peerStateTombstone
-	r.disk.hasNewRegion = true
-	if state != peerStateTombstone {
+	r.disk.region, r.disk.hasNewRegion, r.isRemoved = nil, true, isRemoved
+	if !isRemoved {
 		r.disk.region = slices.Clone(region)
 	}
 	fields := decodeProto(region)
-	r.disk.start = slices.Clone(fields.bytesField(2))
-	r.disk.end = slices.Clone(fields.bytesField(3))
-	epoch := decodeProto(fields.bytesField(4))
+	r.disk.start = slices.Clone(fields.get(2).bytes)
+	r.disk.end = slices.Clone(fields.get(3).bytes)
+	epoch := decodeProto(fields.get(4).bytes)
 	l := r.newTraceLine("region").addInt("life", r.incarnation)
-	l = l.addInt("version", int(epoch.uintField(2))).addInt("conf", int(epoch.uintField(1)))
+	l = l.addInt("version", int(epoch.get(2).value)).addInt("conf", int(epoch.get(1).value))
 	l = l.addHex("from", r.disk.start).addHex("to", r.disk.end)
-	l = l.appendRegionPeers(fields).addBool("removed", state == peerStateTombstone)
+	l = l.appendRegionPeers(fields).addBool("removed", isRemoved)
 	l.appendStoreLocation().write()
 }
 
@@ -232,9 +232,9 @@ func (l line) appendRegionPeers(region protoFields) line {
 	for _, field := range region {
 		if field.number == 5 {
 			peer := decodeProto(field.bytes)
-			at, _ := slices.BinarySearch(ids, int(peer.uintField(1)))
-			ids = slices.Insert(ids, at, int(peer.uintField(1)))
-			stores = slices.Insert(stores, at, int(peer.uintField(2)))
+			at, _ := slices.BinarySearch(ids, int(peer.get(1).value))
+			ids = slices.Insert(ids, at, int(peer.get(1).value))
+			stores = slices.Insert(stores, at, int(peer.get(2).value))
 		}
 	}
 	return l.addInts("members", ids).addInts("stores", stores)
@@ -297,20 +297,12 @@ func appendProtoFields(all protoFields, data []byte) protoFields {
 	return all
 }
 
-func (f protoFields) uintField(number int) uint64 {
+// get returns the first field with this number, or the zero value.
+func (f protoFields) get(number int) protoField {
 	for _, field := range f {
 		if field.number == number {
-			return field.value
+			return field
 		}
 	}
-	return 0
-}
-
-func (f protoFields) bytesField(number int) []byte {
-	for _, field := range f {
-		if field.number == number {
-			return field.bytes
-		}
-	}
-	return nil
+	return protoField{}
 }

@@ -84,7 +84,7 @@ func TestTruncatedProtobufKeepsOnlyCompleteFields(t *testing.T) {
 			t.Errorf("%d bytes: %v", length, got)
 		}
 	}
-	if end := whole.bytesField(3); string(end) != "m" {
+	if end := whole.get(3).bytes; string(end) != "m" {
 		t.Errorf("%q", end)
 	}
 }
