@@ -183,9 +183,9 @@ func (c *cursor) seek(r *row, key []byte) {
 		}
 		if len(key) == 0 || order >= 0 {
 			c.stack = append(c.stack, r)
-			r = c.childVisitedFirst(r)
+			r, _ = c.children(r)
 		} else {
-			r = c.childVisitedLast(r)
+			_, r = c.children(r)
 		}
 	}
 }
@@ -198,22 +198,16 @@ func (c *cursor) next() *row {
 	last := len(c.stack) - 1
 	found := c.stack[last]
 	c.stack = c.stack[:last]
-	for r := c.childVisitedLast(found); r != nil; r = c.childVisitedFirst(r) {
+	for _, r := c.children(found); r != nil; r, _ = c.children(r) {
 		c.stack = append(c.stack, r)
 	}
 	return found
 }
 
-func (c *cursor) childVisitedFirst(r *row) *row {
+// children returns the subtrees that come before and after r in iteration order.
+func (c *cursor) children(r *row) (before, after *row) {
 	if c.isReverse {
-		return r.right
+		return r.right, r.left
 	}
-	return r.left
-}
-
-func (c *cursor) childVisitedLast(r *row) *row {
-	if c.isReverse {
-		return r.left
-	}
-	return r.right
+	return r.left, r.right
 }

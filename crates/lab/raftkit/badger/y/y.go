@@ -1,10 +1,7 @@
 // Package y provides the Badger helpers that TinyKV uses.
 package y
 
-import (
-	"fmt"
-	"log"
-)
+import "log"
 
 type ValueStruct struct {
 	Meta            byte
@@ -16,20 +13,12 @@ func SafeCopy(to, from []byte) []byte { return append(to[:0], from...) }
 
 func Copy(from []byte) []byte { return append([]byte{}, from...) }
 
-func Check(err error) {
-	if err != nil {
-		log.Fatalf("%+v", err)
-	}
-}
+func Check(err error) { AssertTruef(err == nil, "%+v", err) }
 
-func Assert(yes bool) {
-	if !yes {
-		log.Fatalf("%+v", fmt.Errorf("Assert failed"))
-	}
-}
+func Assert(yes bool) { AssertTruef(yes, "Assert failed") }
 
 func AssertTruef(yes bool, format string, args ...any) {
 	if !yes {
-		log.Fatalf("%+v", fmt.Errorf(format, args...))
+		log.Fatalf(format, args...)
 	}
 }
