@@ -3,7 +3,6 @@ package raftkit
 import (
 	"fmt"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,12 +36,10 @@ const (
 	leaderTimeout, leaderPollInterval = 10 * time.Second, 20 * time.Millisecond
 )
 
-// interactiveSession is the state of interactive mode. Network links are one-way, so their maps are
-// keyed by the pair of sender and receiver.
+// interactiveSession is the state of interactive mode.
 type interactiveSession struct {
 	network     network
 	servers     []*interactiveServer
-	isCut       map[[2]int]bool
 	tracedLinks map[[2]int]bool // the links that are up according to the trace
 	messageControls
 }
@@ -64,7 +61,6 @@ func newInteractiveSession(servers int) *interactiveSession {
 	// Disable random delays and pauses, because the user controls delays in interactive mode.
 	maxExtraDelay, maxPause = 0, 0
 	return &interactiveSession{servers: make([]*interactiveServer, servers),
-		isCut:       map[[2]int]bool{},
 		tracedLinks: map[[2]int]bool{}, messageControls: newMessageControls()}
 }
 
@@ -134,7 +130,7 @@ func executeCommands(commands string) {
 		switch {
 		case isGenerated && executePlanCommand(name, rest):
 		case WrapCluster != nil:
-			executeStoreCommand(command)
+			executeStoreCommand(name, rest, a, b)
 		case name == "take-over" && session == nil:
 			takeOverServers()
 		case session == nil:
@@ -181,11 +177,10 @@ func (h *interactiveSession) prepareServerStart(id int) func() {
 // crashServer stops a server the way the labs do: it disconnects the server and copies its
 // persister for the next incarnation.
 func (h *interactiveSession) crashServer(id int) {
-	at := slices.IndexFunc(running, func(s *Server) bool { return s.id == id && !s.isKilled })
-	if at < 0 || !h.servers[id].isUp {
+	s := findServerOrLeader(id)
+	if s == nil || !h.servers[id].isUp {
 		return
 	}
-	s := running[at]
 	raft := s.api
 	// Disconnect first, so that the server cannot acknowledge state that the copy lacks.
 	for _, l := range s.links {

@@ -2,16 +2,18 @@ package raftkit
 
 import "time"
 
-// messageControls holds the user's commands for in-flight messages, keyed by request ID. A reply
-// has the same ID as its request.
+// messageControls holds the user's commands for links and for in-flight messages. Messages are
+// keyed by request ID. A reply has the same ID as its request.
 type messageControls struct {
+	isCut     map[[2]int]bool // keyed by sender and receiver, because links are one-way
 	postponed map[int]time.Duration
 	held      map[int]chan struct{}
 	isDropped map[int]bool
 }
 
 func newMessageControls() messageControls {
-	return messageControls{map[int]time.Duration{}, map[int]chan struct{}{}, map[int]bool{}}
+	return messageControls{isCut: map[[2]int]bool{}, postponed: map[int]time.Duration{},
+		held: map[int]chan struct{}{}, isDropped: map[int]bool{}}
 }
 
 func isMessageCommand(name string) bool {

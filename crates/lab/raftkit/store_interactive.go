@@ -2,8 +2,6 @@ package raftkit
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -43,7 +41,6 @@ const (
 // storeSession is the state of interactive mode for TinyKV.
 type storeSession struct {
 	cluster      Cluster
-	isCut        map[[2]int]bool // keyed by sending and receiving store
 	isUnreliable bool
 	isAfterTest  bool
 	operations   int // the number of operations started
@@ -79,9 +76,8 @@ func RunStoresInteractive(cluster any) {
 // takeOverStores hands the tester's stores over to the user. Partitions remain, but random message
 // loss stops.
 func takeOverStores(isAfterTest bool) {
-	h := &storeSession{cluster: WrapCluster(testCluster), isCut: map[[2]int]bool{},
-		messageControls: newMessageControls(), isAfterTest: isAfterTest,
-		latestOperators: map[uint64]*operation{}}
+	h := &storeSession{cluster: WrapCluster(testCluster), messageControls: newMessageControls(),
+		isAfterTest: isAfterTest, latestOperators: map[uint64]*operation{}}
 	for _, link := range cutLinks {
 		h.isCut[link] = true
 	}
@@ -98,12 +94,9 @@ func takeOverStores(isAfterTest bool) {
 	}
 }
 
-// executeStoreCommand runs one user command against the TinyKV cluster.
-func executeStoreCommand(command string) {
-	name, rest, _ := strings.Cut(command, " ")
-	first, second, _ := strings.Cut(rest, " ")
-	a, _ := strconv.Atoi(first)
-	b, _ := strconv.Atoi(second)
+// executeStoreCommand runs one user command against the TinyKV cluster. a and b are the numbers
+// with which rest starts.
+func executeStoreCommand(name, rest string, a, b int) {
 	switch h := activeStoreSession; {
 	case name == "take-over" && h == nil && testCluster != nil:
 		takeOverStores(true)
