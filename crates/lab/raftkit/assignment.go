@@ -52,13 +52,6 @@ type cause struct {
 	stack      *callStack
 }
 
-func (c *changeTracker) reset() {
-	c.confidence = 0
-	for i := range c.causes {
-		c.causes[i].assignment = 0
-	}
-}
-
 func (c *cause) recordAssignment(assignment int) {
 	*c = cause{assignment + 1, captureStack(3)} // skip the kit's own frames
 }

@@ -12,12 +12,9 @@ type Server struct {
 	group           int            // the Raft group, or 0 if the lab has only one; see groupOf
 	layout          *layout        // nil until Make returns
 	raft            unsafe.Pointer // the student's struct
-	// getState is a copy of GetState that the kit may call while the server's lock is held. It is
-	// nil if there is no lock, or if GetState waits for other goroutines.
-	getState func() (int, bool)
-	// getLockedState is a copy of GetState with its lock calls removed.
-	getLockedState func() (int, bool)
-	mutexes        []*MutexHook
+	// stateGetter is nil if there is no lock, or if GetState waits for other goroutines.
+	stateGetter stateGetter
+	mutexes     []*MutexHook
 	// main is the mutex that GetState locks or, if that is unknown, the mutex held during the most
 	// assignments. It is nil if the server never locks.
 	main              *MutexHook
@@ -25,7 +22,6 @@ type Server struct {
 	isKilled          bool
 	isHalted          bool // its process was killed; see HaltProcess
 	applyCh           unsafe.Pointer
-	disk              unsafe.Pointer // the persister
 	persister         any
 	api               any       // the student's server
 	links             []*link   // one per server
@@ -49,6 +45,14 @@ type Server struct {
 	hasLateReply   bool // a reply is held until the server is reelected
 	hasLateRequest bool // a request is held until its entries change in the log
 	hasLateApply   bool // an apply message is held until another overtakes it
+}
+
+// A stateGetter has the copies of GetState that the builder adds to the student's server.
+type stateGetter interface {
+	// RaftkitGetState may be called while the server's lock is held.
+	RaftkitGetState() (int, bool)
+	// RaftkitGetLockedState has its lock calls removed.
+	RaftkitGetLockedState() (int, bool)
 }
 
 var (
@@ -90,12 +94,11 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 		}
 	}
 	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
-		disk:      addressOf(persister),
 		persister: persister, savedSnapshot: savedSnapshot}
 	if nextGoroutineID != nil {
 		s.loops[0] = nextGoroutineID()
 	}
-	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
+	serversByApplyCh[s.applyCh], serversByPersister[addressOf(persister)] = s, s
 	delete(serversByApplyCh, nil)
 	delete(serversByPersister, nil)
 	for i := range ends.Len() {
@@ -152,12 +155,7 @@ func (s *Server) MakeReturned(raft any) {
 	}
 	servers[s.raft] = s
 	s.hookMutexes(value.Elem(), 0, map[unsafe.Pointer]bool{})
-	if impl, ok := raft.(interface {
-		RaftkitGetState() (int, bool)
-		RaftkitGetLockedState() (int, bool)
-	}); ok {
-		s.getState, s.getLockedState = impl.RaftkitGetState, impl.RaftkitGetLockedState
-	}
+	s.stateGetter, _ = raft.(stateGetter)
 	recordLogImplementations(value)
 	s.layout = layoutOf(value.Type().Elem())
 	s.recordServerName()
@@ -259,9 +257,9 @@ func (m *MutexHook) BeforeUnlock() {
 func (s *Server) callGetState() (term int, isLeader bool) {
 	isInspecting = true
 	if s.isMainKnown {
-		term, isLeader = s.getLockedState()
+		term, isLeader = s.stateGetter.RaftkitGetLockedState()
 	} else {
-		term, isLeader = s.getState()
+		term, isLeader = s.stateGetter.RaftkitGetState()
 	}
 	isInspecting = false
 	return term, isLeader
@@ -286,11 +284,10 @@ func (s *Server) kill() {
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
 	delete(serversByApplyCh, s.applyCh)
-	if serversByPersister[s.disk] == s {
-		delete(serversByPersister, s.disk)
+	if disk := addressOf(s.persister); serversByPersister[disk] == s {
+		delete(serversByPersister, disk)
 	}
-	s.raft, s.getState, s.getLockedState, s.main, s.mutexes = nil, nil, nil, nil, nil
-	s.applyCh, s.disk, s.api = nil, nil, nil
+	s.raft, s.api, s.stateGetter, s.applyCh, s.main, s.mutexes = nil, nil, nil, nil, nil, nil
 }
 
 // StartReturned is called after Start. It traces the command if the server accepted it as leader.
@@ -321,7 +318,7 @@ func GetStateReturned(raft any, isLeader bool) {
 // recordRoleValue records whether the current value of the server's role field represents the
 // leader role. This is only needed if the kit cannot call the server's GetState.
 func (s *Server) recordRoleValue(isLeader bool) {
-	if s.getState == nil && s.layout.role != nil {
+	if s.stateGetter == nil && s.layout.role != nil {
 		s.layout.leaders[s.layout.readRole(s.raft)] = isLeader
 		s.layout.knowsLeader = s.layout.knowsLeader || isLeader
 	}

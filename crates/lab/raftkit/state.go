@@ -81,7 +81,7 @@ func (s *Server) traceState() {
 	s.isDirty = false
 	old := &s.reported
 	if string(line) == string(old.line) && s.changed.causes[appliedRewindPart].assignment == 0 {
-		s.changed.reset()
+		s.changed.causes, s.changed.confidence = [partCount]cause{}, 0
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
@@ -96,7 +96,7 @@ func (s *Server) traceState() {
 
 // readRole returns the term and, if known, whether the server is the leader.
 func (s *Server) readRole() (term int, isLeader, isKnown bool) {
-	if s.getState != nil {
+	if s.stateGetter != nil {
 		term, isLeader = s.callGetState()
 		return term, isLeader, true
 	}
