@@ -318,7 +318,7 @@ func (p *Peer) pairRequestWithResponse(messages int) {
 	h := p.handled
 	p.handled = handledMessage{}
 	if h.Kind == proposeKind {
-		p.traceProposal(h)
+		p.traceProposal()
 		return
 	}
 	request := requestKinds[h.Kind]
@@ -344,7 +344,7 @@ func (p *Peer) pairRequestWithResponse(messages int) {
 }
 
 // traceProposal traces a proposal that a leader has accepted.
-func (p *Peer) traceProposal(h handledMessage) {
+func (p *Peer) traceProposal() {
 	if p.replica == nil || !p.traced.IsLeader || p.traced.LastTerm != p.traced.Term {
 		return
 	}

@@ -89,7 +89,9 @@ func BeforeRequest(end, args any) {
 	if maxExtraDelay <= 0 {
 		return
 	}
-	maybeSleep(maxExtraDelay / 8)
+	if limit := maxExtraDelay / 8; limit > 0 && randomBelow(8) == 0 {
+		sleepMicros(randomBelow(limit))
+	}
 	if !sender.isKilled {
 		sender.delayRequest(args)
 	}

@@ -1,6 +1,7 @@
 package raftkit
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 )
@@ -59,12 +60,7 @@ func (p *Peer) Leave() {
 	if p.depth--; p.depth > 0 {
 		return
 	}
-	for i, other := range activePeers {
-		if other == p {
-			activePeers = append(activePeers[:i], activePeers[i+1:]...)
-			break
-		}
-	}
+	activePeers = slices.DeleteFunc(activePeers, func(other *Peer) bool { return other == p })
 	// While a snapshot is pending, reading the log panics in some solutions, and in others the log
 	// ends before the commit index. Neither is a bug.
 	defer func() { _ = recover() }()
@@ -185,10 +181,7 @@ func (l line) appendMembers(ids []uint64) line {
 // snapshot, the first pair is the snapshot's last index and term 0, which excludes it from log
 // comparisons. Terms never decrease, so the boundaries are found by binary search.
 func (p *Peer) termBoundaries(now PeerState) (all [][2]int) {
-	at := now.First
-	if at == 0 {
-		at = now.Last
-	}
+	at := cmp.Or(now.First, now.Last)
 	if at > 1 {
 		all = append(all, [2]int{int(at) - 1, 0})
 	}

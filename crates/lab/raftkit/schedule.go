@@ -69,13 +69,6 @@ func randomLatency() time.Duration {
 	return time.Duration(latency) * time.Microsecond
 }
 
-// maybeSleep sleeps with a probability of 1/8, for a random duration of up to the given time.
-func maybeSleep(microseconds int) {
-	if microseconds > 0 && randomBelow(8) == 0 {
-		sleepMicros(randomBelow(microseconds))
-	}
-}
-
 func sleepMicros(microseconds int) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
 
 // MaybeYield randomly yields to other goroutines. It is called before a lock or a request, and

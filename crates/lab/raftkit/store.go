@@ -149,13 +149,15 @@ func StoreRequestStarted(call, family string, key []byte, values ...[]byte) Pend
 		written = recordWriteStart(string(key), string(bytes.Join(values, nil)))
 	}
 	kitLock.Unlock()
-	var all []any
+	id := ClientRequestStarted(client, call, clientHistoryKey(family, key), asStrings(values)...)
+	return PendingStoreRequest{id, client, written}
+}
+
+func asStrings(values [][]byte) (all []any) {
 	for _, value := range values {
 		all = append(all, string(value))
 	}
-	return PendingStoreRequest{
-		ClientRequestStarted(client, call, clientHistoryKey(family, key), all...),
-		client, written}
+	return all
 }
 
 // clientHistoryKey returns the name of a key in the client history.
@@ -174,9 +176,5 @@ func StoreRequestFinished(q PendingStoreRequest, values ...[]byte) {
 		q.written.recordWriteEnd()
 	}
 	kitLock.Unlock()
-	var all []any
-	for _, value := range values {
-		all = append(all, string(value))
-	}
-	ClientRequestFinished(q.id, all...)
+	ClientRequestFinished(q.id, asStrings(values)...)
 }
