@@ -178,25 +178,22 @@ pub struct Search {
     progress: Progress,
 }
 
-/// Priority of a test's first run (lowest first). One pass over TinyKV's tests takes minutes, and
-/// only the last ones cover splits and membership changes. Short tests therefore run first. The
-/// rest are taken alternately from the start and the end of the test list.
+/// Priority of a test's first run (lowest first). One pass over the tests can take minutes, and only
+/// the last ones cover snapshots, splits and membership changes. Slow tests therefore wait. TinyKV
+/// has so many that they are taken alternately from the start and the end of the list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
-    const SHORT_TESTS: [&str; 4] = [
+    const SLOW_MIT_TESTS: &[&str] = &["Backup", "Figure8", "Churn"];
+    const SHORT_TINYKV_TESTS: &[&str] = &[
         "TestOne",
         "TestTransferLeader",
         "TestBasicConfChange",
         GENERATED_TEST_PREFIX,
     ];
-    if !program.is_tinykv() {
-        nth
-    } else if SHORT_TESTS
-        .iter()
-        .any(|name| program.tests[nth].starts_with(name))
-    {
-        0
-    } else {
-        1 + nth.min(program.tests.len() - 1 - nth)
+    let is_among = |names: &[&str]| names.iter().any(|it| program.tests[nth].contains(it));
+    match program.is_tinykv() {
+        false => usize::from(is_among(SLOW_MIT_TESTS)),
+        true if is_among(SHORT_TINYKV_TESTS) => 0,
+        true => 1 + nth.min(program.tests.len() - 1 - nth),
     }
 }
 
@@ -603,6 +600,13 @@ mod tests {
         let runs = execute_runs(&mut Search::new(&program, None), 4, |_| 10);
         let order: Vec<u16> = runs.iter().map(|run| run.test).collect();
         assert_eq!(order, [2, 0, 3, 1]);
+    }
+
+    #[test]
+    fn slow_mit_tests_run_last() {
+        let program = program_with_tests(&["TestFigure82C", "TestSnapshotBasic2D"]);
+        let first = Search::new(&program, None).next_run();
+        assert_eq!(first.map(|run| run.test), Some(1));
     }
 
     #[test]
