@@ -380,17 +380,20 @@ impl Cluster {
         }
         let is_success = reply.is_success(message.kind)?;
         let (deviation, event) = match message.kind {
-            Kind::Vote if !is_success && !message.has_boolean_field && !before.has_leader => {
+            Kind::Vote if !is_success && !message.has_boolean_field => {
                 // Another candidate's request, or its own campaign, may have come in between.
                 let is_contested =
                     after.voted.is_some_and(|it| it != from) && after.voted != before.voted;
+                // A server that ignores a request because it has a leader also keeps its term.
+                let has_lease = before.has_leader && after.term < term;
                 let is_free = before.term < term && after.term <= term && !is_contested;
-                let (end, sent) = (
-                    message.candidate.0?,
-                    message.log_term.zip(message.last_log_index),
-                );
-                let is_reported = end.1 == 0 || sent == Some(end);
-                (is_free && is_reported && end >= after.log_end?).then_some(())?;
+                let sent = message.log_term.zip(message.last_log_index);
+                let is_up_to_date = match message.candidate.0.zip(after.log_end) {
+                    Some((end, own)) => (end.1 == 0 || sent == Some(end)) && end >= own,
+                    // A solution to the first part of the lab has no log yet.
+                    None => self.conformance.proposal.is_none() && after.last.is_none(),
+                };
+                (is_free && !has_lease && is_up_to_date).then_some(())?;
                 (
                     Deviation::RejectsVote { term },
                     Event::RefusesVote { to: from as u32 },
