@@ -186,7 +186,13 @@ pub(super) fn checks_snapshot_index(files: &SourceFiles) -> bool {
 
 /// Patterns for [`find_line`]. Each list covers both courses and ends with a function that every
 /// solution has.
-const ELECTION_TIMER: &[&str] = &["func ticker(", "func tick(", "func election", "func make("];
+const ELECTION_TIMER: &[&str] = &[
+    "func ticker(",
+    "func tick(",
+    "rand.int",
+    "func election",
+    "func make(",
+];
 const VOTE_HANDLER: &[&str] = &["func ) handle vote(", "func ) requestvote(", "func step("];
 const ELECTION_WIN: &[&str] = &["func becomeleader(", "if .votegranted", "func make("];
 const HEARTBEAT: &[&str] = &["func sendheartbeat(", "appendentriesargs{", "func make("];
