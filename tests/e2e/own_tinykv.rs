@@ -3,7 +3,9 @@
 use std::{path::Path, process::Output};
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Fixture, Page, by, choose_file, copy_dir, repo_root, run_parallel};
+use tests::harness::{
+    Fixture, Page, by, choose_file, copy_dir, repo_root, run_parallel, run_raftkit,
+};
 use tokio::process::Command;
 
 use crate::{
@@ -48,6 +50,22 @@ async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
             ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
         }
         Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let dir = tempfile::tempdir()?;
+        copy_dir(&repo_root().join("tests/tinykv"), dir.path())?;
+        let file = dir.path().join("raft/raft.go");
+        let source = std::fs::read_to_string(&file)?;
+        std::fs::write(&file, source.replace("Reject: !granted", "Reject: true"))?;
+        let page = fixture.page("&own_raft=1").await?;
+        choose_file(&page, &run_raftkit(dir.path(), "./raft").await?).await?;
+        wait_for_text(&page, "own-bug", "does not grant and record a vote").await?;
+        wait_for_text(&page, "own-bug", "handleRequestVote").await
     })
     .await
 }

@@ -16,7 +16,8 @@ func BeforeFatal() {
 	for more {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasPrefix(frame.Function, "raftkit.(*Peer).") {
+		if strings.HasPrefix(frame.Function, "raftkit.(*Peer).") ||
+			strings.HasPrefix(frame.Function, "raftkit/contract.") {
 			// The kit read the peer's log at a time when the student's code never would. The kit
 			// recovers from this panic, whereas an exit would be reported as a bug.
 			panic("fatal error while reading a peer")

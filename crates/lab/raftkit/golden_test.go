@@ -132,6 +132,7 @@ func emitTinyKVTrace() {
 	replicas[2].recordProgress()
 	PeerCreated(1, 2, 2, 0, nil)
 	StoreStopped(1)
+	TraceBrokenRule("votes-grant", "MsgRequestVote, StateFollower", "raft.go:7", "Step")
 }
 
 func emitShardTrace() {

@@ -5,7 +5,7 @@ use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
 use crate::go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting};
-use crate::{TesterCheck, Topic};
+use crate::{BrokenRule, TesterCheck, Topic};
 
 /// Panics that happen far from their cause, each with the key of its explanation. The first is
 /// TinyKV's check of its disk after a restart, and the second is `labrpc` calling a handler.
@@ -54,6 +54,8 @@ pub enum Cause {
     Blocked(Vec<Waiting>),
     /// The run failed a check of the tester, such as a resource limit.
     TesterCheck(TesterCheck),
+    /// One of TinyKV's unit tests failed after a call had broken a rule of the course.
+    Contract(Box<BrokenRule>),
 }
 
 impl Cause {
@@ -63,6 +65,7 @@ impl Cause {
         let key = match self {
             Self::Rule(broken) => return broken.summary(),
             Self::Standstill(standstill) => return standstill.summary(),
+            Self::Contract(broken) => return broken.summary(),
             Self::UnitTest(topic) => return topic.title(),
             Self::Crash(crash) if crash.is_network_error() => "failure-network",
             Self::Crash(Crash::Panic { code: None, .. }) => "failure-panic",
@@ -107,6 +110,7 @@ impl Cause {
     pub fn title(&self) -> Message {
         match self {
             Self::Rule(broken) => broken.title(),
+            Self::Contract(broken) => broken.title(),
             Self::Standstill(standstill) => standstill.title(),
             _ => self.kind(),
         }
@@ -119,6 +123,7 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
+            Self::Contract(broken) => broken.topic.advice(),
             Self::UnitTest(topic) => topic.advice(),
             Self::TesterCheck(check) => check.advice(),
             Self::Crash(crash) if crash.is_network_error() => {
@@ -174,6 +179,7 @@ impl Cause {
     pub fn code(&self) -> Option<&Code> {
         match self {
             Self::Rule(broken) => broken.location(),
+            Self::Contract(broken) => Some(&broken.code),
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),
@@ -221,7 +227,7 @@ impl Cause {
     #[must_use]
     pub const fn rank(&self) -> u8 {
         match self {
-            Self::Rule(_) | Self::UnexportedField(_) => 0,
+            Self::Rule(_) | Self::Contract(_) | Self::UnexportedField(_) => 0,
             Self::Flood(_) => 1,
             Self::Crash(_) => 2,
             Self::StackOverflow(_) => 3,

@@ -64,8 +64,9 @@ impl FailureContext {
         let violations = violations.into_iter().map(|it| Cause::Rule(Box::new(it)));
         // The test's failure is shown anyway. Only a violation has a known time, so only a
         // violation is known to come first.
-        let later = violations.chain(others.filter(|it| *it != Cause::Failed));
-        let later = later.filter(|_| matches!(cause, Cause::Rule(_)));
+        let later =
+            violations.chain(others.filter(|it| !matches!(it, Cause::Failed | Cause::UnitTest(_))));
+        let later = later.filter(|_| matches!(cause, Cause::Rule(_) | Cause::Contract(_)));
         Self {
             fallback,
             consequences: later.collect(),

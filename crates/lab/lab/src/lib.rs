@@ -9,6 +9,7 @@
 
 mod cause;
 mod context;
+mod contract;
 mod ending;
 mod execute;
 mod flood;
@@ -36,6 +37,7 @@ mod verdict;
 
 pub use self::cause::Cause;
 pub use self::context::FailureContext;
+pub use self::contract::BrokenRule;
 pub use self::execute::Executor;
 pub use self::generated::{GENERATED_TEST_PREFIX, Plan, Story};
 pub use self::go_output::{Crash, Waiting};

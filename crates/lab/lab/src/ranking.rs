@@ -123,7 +123,16 @@ impl Bug {
             Cause::UnitTest(topic) => (self.cause.rank(), *topic as u8),
             cause => (cause.rank(), 0),
         };
-        (explained, exposed, kind, Reverse(self.tests.len()))
+        // A slow solution may not have run the test that a crash will fail.
+        let mut failures = self.context.consequences.iter().chain([&self.cause]);
+        let is_likely = explained < usize::MAX || failures.any(|it| matches!(it, Cause::Crash(_)));
+        (
+            explained,
+            !is_likely,
+            exposed,
+            kind,
+            Reverse(self.tests.len()),
+        )
     }
 }
 

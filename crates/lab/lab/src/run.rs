@@ -12,7 +12,7 @@ use crate::cause::Cause;
 use crate::context::{FailureContext, Fallback};
 use crate::flood::FloodDetector;
 use crate::go_output::{AWAITS_VOTES_STATE, Crash, GoOutput, Waiting};
-use crate::{Length, Program, Schedule, Story, TesterCheck, Topic};
+use crate::{BrokenRule, Length, Program, Schedule, Story, TesterCheck, Topic};
 
 /// Maximum virtual time, in microseconds, that the program is asked to run in one step.
 pub const SLICE_US: u32 = 100_000;
@@ -59,6 +59,8 @@ pub struct Observer<'a> {
     actions: TestActions,
     /// The line of the first data race.
     race: Option<Code>,
+    /// The rules that calls in a TinyKV unit test have broken, oldest first.
+    broken_rules: Vec<BrokenRule>,
     /// The goroutines that were blocked when the test failed.
     blocked: Vec<Waiting>,
     /// When a client last received a response, in virtual milliseconds.
@@ -81,6 +83,7 @@ impl<'a> Observer<'a> {
             flood: FloodDetector::default(),
             actions: TestActions::default(),
             race: None,
+            broken_rules: Vec::new(),
             blocked: Vec::new(),
             last_response_ms: None,
             hash: 0,
@@ -107,6 +110,10 @@ impl<'a> Observer<'a> {
                 match &timed.line {
                     Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
                     Line::DataRace(causes) => self.race = causes.location(),
+                    Line::BrokenRule { rule, call, causes } if let Some(at) = causes.location() => {
+                        let broken = BrokenRule::new(rule, call, at, self.program);
+                        self.broken_rules.extend(broken);
+                    }
                     Line::Blocked { state, causes } if let Some(code) = causes.location() => {
                         Waiting::new((*state).to_owned(), code).add_to(&mut self.blocked);
                     }
@@ -175,16 +182,16 @@ impl<'a> Observer<'a> {
         let flood = self.flood.flooding_rpc();
         // A flood aborts the run, which looks like a timeout.
         let fatal = flood.map(|call| Cause::Flood(call.to_owned())).or(fatal);
+        let topic = Topic::of_test(self.program, self.schedule.test);
+        let check = || TesterCheck::from_reason(self.program, reason.as_deref()?);
+        // Solutions that pass also break rules, so prefer one about the subject of the test.
+        let broken = self.broken_rules.into_iter().filter(|_| has_failed);
         let failure = Failure {
             fatal,
             has_failed,
             blocked: self.blocked,
-            assertion: Topic::of_test(self.program, self.schedule.test)
-                .map(Cause::UnitTest)
-                .or_else(|| {
-                    TesterCheck::from_reason(self.program, reason.as_deref()?)
-                        .map(Cause::TesterCheck)
-                }),
+            broken_rule: broken.min_by_key(|it| Some(it.topic) != topic),
+            assertion: (topic.map(Cause::UnitTest)).or_else(|| check().map(Cause::TesterCheck)),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),
         };
@@ -223,6 +230,7 @@ struct Failure {
     fatal: Option<Cause>,
     has_failed: bool,
     blocked: Vec<Waiting>,
+    broken_rule: Option<BrokenRule>,
     /// What the test checks, if its name or its failure message shows that.
     assertion: Option<Cause>,
     has_delays: bool,
@@ -255,7 +263,8 @@ impl Failure {
             None => self.has_failed && !is_known && !self.has_delays,
         };
         outcome.deviation.take_if(|_| !is_stalled);
-        outcome.blame_failure(crash.map(|_| self.end_us));
+        let is_stuck = stall.is_some() || self.fatal.is_some();
+        outcome.blame_failure(crash.map(|_| self.end_us), is_stuck);
         if let Some(Cause::Crash(Crash::Panic {
             code: Some(code),
             message,
@@ -274,6 +283,7 @@ impl Failure {
         self.blocked.sort_by_key(Waiting::waits_for_lock);
         let is_blocked = stall.is_some() && !self.blocked.iter().all(Waiting::waits_for_lock);
         let all = [
+            self.broken_rule.map(|it| Cause::Contract(Box::new(it))),
             to_cause(outcome.broken.take()),
             to_cause(outcome.deviation.take()),
             // The harness may panic when it aborts a test. Prefer the underlying cause.

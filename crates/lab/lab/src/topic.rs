@@ -1,14 +1,18 @@
-//! Groups TinyKV's unit tests by the part of Raft that they test. These tests call the student's
-//! code directly and produce no trace, so their names are the only evidence.
+//! Groups TinyKV's unit tests by the part of Raft that they test. If a test fails without
+//! breaking a rule of `contract.rs`, its name is the only evidence.
 
 use i18n::Message;
 use log_check::trace::{Code, find_line};
 use serde::{Deserialize, Serialize};
+use strum::EnumString;
 
 use crate::Program;
 
 /// A part of TinyKV's Raft. Each part depends on the earlier ones.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, EnumString,
+)]
+#[strum(serialize_all = "lowercase")]
 pub enum Topic {
     /// Reacting to the term of a message.
     Terms,
@@ -34,15 +38,16 @@ pub enum Topic {
     Membership,
     /// Leadership transfer.
     Transfer,
-    /// Restoring a peer from its storage. It comes last because saved runs store this order.
+    /// Restoring a peer from its storage. New topics come last because saved runs store this order.
     Restart,
+    /// Reading entries from `RaftLog`.
+    Log,
 }
 
 /// The words in a test's name that determine its topic. The first match wins.
-const KEYWORDS: [(Topic, &str); 12] = [
+const KEYWORDS: [(Topic, &str); 11] = [
     (Topic::Transfer, "Transfer"),
     (Topic::Membership, "AddNode RemoveNode RawNodePropose"),
-    (Topic::Restart, "RawNodeRestart"),
     (Topic::Ready, "RawNode"),
     (Topic::Snapshots, "Snap Restore"),
     (
@@ -87,6 +92,7 @@ impl Topic {
             Self::Membership => ("topic-membership", "func addnode("),
             Self::Transfer => ("topic-transfer", "func *raft) transfer ("),
             Self::Restart => ("topic-restart", "func newraft("),
+            Self::Log => ("topic-log", "func newlog("),
         }
     }
 

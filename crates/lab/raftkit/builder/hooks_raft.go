@@ -105,15 +105,18 @@ var wrappers = map[string]string{
 func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 	s, name := f.signature(function), function.Name.Name
 	f.replace(function.Name, "raftkit"+name)
-	call := fmt.Sprintf("raftkitSelf.raftkit%s(%s)", name, s.arguments)
+	call, receiver := fmt.Sprintf("raftkit%s(%s)", name, s.arguments), ""
+	if function.Recv != nil {
+		call = "raftkitSelf." + call
+		receiver = "(raftkitSelf " + f.source(function.Recv.List[0].Type) + ") "
+	}
 	isReturned := ""
 	if s.results != "" {
 		isReturned = "return "
 	}
 	body = strings.NewReplacer("RETURN ", isReturned, "ARGUMENTS", s.arguments).Replace(body)
-	f.appendWrapper(function, fmt.Sprintf("func (raftkitSelf %s) %s(%s) %s {\n\t%s\n}",
-		f.source(function.Recv.List[0].Type), name, s.parameters, s.results,
-		strings.Replace(body, "CALL", call, 1)))
+	f.appendWrapper(function, fmt.Sprintf("func %s%s(%s) %s {\n\t%s\n}",
+		receiver, name, s.parameters, s.results, strings.Replace(body, "CALL", call, 1)))
 }
 
 var loggingFuncName = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)

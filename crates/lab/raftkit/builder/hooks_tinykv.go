@@ -108,6 +108,8 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	case raftTestPackage:
 		if h.hasStoreTests() && !h.disabledHooks.peers {
 			f.hookTinyKVRaft(hasEntries)
+		} else if !h.disabledHooks.peers && !f.isTest() {
+			f.hookContracts()
 		}
 	case "log":
 		f.disableLogging()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -78,6 +79,31 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 		responses[1]["at"] != "router.go:17" ||
 		responses[1]["flaw"] != "second" {
 		t.Error(responses)
+	}
+}
+
+func TestUnitTestTracesBrokenRuleAndEndsIfNoElectionStarts(t *testing.T) {
+	module := evalSymlinks(t, t.TempDir())
+	if err := os.CopyFS(module, os.DirFS(tinykvDir(t))); err != nil {
+		t.Fatal(err)
+	}
+	raft, output := filepath.Join(module, "raft/raft.go"), filepath.Join(module, "r.wasm")
+	text, _ := os.ReadFile(raft)
+	changes := strings.NewReplacer("Reject: !granted", "Reject: granted", "r.elapsed++", "")
+	test := "package raft\nimport \"testing\"\nfunc TestTicks(*testing.T) {\n" +
+		"for r := newRaft(1, nil, emptyStorage{}); r.Term == 0; {\nr.tick()\n}\n}\n"
+	if err := errors.Join(os.WriteFile(raft, []byte(changes.Replace(string(text))), 0666),
+		os.WriteFile(filepath.Join(module, "raft/ticks_test.go"), []byte(test), 0666),
+		buildLab(filepath.Dir(raft), output)); err != nil {
+		t.Fatal(err)
+	}
+	for test, want := range map[string]string{
+		"2AA": "votes-grant handleRequestVote", "Ticks": "timer-fires tick",
+	} {
+		broken := runWasm(t, output, test, 1).linesWith("breaks")
+		if len(broken) != 1 || fmt.Sprint(broken[0]["breaks"], " ", broken[0]["in"]) != want {
+			t.Errorf("%s: got %v, want %s", test, broken, want)
+		}
 	}
 }
 

@@ -216,6 +216,15 @@ pub enum Line<'a> {
     },
     /// A TinyKV peer modifies `storeMeta` at this location without holding its lock.
     DataRace(Causes<'a>),
+    /// A call in one of TinyKV's unit tests breaks a rule of the course.
+    BrokenRule {
+        /// The name of the rule, such as `terms-step-down`.
+        rule: &'a str,
+        /// The type of the message and the role of the peer, or else the name of the function.
+        call: &'a str,
+        /// The last function that received the message.
+        causes: Causes<'a>,
+    },
     /// An event of an unknown kind, or one that lacks a required field.
     Unknown,
 }
@@ -232,6 +241,7 @@ impl Line<'_> {
                 | Self::Blocked { .. }
                 | Self::Fatal(_)
                 | Self::DataRace(_)
+                | Self::BrokenRule { .. }
                 | Self::StoreStatus { .. }
                 | Self::DiskWrite { .. }
                 | Self::Operation { .. }

@@ -188,6 +188,11 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
         },
         "served" => Line::Served,
         "race" => Line::DataRace(parse_causes(fields)),
+        "breaks" => Line::BrokenRule {
+            rule: tag.text()?,
+            call: fields.text("during"),
+            causes: parse_causes(fields),
+        },
         "shared" => Line::SharedId,
         "store" => Line::StoreStatus {
             store: tag.scalar()?,

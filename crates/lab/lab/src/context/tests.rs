@@ -493,7 +493,7 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         "TestRawNodeRestart2AC",
     ];
     let source = "func (r *Raft) becomeCandidate() {\n}\nfunc (r *Raft) Step(m pb.Message) {\n}\n\
-        func newRaft(c *Config) *Raft {\n}\n";
+        func (rn *RawNode) Ready() Ready {\n}\n";
     let program = Program {
         course: "tinykv".to_owned(),
         tests: tests.map(str::to_owned).into(),
@@ -532,7 +532,7 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
             "Unit test failed: term handling (Step, 1)",
             "Unit test failed: elections (becomeCandidate, 2)",
             "Unit test failed: voting (Step, 1)",
-            "Unit test failed: restarting (newRaft, 1)",
+            "Unit test failed: RawNode (Ready, 1)",
         ]
     );
 }
@@ -580,4 +580,54 @@ fn harmless_violation_does_not_hide_that_a_panic_blocks_a_test() {
     runs.extend([(1, &*both, false); 7]);
     let bugs = search_two_parts(runs);
     assert_eq!(kinds(&bugs), ["A server panics", "A term decreases"]);
+}
+
+#[test]
+fn broken_rule_explains_only_a_failed_unit_test() {
+    let program = Program {
+        course: "tinykv".to_owned(),
+        tests: vec!["TestVoter2AB".to_owned()],
+        files: [("raft.go", RAFT), ("raft_test.go", "")]
+            .map(|(name, text)| (name.to_owned(), text.to_owned()))
+            .into(),
+        ..Program::default()
+    };
+    let describe = |rules: &[&str], end: &str| {
+        let mut observer = Observer::new(&program, Schedule::default(), false);
+        for rule in rules {
+            let line = format!(r#"{{"us":1,"breaks":"{rule}","during":"Step","at":"raft.go:2"}}"#);
+            observer.read(line.as_bytes());
+        }
+        observer.read(end.as_bytes());
+        let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
+        let all = result.cause.iter().chain(&result.context.consequences);
+        all.map(|it| en(&it.summary_with_line()))
+            .collect::<Vec<_>>()
+    };
+    let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
+    assert!(describe(&rules, "--- PASS: TestA\n").is_empty());
+    assert_eq!(
+        describe(&rules, failed),
+        ["A peer does not respond to a vote request (raft.go:2)"]
+    );
+    assert_eq!(
+        describe(&rules[..1], &student_panic()),
+        [
+            "A message from an earlier term changes the state (raft.go:2)",
+            "A server panics (raft.go:9)"
+        ]
+    );
+    assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
+}
+
+#[test]
+fn crash_is_ranked_first_if_only_generated_runs_have_failed() {
+    let program = Program {
+        tests: vec!["TestGeneratedFaults2D".to_owned()],
+        ..program()
+    };
+    let mut search = Search::new(&program, None);
+    search.record(run(1, TERM_DECREASES), 1);
+    search.record(run(3, &student_panic()), 1);
+    assert_eq!(kinds(&search.progress().bugs)[0], "A server panics");
 }

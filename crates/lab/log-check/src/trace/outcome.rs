@@ -188,6 +188,10 @@ impl TraceViolation {
         )
     }
 
+    pub(super) const fn is_needless_election(&self) -> bool {
+        matches!(self.kind, ViolationKind::Deviation(it, _) if it.is_needless_election())
+    }
+
     /// Whether a server has not persisted state that it needs after a restart.
     #[must_use]
     pub fn loses_state(&self) -> bool {

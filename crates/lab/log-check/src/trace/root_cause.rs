@@ -91,8 +91,8 @@ impl TraceChecker {
 impl Outcome {
     /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
     /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the
-    /// test.
-    pub fn blame_failure(&mut self, crash_us: Option<u64>) {
+    /// test. `is_stuck` is true if the run ended without progress, rather than with a failed check.
+    pub fn blame_failure(&mut self, crash_us: Option<u64>, is_stuck: bool) {
         let deviation_us = self.deviation.as_ref().map(TraceViolation::end_us);
         let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {
             return;
@@ -100,7 +100,13 @@ impl Outcome {
         let is_over = |it: &TraceViolation| {
             it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
         };
-        if root.is_transient() && deviation_us.is_some_and(|us| us < root.end_us()) {
+        // A transient violation cannot keep a cluster stuck, except by causing more elections.
+        let blocks_progress = (self.deviation.as_ref())
+            .is_some_and(|it| !it.is_needless_election())
+            && is_stuck
+            && self.consequences.iter().all(TraceViolation::is_transient);
+        let is_earlier = deviation_us.is_some_and(|us| us < root.end_us());
+        if root.is_transient() && (is_earlier || blocks_progress) {
             let root = std::mem::replace(&mut self.broken, self.deviation.take());
             self.consequences.splice(..0, root);
         } else if is_over(root) && self.consequences.iter().all(is_over) {

@@ -53,6 +53,15 @@ fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
         .collect()
 }
 
+/// The message keys of the rules in raftkit's `contract` package.
+fn contract_keys() -> Vec<String> {
+    let read = |name| read_recursively(&repo_path("crates/lab/raftkit/contract").join(name));
+    let code = ["contract.go", "rules.go"].map(read).concat();
+    let literals = code.split("(\"").filter_map(|rest| rest.split('"').next());
+    let names = literals.filter(|it| it.contains('-') && !it.contains(' '));
+    names.map(|name| format!("contract-{name}")).collect()
+}
+
 #[test]
 fn all_languages_have_the_same_keys_and_variables() {
     for lang in Lang::ALL {
@@ -86,7 +95,8 @@ fn keys_in_the_code_match_the_fluent_file() {
         _ => Vec::new(),
     };
     let literals = || code.split('"').filter(is_key);
-    let derived: Vec<String> = literals().flat_map(derived_keys).collect();
+    let derived = literals().flat_map(derived_keys).chain(contract_keys());
+    let derived: Vec<String> = derived.collect();
     let used: BTreeSet<&str> = literals()
         .chain(derived.iter().map(String::as_str))
         .collect();

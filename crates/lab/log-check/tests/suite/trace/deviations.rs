@@ -1,5 +1,7 @@
 //! Tests the deviations from Figure 2 that explain a later failure.
 
+use log_check::trace::TraceChecker;
+
 use super::support::{Server, Trace, new_cluster};
 use crate::support::en;
 
@@ -203,6 +205,51 @@ fn reports_rejection_of_up_to_date_candidate_only() {
 }
 
 #[test]
+fn reports_rejected_vote_before_the_log_is_implemented() {
+    let mut checker = TraceChecker::new();
+    for term in 1..5 {
+        let state = |id| format!(r#""id":{id},"life":1,"term":{term},"vote":{id}"#);
+        let rpc = |rest: &str| format!(r#""rpc":{term},{rest}"#);
+        let request = format!(r#""from":0,"to":1,"call":"RequestVote","args":{{"Term":{term}}}"#);
+        let reply = format!(r#""is":"back","reply":{{"Term":{term},"VoteGranted":false}}"#);
+        let (arrival, response) = (rpc(r#""is":"there""#), rpc(r#""is":"answered""#));
+        for line in [
+            state(0),
+            rpc(&request),
+            arrival,
+            state(1),
+            response,
+            rpc(&reply),
+        ] {
+            checker.check_line(format!(r#"{{"us":{term},{line}}}"#).as_bytes());
+        }
+    }
+    let deviation = checker.finish().deviation.expect("the votes were due");
+    assert!(en(&deviation.title()).starts_with("S1 refuses to vote for S0"));
+}
+
+#[test]
+fn deviation_outranks_an_earlier_transient_violation_if_the_cluster_is_stuck() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[2]);
+    trace.elect(1, &[2]);
+    trace.update_server(0, HANDLER, |it| it.leads = true);
+    trace.wait(5).send_append(0, 2, 0);
+    // S2 adopts each term, so its recent leader is no reason to refuse.
+    for _ in 0..3 {
+        trace.wait(100).campaign(1);
+        trace.request_vote(1, 2, false);
+    }
+    let blames_refusal = |is_stuck| {
+        let mut outcome = trace.outcome();
+        outcome.blame_failure(None, is_stuck);
+        let root = outcome.broken.expect("the trace has a violation");
+        en(&root.title()).starts_with("S2 refuses")
+    };
+    assert_eq!([false, true].map(blames_refusal), [false, true]);
+}
+
+#[test]
 fn reports_wrong_last_log_term() {
     let step = |trace: &mut Trace| {
         trace.wait(500).campaign(1);
@@ -272,7 +319,7 @@ fn old_election_violation_does_not_hide_later_failure() {
     trace.elect(1, &[2]);
     let is_kept = |ms: u64| {
         let mut outcome = trace.outcome();
-        outcome.blame_failure(Some(trace.us + ms * 1_000));
+        outcome.blame_failure(Some(trace.us + ms * 1_000), false);
         outcome.broken.is_some()
     };
     assert!(is_kept(1_000) && !is_kept(4_000));
@@ -285,7 +332,7 @@ fn deviation_that_began_before_a_violation_is_the_root_cause() {
     trace.update_server(1, HANDLER, |it| it.leads = true);
     trace.wait(5).send_append(1, 2, 0);
     let mut outcome = trace.outcome();
-    outcome.blame_failure(None);
+    outcome.blame_failure(None, false);
     let all = outcome.broken.iter().chain(&outcome.consequences);
     let all: Vec<_> = all.map(|it| en(&it.summary())).collect();
     assert!(
