@@ -64,7 +64,7 @@ async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
         std::fs::write(&file, source.replace("Reject: !granted", "Reject: true"))?;
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &run_raftkit(dir.path(), "./raft").await?).await?;
-        wait_for_text(&page, "own-bug", "does not grant and record a vote").await?;
+        wait_for_text(&page, "own-bug", "rejects an eligible candidate").await?;
         wait_for_text(&page, "own-bug", "handleRequestVote").await
     })
     .await

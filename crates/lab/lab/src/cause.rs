@@ -179,7 +179,7 @@ impl Cause {
     pub fn code(&self) -> Option<&Code> {
         match self {
             Self::Rule(broken) => broken.location(),
-            Self::Contract(broken) => Some(&broken.code),
+            Self::Contract(broken) if !broken.is_hint => Some(&broken.code),
             Self::Standstill(standstill) => standstill.location(),
             Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
             | Self::StackOverflow(code) => code.as_ref(),

@@ -38,6 +38,7 @@ impl Fallback {
         let code = match cause {
             Cause::Rule(violation) => violation.find_hint(files),
             Cause::Standstill(stall) => stall.find_hint(files),
+            Cause::Contract(broken) => Some(broken.code.clone()),
             Cause::UnitTest(topic) => topic.find_hint(program),
             Cause::TesterCheck(check) => check.find_hint(program),
             Cause::Crash(Crash::EpochRejected) => find_line(files, &[".confver +"]),

@@ -16,6 +16,8 @@ pub struct BrokenRule {
     call: String,
     /// The function that should have followed the rule.
     pub(crate) code: Code,
+    /// Whether `code` is a helper that was found by its name, and so may not be responsible.
+    pub(crate) is_hint: bool,
 }
 
 impl BrokenRule {
@@ -23,20 +25,29 @@ impl BrokenRule {
     /// message.
     pub(crate) fn new(name: &str, call: &str, handler: Code, program: &Program) -> Option<Self> {
         // Handlers usually leave this work to a helper.
-        let helper: &[&str] = match name {
+        let patterns: &[&str] = match name {
             "log-last-index" => &["func *raftlog) lastindex("],
-            "log-term" => &["func *raftlog) term("],
+            "log-term" => &["func *raftlog) term(i", "func *raftlog) term("],
             "campaigns-request" => &["msgtype _msgrequestvote,"],
             "replication-request" => &["func sendappend("],
             "commits-majority" => &["func *raft) commit ("],
             _ => &[],
         };
+        let helper = find_line(&program.files, patterns);
         Some(Self {
             name: name.to_owned(),
             topic: name.split('-').next()?.parse().ok()?,
             call: call.to_owned(),
-            code: find_line(&program.files, helper).unwrap_or(handler),
+            is_hint: helper.is_some(),
+            code: helper.unwrap_or(handler),
         })
+    }
+
+    /// Whether this rule is likely to be why a test of `topic` fails. Solutions that pass also break
+    /// rules, but any test can depend on a new peer's state, on the log and on the timer.
+    pub(crate) fn is_relevant(&self, topic: Option<Topic>) -> bool {
+        Some(self.topic) == topic
+            || matches!(self.topic, Topic::Restart | Topic::Log | Topic::Timer)
     }
 
     pub(crate) fn summary(&self) -> Message {

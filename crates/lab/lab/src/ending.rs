@@ -41,6 +41,11 @@ impl Ending {
         }
     }
 
+    /// Whether the latest frame of the panic belongs to `function`.
+    pub(crate) fn is_in_function(&self, function: &str) -> bool {
+        self.panic.last().is_some_and(|it| it.function == function)
+    }
+
     /// The student's line that made the fatal call, or `None` if the tester made it.
     pub(crate) fn student_fatal_call(&self, program: &Program) -> Option<Code> {
         let mut stack = call_stack(self.fatal.as_ref()?, &program.files);

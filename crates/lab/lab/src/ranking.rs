@@ -125,7 +125,8 @@ impl Bug {
         };
         // A slow solution may not have run the test that a crash will fail.
         let mut failures = self.context.consequences.iter().chain([&self.cause]);
-        let is_likely = explained < usize::MAX || failures.any(|it| matches!(it, Cause::Crash(_)));
+        let crashes = failures.any(|it| matches!(it, Cause::Crash(_)) && it.code().is_some());
+        let is_likely = explained < usize::MAX || crashes;
         (
             explained,
             !is_likely,

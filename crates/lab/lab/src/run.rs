@@ -184,13 +184,14 @@ impl<'a> Observer<'a> {
         let fatal = flood.map(|call| Cause::Flood(call.to_owned())).or(fatal);
         let topic = Topic::of_test(self.program, self.schedule.test);
         let check = || TesterCheck::from_reason(self.program, reason.as_deref()?);
-        // Solutions that pass also break rules, so prefer one about the subject of the test.
-        let broken = self.broken_rules.into_iter().filter(|_| has_failed);
+        let has_location = fatal.as_ref().is_some_and(|it| it.code().is_some());
+        let broken = self.broken_rules.into_iter();
+        let broken = broken.filter(|it| has_failed && (!has_location || it.is_relevant(topic)));
         let failure = Failure {
             fatal,
             has_failed,
             blocked: self.blocked,
-            broken_rule: broken.min_by_key(|it| Some(it.topic) != topic),
+            broken_rule: broken.min_by_key(|it| !it.is_relevant(topic)),
             assertion: (topic.map(Cause::UnitTest)).or_else(|| check().map(Cause::TesterCheck)),
             has_delays,
             end_us: virtual_ms.saturating_mul(1_000),

@@ -8,7 +8,7 @@ use strum::EnumString;
 
 use crate::Program;
 
-/// A part of TinyKV's Raft. Each part depends on the earlier ones.
+/// A part of TinyKV's Raft. Up to `Transfer`, each part depends on the earlier ones.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, EnumString,
 )]

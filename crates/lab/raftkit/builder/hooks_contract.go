@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"regexp"
+	"strings"
 )
 
 var (
@@ -25,8 +26,9 @@ func (f *sourceFile) hookContracts() {
 		begin := function.Body.Lbrace + 1
 		switch name := receiverType(function) + "." + name; {
 		case name == "Raft.tick":
-			f.insert(begin, " raftkitContract.Tick("+site+"); ")
-		case checkedFunction.MatchString(name) && len(s.types) <= 1:
+			f.insert(begin, " defer func() { raftkitContract.Ticked("+site+", len("+
+				receiverName(function)+".msgs)) }(); ")
+		case checkedFunction.MatchString(name) && !strings.Contains(s.arguments+s.results, ","):
 			f.wrapInContract(function, site)
 		}
 		isHandler := !senderName.MatchString(name) && (s.results == "" || s.results == "(error)")

@@ -2,7 +2,7 @@
 // the rules of the course. A test reports only that some final state is wrong. The first broken
 // rule shows which call went wrong, and in which function.
 //
-// A broken rule never fails a test. It only explains a test that fails.
+// A broken rule only explains a test that fails, or that would never end.
 package contract
 
 import (
@@ -14,8 +14,9 @@ import (
 	"strings"
 )
 
-// maxTicks is three times what the longest test needs. Several tests tick until an election starts.
-const maxTicks = 300_000
+// maxTicks is the number of ticks without a message after which a test is ended. Several tests tick
+// until a peer requests votes, which should take at most 20.
+const maxTicks = 10_000
 
 // A Site is a function of the student's code.
 type Site struct{ Line, Function string }
@@ -63,9 +64,11 @@ func Handles(site Site, kind uint64) {
 	}
 }
 
-// Tick is called on each tick. It ends a test that waits for an election that never starts.
-func Tick(site Site) {
-	if ticks++; ticks == maxTicks {
+// Ticked is called after each tick, with the number of queued messages.
+func Ticked(site Site, messages int) {
+	if ticks++; messages > 0 {
+		ticks = 0
+	} else if ticks == maxTicks {
 		report("timer-fires", site.Function, site.Line, site.Function)
 		fmt.Printf("%s: the test is still waiting after %d ticks\n", site.Line, ticks)
 		os.Exit(1)
@@ -99,7 +102,7 @@ func (c *call) requireForLog(rule string, holds bool) { c.require(rule, holds ||
 func (c *call) check(function string, self, argument, result reflect.Value) {
 	switch function {
 	case "newRaft":
-		c.checkNewRaft(argument, readState(result))
+		c.checkNewRaft(argument, result)
 		return
 	case "nextEnts":
 		c.checkEntries("log-next", self, result, number(self, "applied"), number(self, "committed"))
@@ -129,11 +132,13 @@ func (c *call) check(function string, self, argument, result reflect.Value) {
 }
 
 // checkNewRaft checks that a peer starts with the configured members and the stored state.
-func (c *call) checkNewRaft(config reflect.Value, s state) {
-	storage := field(config, "Storage").Elem()
+func (c *call) checkNewRaft(config, raft reflect.Value) {
+	s, storage := readState(raft), field(config, "Storage").Elem()
+	// Some solutions keep their own list, and fill Prs only as the leader.
+	hasOwnPeers := field(raft, "peers").IsValid() || field(raft, "Peers").IsValid()
 	for _, id := range readSlice(field(config, "peers"), reflect.Value.Uint) {
 		_, isMember := s.peers[id]
-		c.require("restart-peers", isMember || id == s.id)
+		c.require("restart-peers", isMember || id == s.id || hasOwnPeers)
 	}
 	stored, hard := readSlice(field(storage, "ents"), readPosition), field(storage, "hardState")
 	first, last := stored[0].index, stored[len(stored)-1].index

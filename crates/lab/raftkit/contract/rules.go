@@ -40,7 +40,7 @@ func (c *call) checkStep() {
 			b.role != leader && len(c.sent) == 0)
 	case m.kind == msgRequestVote:
 		c.checkVote()
-	case m.kind == msgRequestVoteResponse && b.role == candidate && a.term == b.term:
+	case m.kind == msgRequestVoteResponse && b.role == candidate && a.term == b.term && isMember:
 		c.checkElection()
 	case m.kind == msgAppend && a.role == follower:
 		c.checkAppend()
@@ -157,8 +157,9 @@ func (c *call) checkLeader() {
 	case m.kind == msgAppendResponse:
 		c.requireForLog("replication-progress", a.peers[m.from].match >= m.previous.index &&
 			a.peers[m.from].next > m.previous.index)
-		_, isTold := c.response(msgTimeoutNow)
-		c.require("transfer-started", m.from != b.transferee || isBehind || isTold)
+		hasCaughtUp := !isBehind && b.peers[m.from].match < b.last
+		_, hasSentTimeoutNow := c.response(msgTimeoutNow)
+		c.require("transfer-started", m.from != b.transferee || !hasCaughtUp || hasSentTimeoutNow)
 	default:
 		return
 	}

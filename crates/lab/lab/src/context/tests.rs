@@ -174,7 +174,8 @@ fn panic_in_accessor_points_to_its_caller() {
     let stack = panic_at(&[
         ("raft.(*Raft).entry", "raft.go:9"),
         ("raft.(*Raft).applier", "raft.go:3"),
-        ("raft.(*KVServer).serve", "raft.go:13"),
+        ("raft.(*KVServer).raftkitserve", "raft.go:13"),
+        ("raft.(*KVServer).serve", "raft.go:12"),
     ]);
     let parent = "created by raft.(*KVServer).serve in goroutine 1\n\t/lab/raft.go:12 +0x1\n";
     assert_eq!(describe(&run(1, &stack)), "A server panics (raft.go:9)");
@@ -611,11 +612,15 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         ["A peer does not respond to a vote request (raft.go:2)"]
     );
     assert_eq!(
-        describe(&rules[..1], &student_panic()),
+        describe(&["terms-old", "restart-peers"], &student_panic()),
         [
-            "A message from an earlier term changes the state (raft.go:2)",
+            "A new peer does not know the members of its group (raft.go:2)",
             "A server panics (raft.go:9)"
         ]
+    );
+    assert_eq!(
+        describe(&rules[..1], &student_panic()),
+        ["A server panics (raft.go:9)"]
     );
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
 }
