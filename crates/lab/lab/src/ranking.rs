@@ -82,7 +82,8 @@ impl Bug {
         let is_harmful = is_crash || self.cause != Cause::Failed && !self.is_mostly_harmless(tests);
         let blocked = all.filter(|(it, _, count)| {
             let usually_fails = count.failed >= 2 * (count.passed + count.broken);
-            is_harmful && usually_fails && 4 * it.failed() >= count.failed
+            let fails_natively = it.recorded_runs().any(|run| !run.has_delays());
+            is_harmful && fails_natively && usually_fails && 4 * it.failed() >= count.failed
         });
         // One failed run is too small a sample, and unit tests are ordered by topic.
         let position = |it: &BugTest| match self.cause {

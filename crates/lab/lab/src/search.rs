@@ -99,7 +99,7 @@ impl Bug {
 }
 
 impl BugTest {
-    fn recorded_runs(&self) -> impl Iterator<Item = Schedule> {
+    pub(crate) fn recorded_runs(&self) -> impl Iterator<Item = Schedule> {
         let (test, numbers) = (self.test, self.schedules.iter());
         numbers.map(move |&number| Schedule { test, number })
     }
@@ -333,9 +333,10 @@ impl Search {
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
             let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
-            // If the first run was inconclusive, prioritize the second run, because one of the two
-            // has no injected delays.
-            let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
+            // If the first run did not pass, prioritize the second run, because one of the two has
+            // no injected delays and so shows what the student sees.
+            let is_undecided =
+                test.count == 1 && counts[*nth].failed + counts[*nth].inconclusive > 0;
             let has_failed = counts[*nth].failed > 0 && !self.order[*nth].is_generated;
             let weight = match has_failed && runs < CONFIRMATION_RUNS {
                 true => CONFIRMATION_WEIGHT,
@@ -665,7 +666,7 @@ mod tests {
             "crashes should rank first"
         );
         assert_eq!(bugs[0].tests.len(), 2);
-        assert_eq!(bugs[0].tests[0].schedules, [2, 4, 3]);
+        assert_eq!(bugs[0].tests[0].schedules, [2, 3, 4]);
     }
 
     #[test]
@@ -766,13 +767,16 @@ mod tests {
     }
 
     #[test]
-    fn inconclusive_test_is_rerun_first_without_delays() {
-        let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
-        execute_runs(&mut search, 1, |_| 1);
-        let delayed = search.next_run().expect("a run should be planned");
-        search.record(inconclusive_result(delayed), 1_000);
-        let runs = execute_runs(&mut search, 2, |_| 1);
-        assert_eq!(runs[0], Schedule { test: 1, number: 1 });
-        assert_eq!(runs[1].test, 2);
+    fn test_that_does_not_pass_is_rerun_first_without_delays() {
+        let failed: fn(Schedule) -> RunResult = |run| make_result(run, Some(panic_cause("x")));
+        for result in [inconclusive_result, failed] {
+            let mut search = Search::new(&program_with_tests(&["A", "B", "C"]), None);
+            execute_runs(&mut search, 1, |_| 1);
+            let delayed = search.next_run().expect("a run should be planned");
+            search.record(result(delayed), 1_000);
+            let runs = execute_runs(&mut search, 2, |_| 1);
+            assert_eq!(runs[0], Schedule { test: 1, number: 1 });
+            assert_eq!(runs[1].test, 2);
+        }
     }
 }

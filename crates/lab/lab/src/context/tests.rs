@@ -213,7 +213,7 @@ fn stale_read_points_to_the_apply_loop() {
 /// Returns the bugs that a search finds in runs with these outputs.
 fn search(outputs: &[&str]) -> Vec<Bug> {
     let mut search = Search::new(&program(), None);
-    for (number, output) in (1..).zip(outputs) {
+    for (number, output) in (1..).step_by(2).zip(outputs) {
         search.record(run(number, output), 1);
     }
     search.progress().bugs.clone()
@@ -504,7 +504,7 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         ..Program::default()
     };
     let mut search = Search::new(&program, None);
-    for schedule in [(); 5].map(|()| search.next_run().expect("a run should be planned")) {
+    for schedule in (0..5).map(|test| Schedule { test, number: 1 }) {
         let mut observer = Observer::new(&program, schedule, false);
         observer.read(b"    raft_test.go:9: state = 1, want 0\n");
         observer.read(b"    raft_test.go:12: msgs = [], want [1]\n--- FAIL: TestA\n");
@@ -634,5 +634,20 @@ fn crash_is_ranked_first_if_only_generated_runs_have_failed() {
     let mut search = Search::new(&program, None);
     search.record(run(1, TERM_DECREASES), 1);
     search.record(run(3, &student_panic()), 1);
+    assert_eq!(kinds(&search.progress().bugs)[0], "A server panics");
+}
+
+#[test]
+fn failure_under_delays_blocks_no_test() {
+    let program = Program {
+        tests: ["TestA2B", "TestB2D"].map(str::to_owned).into(),
+        ..program()
+    };
+    let mut search = Search::new(&program, None);
+    for (test, number, output) in [(0, 2, TERM_DECREASES), (1, 1, &student_panic())] {
+        let mut result = run(number, output);
+        result.schedule.test = test;
+        search.record(result, 1);
+    }
     assert_eq!(kinds(&search.progress().bugs)[0], "A server panics");
 }

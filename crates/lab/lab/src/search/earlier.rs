@@ -251,6 +251,8 @@ mod tests {
     fn failing_build() -> Build {
         let mut build = Build::new(SOURCE, None);
         build.run(3);
+        // Otherwise the failed test would run again.
+        build.1.skip_tests([0].into());
         build.run(3);
         assert_eq!(build.report(), (vec![], 0));
         build
