@@ -260,7 +260,9 @@ impl Deviation {
             Self::UnsavedSnapshot { saved, .. } => {
                 let erases = find(&[".save( nil)", ".savestateandsnapshot( nil)"]);
                 let erases = erases.filter(|_| saved == 0);
-                erases.or(code).or_else(|| find(&["func snapshot("]))
+                erases
+                    .or(code)
+                    .or_else(|| find(&["func installsnap", "func snapshot("]))
             }
             Self::RepeatsRejected { .. } => find(BACKOFF).or(code),
             Self::ReusesIndex { .. } => find_function("Start", files),

@@ -127,7 +127,8 @@ pub(super) fn find_student_lines(
 ) -> impl Iterator<Item = Code> {
     // Since 2025, the tester's service, `rfsrv`, is in a file named `server.go`.
     let is_tester = |name: &str, text: &str| {
-        name.ends_with("test.go") || name.ends_with("config.go") || text.contains("rfsrv")
+        let endings = ["test.go", "config.go", "persister.go"];
+        endings.iter().any(|it| name.ends_with(it)) || text.contains("rfsrv")
     };
     let own = files
         .iter()
@@ -653,6 +654,14 @@ mod tests {
         let files = SourceFiles::from([("raft.go".to_owned(), SAMPLE_SOURCE.to_owned())]);
         complete_location(Some(&mut code), &files);
         (code.line, code.function)
+    }
+
+    #[test]
+    fn course_files_are_not_searched() {
+        let files = ["config.go", "persister.go", "raft.go"].map(|it| (it.to_owned(), "x".into()));
+        let files = SourceFiles::from(files);
+        let found = find_student_lines(&files, |_| true).map(|code| code.file);
+        assert!(found.eq(["raft.go"]));
     }
 
     #[test]
