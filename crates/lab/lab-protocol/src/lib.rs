@@ -7,7 +7,6 @@
 
 pub mod view;
 
-pub use log_check::trace::why::Topic;
 use protocol::{FromConductor, ReplayError, ReplayResult, ToConductor, watched::WatchedMoment};
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, time::VirtualTime};
@@ -91,6 +90,14 @@ pub enum Command {
     DownloadKit,
     /// Shows this Raft group of the open `shardkv` run.
     ShowGroup(u32),
+}
+
+/// What a *Why?* question is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Topic {
+    Role,
+    Vote,
+    Commit,
 }
 
 /// A collapsible list in a bug report. The bug is identified by its first schedule.

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-use log_check::trace::ServerField;
 use serde::{Deserialize, Serialize};
 use types::action::Action;
 
@@ -348,9 +347,18 @@ pub struct DiskRow {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fields {
     pub server: u32,
-    pub fields: Vec<ServerField>,
+    pub fields: Vec<Field>,
     /// The newest log entries as `(label, command)`. The label contains the index and term.
     pub entries: Vec<(String, String)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Field {
+    pub name: String,
+    pub value: String,
+    /// The source location that last set the field.
+    pub location: Option<String>,
+    pub since_us: u64,
 }
 
 /// The source listing of the lesson *Find the line*, with the user's guess highlighted.

@@ -317,7 +317,11 @@ impl State {
         let subject = topic.zip(shown.server).zip(shown.stage_us);
         shown.why = subject.map(|((topic, store), us)| {
             let question = Question {
-                topic,
+                topic: match topic {
+                    Topic::Role => why::Topic::Role,
+                    Topic::Vote => why::Topic::Vote,
+                    Topic::Commit => why::Topic::Commit,
+                },
                 region: shown.region,
                 store,
                 us,
@@ -417,8 +421,11 @@ impl State {
             Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => {
-                let log = self.shown.take()?.log;
-                return log.map(|_| Effect::Reply(FromLab::BackToLog));
+                return self
+                    .shown
+                    .take()?
+                    .log
+                    .map(|_| Effect::Reply(FromLab::BackToLog));
             }
             Command::StartServers => {
                 self.shown = Some(ShownRun {

@@ -2,8 +2,9 @@
 //! question.
 
 use lab::Program;
-use lab_protocol::view::{Answer, Fields, Panel, Step};
-use log_check::trace::{LogEntry, why::Reason};
+use lab_protocol::view::{Answer, Field, Fields, Panel, Step};
+use log_check::trace::{LogEntry, ServerField, why::Reason};
+use trace::Code;
 
 use super::{new_step, quote_source};
 use crate::state::ShownRun;
@@ -13,6 +14,12 @@ const MAX_ENTRIES: u64 = 6;
 
 pub(super) fn fields_panel(shown: &ShownRun) -> Option<Panel> {
     let (server, now) = shown.server.zip(shown.stage_us)?;
+    let field = |field: ServerField| Field {
+        name: field.name,
+        value: field.value,
+        location: field.code.as_ref().map(Code::place),
+        since_us: field.since_us,
+    };
     let entry = |entry: LogEntry| {
         let command = entry.command.unwrap_or_else(|| "–".to_owned());
         (format!("{} T{}", entry.index, entry.term), command)
@@ -22,7 +29,7 @@ pub(super) fn fields_panel(shown: &ShownRun) -> Option<Panel> {
     (!fields.is_empty()).then(|| {
         Panel::Fields(Fields {
             server,
-            fields,
+            fields: fields.into_iter().map(field).collect(),
             entries: entries.into_iter().map(entry).collect(),
         })
     })

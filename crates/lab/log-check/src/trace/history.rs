@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
 use trace::{Code, Disk, Field, FieldNames, Line, Log, ServerState, StateLine, Timed};
 
 /// Maximum number of recent terms kept per log. Each term has at least one entry, so at least this
@@ -19,7 +18,7 @@ const RECORDED_FIELDS: [Field; 6] = [
 ];
 
 /// The value of one field of a server's Raft state at a point in time.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerField {
     /// The name in the student's code, such as `currentTerm`.
     pub name: String,
@@ -27,8 +26,8 @@ pub struct ServerField {
     pub value: String,
     /// When the value was set, in virtual microseconds since the start of the run.
     pub since_us: u64,
-    /// The file and line that set it, such as `raft.go:138`, if known.
-    pub location: Option<String>,
+    /// The source location that set it, if known.
+    pub code: Option<Code>,
 }
 
 /// An entry in the log of a server.
@@ -121,7 +120,7 @@ impl FieldHistory {
                 name: name.clone(),
                 value: change.value.clone(),
                 since_us: change.us,
-                location: change.code.as_ref().map(Code::place),
+                code: change.code.clone(),
             })
         };
         self.names.0.iter().filter_map(field).collect()
@@ -270,8 +269,7 @@ mod tests {
         let at = |us| -> Vec<String> {
             let fields = history.fields_at(3, us).into_iter();
             let describe = |field: ServerField| {
-                let location = field.location.unwrap_or_default();
-                let line = location.strip_prefix("raft.go:").unwrap_or("0");
+                let line = field.code.map_or(0, |code| code.line);
                 format!("{}={}@{}:{line}", field.name, field.value, field.since_us)
             };
             fields.map(describe).collect()

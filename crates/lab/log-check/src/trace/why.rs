@@ -10,7 +10,6 @@ mod election;
 mod past;
 
 use i18n::{Arg, Message};
-use serde::{Deserialize, Serialize};
 use trace::Code;
 
 use crate::describe::message;
@@ -19,7 +18,7 @@ use self::past::Past;
 use super::outcome::server_name;
 
 /// The aspect of a server to explain.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Topic {
     /// Why the server is a leader, candidate or follower, or is down.
     Role,

@@ -2,9 +2,8 @@
 
 use lab_protocol::{
     Command, Topic,
-    view::{Answer, Fields, Guess, Listing, Output, Panel, SourceLine, Step, Story},
+    view::{Answer, Field, Fields, Guess, Listing, Output, Panel, SourceLine, Step, Story},
 };
-use log_check::trace::ServerField;
 use yew::prelude::*;
 
 use super::{
@@ -129,7 +128,7 @@ fn render_events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) 
 }
 
 fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> Html {
-    let row = |field: &ServerField| {
+    let row = |field: &Field| {
         html! {
             <tr class={(Some(field.since_us) == now_us).then_some("is-now")}>
                 <th scope="row">{ field.name.clone() }</th>
