@@ -21,8 +21,8 @@ pub struct BrokenRule {
 }
 
 impl BrokenRule {
-    /// Returns `None` if `name` has no known topic. `handler` is the last function that received the
-    /// message.
+    /// Returns `None` if `name` has no known topic. `handler` is the last function that received
+    /// the message.
     pub(crate) fn new(name: &str, call: &str, handler: Code, program: &Program) -> Option<Self> {
         // Handlers usually leave this work to a helper.
         let patterns: &[&str] = match name {
@@ -43,8 +43,8 @@ impl BrokenRule {
         })
     }
 
-    /// Whether this rule is likely to be why a test of `topic` fails. Solutions that pass also break
-    /// rules, but any test can depend on a new peer's state, on the log and on the timer.
+    /// Whether this rule is likely to be why a test of `topic` fails. Solutions that pass also
+    /// break rules, but any test can depend on a new peer's state, on the log and on the timer.
     pub(crate) fn is_relevant(&self, topic: Option<Topic>) -> bool {
         Some(self.topic) == topic
             || matches!(self.topic, Topic::Restart | Topic::Log | Topic::Timer)

@@ -339,7 +339,8 @@ impl GoOutput {
         };
         if let Some(Crash::Panic { code: Some(code), .. }) = &mut self.crash
             // raftkit's wrapper has the same name as the function that it wraps.
-            && is_own && !self.ending.is_in_function(&frame.function) && code.callers.len() < MAX_CALLERS
+            && is_own && !self.ending.is_in_function(&frame.function)
+            && code.callers.len() < MAX_CALLERS
         {
             code.callers.push(frame.place());
         }

@@ -178,9 +178,9 @@ pub struct Search {
     progress: Progress,
 }
 
-/// Priority of a test's first run (lowest first). One pass over the tests can take minutes, and only
-/// the last ones cover snapshots, splits and membership changes. Slow tests therefore wait. TinyKV
-/// has so many that they are taken alternately from the start and the end of the list.
+/// Priority of a test's first run (lowest first). One pass over the tests can take minutes, and
+/// only the last ones cover snapshots, splits and membership changes. Slow tests therefore wait.
+/// TinyKV has so many that they are taken alternately from the start and the end of the list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
     const SLOW_MIT_TESTS: &[&str] = &["Backup", "Figure8", "Churn"];
     const SHORT_TINYKV_TESTS: &[&str] = &[
