@@ -65,7 +65,8 @@ async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &run_raftkit(dir.path(), "./raft").await?).await?;
         wait_for_text(&page, "own-bug", "rejects an eligible candidate").await?;
-        wait_for_text(&page, "own-bug", "handleRequestVote").await
+        wait_for_text(&page, "own-bug", "handleRequestVote").await?;
+        wait_for_text(&page, "own-bug", "Call: ").await
     })
     .await
 }

@@ -58,11 +58,8 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
         Cause::Crash(Crash::Panic { message, code }) => {
             steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
         }
-        Cause::Crash(Crash::Fatal(code)) => steps.push(at(cause.kind().into(), code)),
-        Cause::Crash(Crash::OutOfMemory(code)) | Cause::StackOverflow(code) => {
-            steps.extend(code.iter().map(|code| at(cause.kind().into(), code)));
-        }
-        _ => {}
+        Cause::Rule(_) => {}
+        _ => steps.extend(cause.code().map(|code| at(cause.kind().into(), code))),
     }
     steps.sort_by_key(|step| step.us);
     steps
@@ -108,6 +105,17 @@ mod tests {
             code: Some(code_at(line)),
             moment: None,
         }
+    }
+
+    #[test]
+    fn cause_with_only_a_location_has_one_step() {
+        let steps = build_steps(&Cause::DataRace(code_at(4)));
+        assert!(
+            steps
+                .into_iter()
+                .map(|step| step.code)
+                .eq([Some(code_at(4))])
+        );
     }
 
     #[test]

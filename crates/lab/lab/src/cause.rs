@@ -110,7 +110,6 @@ impl Cause {
     pub fn title(&self) -> Message {
         match self {
             Self::Rule(broken) => broken.title(),
-            Self::Contract(broken) => broken.title(),
             Self::Standstill(standstill) => standstill.title(),
             _ => self.kind(),
         }
@@ -123,7 +122,7 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
-            Self::Contract(broken) => broken.topic.advice(),
+            Self::Contract(broken) => broken.detail(),
             Self::UnitTest(topic) => topic.advice(),
             Self::TesterCheck(check) => check.advice(),
             Self::Crash(crash) if crash.is_network_error() => {

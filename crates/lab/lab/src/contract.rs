@@ -54,8 +54,8 @@ impl BrokenRule {
         Message::new(format!("contract-{}", self.name))
     }
 
-    pub(crate) fn title(&self) -> Message {
-        let title = Message::new("failure-at").with("failure", self.summary());
-        title.with("place", self.call.as_str())
+    pub(crate) fn detail(&self) -> Message {
+        let detail = Message::new("failure-call-detail").with("call", self.call.as_str());
+        detail.with("advice", self.topic.advice())
     }
 }

@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use i18n::Lang;
 
 /// Paths of the source code that creates messages, relative to the repository root.
-const SOURCE_PATHS: [&str; 7] = [
+const SOURCE_PATHS: [&str; 8] = [
     "crates/lab/log-check/src",
     "crates/lab/lab/src/cause.rs",
     "crates/lab/lab/src/context.rs",
+    "crates/lab/lab/src/contract.rs",
     "crates/lab/lab/src/generated/story.rs",
     "crates/lab/lab/src/tester_check.rs",
     "crates/lab/lab/src/topic.rs",
@@ -87,7 +88,7 @@ fn keys_in_the_code_match_the_fluent_file() {
     let is_key = |literal: &&str| {
         literal
             .split_once('-')
-            .is_some_and(|(prefix, _)| prefixes.contains(prefix))
+            .is_some_and(|(prefix, _)| prefixes.contains(prefix) && prefix != "contract")
     };
     let derived_keys = |key: &str| match key.split('-').next() {
         Some("deviation") => vec![format!("{key}-summary"), format!("{key}-advice")],
@@ -102,4 +103,21 @@ fn keys_in_the_code_match_the_fluent_file() {
         .collect();
     let unmatched: Vec<_> = used.symmetric_difference(&defined).collect();
     assert!(unmatched.is_empty(), "{unmatched:?}");
+}
+
+/// The page formats code in advice, but shows titles verbatim.
+#[test]
+fn titles_have_no_backticks() {
+    for lang in Lang::ALL {
+        let path = format!("www/locales/checker.{}.ftl", lang.tag());
+        let file = read_recursively(&repo_path(&path));
+        for (key, text) in file.lines().filter_map(|line| line.split_once(" = ")) {
+            let prefix = key.split('-').next();
+            let is_title = matches!(prefix, Some("contract" | "deviation" | "rule" | "tester"));
+            assert!(
+                !is_title || key.ends_with("advice") || !text.contains('`'),
+                "{key}"
+            );
+        }
+    }
 }
