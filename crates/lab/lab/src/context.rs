@@ -63,8 +63,8 @@ impl FailureContext {
         others: impl Iterator<Item = Cause>,
     ) -> Self {
         let violations = violations.into_iter().map(|it| Cause::Rule(Box::new(it)));
-        // The test's failure is shown anyway. Only a violation has a known time, so only a
-        // violation is known to come first.
+        // The test's failure is shown anyway. Only a violation or a broken rule is known to come
+        // before the other failures.
         let later =
             violations.chain(others.filter(|it| !matches!(it, Cause::Failed | Cause::UnitTest(_))));
         let later = later.filter(|_| matches!(cause, Cause::Rule(_) | Cause::Contract(_)));

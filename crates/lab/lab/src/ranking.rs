@@ -82,8 +82,8 @@ impl Bug {
         let is_harmful = is_crash || self.cause != Cause::Failed && !self.is_mostly_harmless(tests);
         let blocked = all.filter(|(it, _, count)| {
             let usually_fails = count.failed >= 2 * (count.passed + count.broken);
-            let fails_natively = it.recorded_runs().any(|run| !run.has_delays());
-            is_harmful && fails_natively && usually_fails && 4 * it.failed() >= count.failed
+            let occurs_without_delays = it.recorded_runs().any(|run| !run.has_delays());
+            is_harmful && occurs_without_delays && usually_fails && 4 * it.failed() >= count.failed
         });
         // One failed run is too small a sample, and unit tests are ordered by topic.
         let position = |it: &BugTest| match self.cause {
@@ -124,7 +124,7 @@ impl Bug {
             Cause::UnitTest(topic) => (self.cause.rank(), *topic as u8),
             cause => (cause.rank(), 0),
         };
-        // A slow solution may not have run the test that a crash will fail.
+        // A crash in a generated run probably also fails a test that has not run yet.
         let mut failures = self.context.consequences.iter().chain([&self.cause]);
         let crashes = failures.any(|it| matches!(it, Cause::Crash(_)) && it.code().is_some());
         let is_likely = explained < usize::MAX || crashes;

@@ -180,7 +180,7 @@ pub struct Search {
 
 /// Priority of a test's first run (lowest first). One pass over the tests can take minutes, and
 /// only the last ones cover snapshots, splits and membership changes. Slow tests therefore wait.
-/// TinyKV has so many that they are taken alternately from the start and the end of the list.
+/// Most of TinyKV's tests are slow, so they are taken alternately from both ends of the list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
     const SLOW_MIT_TESTS: &[&str] = &["Backup", "Figure8", "Churn"];
     const SHORT_TINYKV_TESTS: &[&str] = &[
