@@ -163,8 +163,7 @@ impl Sample {
 async fn measure_floor((session, server): &Browser, rate: u32) -> Result<Sample> {
     let page = Page::new(session.clone(), &server.url("/floor.html"));
     session.driver.goto(page.url.as_str()).await?;
-    page.eval_async::<Value>(START_FLOOR, &[json!(rate)])
-        .await?;
+    page.eval_async::<Value>(START_FLOOR, &[json!(rate)]).await?;
     sleep(WARM_UP).await;
     let sample = Sample::take(&page, GET_FLOOR_PROGRESS, LONG_WINDOW).await?;
     page.eval::<Value>("window.relay.terminate()", &[]).await?;
@@ -193,14 +192,12 @@ pub(crate) async fn start_writes(page: &Page, rate: u32, keys: u32) -> Result<u3
 /// Stops the workload and returns whether the checks passed: no invariant is violated, and the
 /// history was found to be linearizable.
 async fn stop_and_check(page: &Page) -> Result<bool> {
-    page.eval_async::<bool>(TRY_ACTION, &[json!(Action::Workload(None))])
-        .await?;
+    page.eval_async::<bool>(TRY_ACTION, &[json!(Action::Workload(None))]).await?;
     // Let the last operations finish and reach the checker.
     sleep(WARM_UP).await;
-    let checks: Value = until("the checker has caught up", SLOW_TIMEOUT, || {
-        page.eval_async(GET_FINAL_CHECKS, &[])
-    })
-    .await?;
+    let checks: Value =
+        until("the checker has caught up", SLOW_TIMEOUT, || page.eval_async(GET_FINAL_CHECKS, &[]))
+            .await?;
     log_line(&format!("checks: {checks}"));
     let history = &checks["history"];
     let is_linearizable = history["verdict"] == "Linearizable" && history["checked"] != 0;
@@ -253,15 +250,9 @@ async fn measure_full_load(
 
 async fn start_chromium_with_floor(fixture: &Fixture) -> Result<Browser> {
     let browser = start_chromium(fixture).await?;
-    let files = [
-        ("/floor.html", "<!doctype html>"),
-        ("/floor.js", include_str!("floor.js")),
-    ];
+    let files = [("/floor.html", "<!doctype html>"), ("/floor.js", include_str!("floor.js"))];
     let pages = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
-    browser.1.reconfigure(Hosting {
-        pages: pages.into(),
-        ..Hosting::default()
-    });
+    browser.1.reconfigure(Hosting { pages: pages.into(), ..Hosting::default() });
     sleep(BROWSER_WARM_UP).await;
     Ok(browser)
 }
@@ -306,11 +297,7 @@ async fn measure_scale() -> Result<()> {
         sleep(BROWSER_WARM_UP).await;
         let page = open_cluster(&fixture, &browser, 9).await?;
         let mut figures = Vec::new();
-        for (case, regions) in [
-            ("1 region", 1),
-            ("10 regions", 10),
-            ("100 regions", 100_u32),
-        ] {
+        for (case, regions) in [("1 region", 1), ("10 regions", 10), ("100 regions", 100_u32)] {
             until(format!("the cluster has {case}"), SLOW_TIMEOUT, || async {
                 let count: u32 = page.eval_async(SPLIT_REGIONS, &[json!(regions)]).await?;
                 Ok((count >= regions).then_some(()))

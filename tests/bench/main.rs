@@ -25,12 +25,7 @@ impl Measurement {
     }
 
     fn new(name: &str, value: f64, unit: &'static str) -> Self {
-        Self {
-            name: name.to_owned(),
-            value,
-            unit,
-            floor: None,
-        }
+        Self { name: name.to_owned(), value, unit, floor: None }
     }
 
     fn with_floor(mut self, floor: f64) -> Self {
@@ -55,10 +50,7 @@ fn save_measurements(fixture: &Fixture, suffix: &str, figures: &[Measurement]) -
     let list: Vec<Value> = figures.iter().map(Measurement::to_json).collect();
     for figure in figures {
         let (name, value, unit) = (&figure.name, figure.value, figure.unit);
-        log_line(&format!(
-            "{}: {name}: {value:.1} {unit}",
-            fixture.kind.name()
-        ));
+        log_line(&format!("{}: {name}: {value:.1} {unit}", fixture.kind.name()));
     }
     let file = target_dir("bench")?.join(format!("{}{suffix}.json", fixture.kind.name()));
     let text = serde_json::to_string_pretty(&list)?;

@@ -176,11 +176,7 @@ fn median(times: impl Iterator<Item = f64>) -> f64 {
     let mut times: Vec<f64> = times.collect();
     times.sort_by(f64::total_cmp);
     let middle = times.len() / 2;
-    if times.len() % 2 == 1 {
-        times[middle]
-    } else {
-        (times[middle - 1] + times[middle]) / 2.0
-    }
+    if times.len() % 2 == 1 { times[middle] } else { (times[middle - 1] + times[middle]) / 2.0 }
 }
 
 #[tokio::test]
@@ -190,9 +186,8 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         let mut loads: Vec<LoadTimings> = Vec::new();
         for i in 0..TIMING_SAMPLES {
             let cluster = fixture.cluster_name(&format!("n{i}"));
-            let url = fixture
-                .server
-                .url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
+            let url =
+                fixture.server.url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
             session.driver.goto(url.as_str()).await?;
             let page = Page::new(session.clone(), &url);
             loads.push(page.eval_async(WAIT_FOR_LEADER, &[]).await?);
@@ -208,10 +203,7 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
             let victim = victims[i % victims.len()];
             page.crash(victim).await?;
             page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
-            restart.push(
-                page.eval_async(RESTART_STORE, &[json!(victim.get())])
-                    .await?,
-            );
+            restart.push(page.eval_async(RESTART_STORE, &[json!(victim.get())]).await?);
         }
         let median_of = |field: fn(&LoadTimings) -> f64| median(loads.iter().map(field));
         let figures = [
@@ -239,15 +231,11 @@ struct PageCost {
 
 impl PageCost {
     async fn sample(page: &Page, session: &Session) -> Result<Self> {
-        let (before, first): (_, f64) = (
-            session.metrics().await?,
-            page.eval(GET_FRAME_COUNT, &[]).await?,
-        );
+        let (before, first): (_, f64) =
+            (session.metrics().await?, page.eval(GET_FRAME_COUNT, &[]).await?);
         tokio::time::sleep(SAMPLE_WINDOW).await;
-        let (after, last): (_, f64) = (
-            session.metrics().await?,
-            page.eval(GET_FRAME_COUNT, &[]).await?,
-        );
+        let (after, last): (_, f64) =
+            (session.metrics().await?, page.eval(GET_FRAME_COUNT, &[]).await?);
         let value = |name: &str| {
             let get = |metrics: &BTreeMap<String, f64>| metrics.get(name).copied();
             get(&after).unwrap_or_default() - get(&before).unwrap_or_default()
@@ -267,10 +255,7 @@ pub(crate) type Browser = (Arc<Session>, Server);
 
 /// Starts Chromium with background throttling enabled, and a dedicated HTTP server.
 pub(crate) async fn start_chromium(fixture: &Fixture) -> Result<Browser> {
-    let options = Options {
-        throttle_background: true,
-        ..Options::default()
-    };
+    let options = Options { throttle_background: true, ..Options::default() };
     let session = fixture.browser(&options).await?;
     Ok((session, fixture.serve(Hosting::default()).await?))
 }
@@ -331,11 +316,7 @@ async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measure
         per_second("layouts, idle", idle.layouts),
         Measurement::new("frames", five.frames, "per second, more is better"),
         Measurement::ms("main thread per frame, 5 stores", five.frame),
-        Measurement::new(
-            "long tasks after the first second",
-            long.len() as f64,
-            "tasks",
-        ),
+        Measurement::new("long tasks after the first second", long.len() as f64, "tasks"),
         Measurement::ms("longest task", longest),
     ])
 }
@@ -343,8 +324,7 @@ async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measure
 /// Measures the replay worker's 95th percentile seek time. The cluster is paused, as it is whenever
 /// the user views the past.
 async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
-    page.eval_async::<Value>("window.stop_writes = true;", &[])
-        .await?;
+    page.eval_async::<Value>("window.stop_writes = true;", &[]).await?;
     page.pause().await?;
     let now = page.frame().await?.now.get();
     let ago = |us: u64| json!({ "Time": now.saturating_sub(us) });
@@ -371,15 +351,11 @@ pub(crate) fn percentile_95(mut times: Vec<f64>) -> f64 {
 
 /// Starts a stream of writes and waits for `time`, then checks that one more write succeeds.
 async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
-    let put = |i| Action::Submit {
-        command: Command::put(format!("key-{i}"), "a value"),
-        via: None,
-    };
-    let puts: Vec<String> = (0..KEY_COUNT)
-        .map(|i| serde_json::to_string(&put(i)))
-        .collect::<Result<_, _>>()?;
-    page.eval_async::<Value>(START_WRITES, &[json!(puts)])
-        .await?;
+    let put =
+        |i| Action::Submit { command: Command::put(format!("key-{i}"), "a value"), via: None };
+    let puts: Vec<String> =
+        (0..KEY_COUNT).map(|i| serde_json::to_string(&put(i))).collect::<Result<_, _>>()?;
+    page.eval_async::<Value>(START_WRITES, &[json!(puts)]).await?;
     tokio::time::sleep(time).await;
     page.put("the last", "write").await
 }
@@ -452,11 +428,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let file = dir.join(format!("{seconds}.run"));
     let mut command = tokio::process::Command::new(tools);
-    command
-        .arg("check-raft")
-        .arg(program)
-        .arg("--save")
-        .arg(&file);
+    command.arg("check-raft").arg(program).arg("--save").arg(&file);
     command.args(["--runner", &page, "--test", "TestFigure8Unreliable3C"]);
     let output = command.args(["--schedule", "1"]).output().await?;
     ensure!(file.exists(), "{output:?}");
@@ -468,10 +440,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
 async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
     let (session, _) = start_chromium(fixture).await?;
-    let page = Page::new(
-        session,
-        &fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1")),
-    );
+    let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1")));
     page.open().await?;
     page.find(&by("own-file")).await?;
     page.eval_async::<Value>(MEASURE_RUN_LOAD, &[]).await?;
@@ -485,10 +454,7 @@ async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
 async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
     let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
     let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
-    Ok(percentile_95(
-        page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments)])
-            .await?,
-    ))
+    Ok(percentile_95(page.eval_async(MEASURE_TIMELINE_SEEKS, &[json!(moments)]).await?))
 }
 
 #[tokio::test]
@@ -510,11 +476,7 @@ async fn measure_long_student_run_playback() -> Result<()> {
         let figures = [
             Measurement::ms("own run of 60 s, open", opened),
             Measurement::new("own run of 60 s, memory", memory, "MB"),
-            Measurement::new(
-                "own run of 60 s, frames",
-                frames,
-                "per second, more is better",
-            ),
+            Measurement::new("own run of 60 s, frames", frames, "per second, more is better"),
             Measurement::ms("own run of 60 s, random seek", any_moment),
             Measurement::ms(
                 "own run of 120 s, random seek",

@@ -76,18 +76,10 @@ struct TransferStats {
 
 async fn fill_region(page: &Page, values: u64) -> Result<()> {
     for from in (0..values).step_by(CONCURRENT_WRITES as usize) {
-        let args = [
-            json!(from),
-            json!(from + CONCURRENT_WRITES),
-            json!(VALUE_BYTES),
-        ];
+        let args = [json!(from), json!(from + CONCURRENT_WRITES), json!(VALUE_BYTES)];
         let _: serde_json::Value = page.eval_async(FILL_SCRIPT, &args).await?;
     }
-    let args = [
-        json!(values),
-        json!(values + OPERATIONS_PER_FRAME),
-        json!(1),
-    ];
+    let args = [json!(values), json!(values + OPERATIONS_PER_FRAME), json!(1)];
     let _: serde_json::Value = page.eval_async(FILL_SCRIPT, &args).await?;
     Ok(())
 }
@@ -103,11 +95,7 @@ async fn add_peer_and_wait(
     let region = page.frame().await?.region.id;
     let request = OperatorRequest::AddPeer { region, store: to };
     let action = serde_json::to_string(&Action::Operator { request })?;
-    let args = [
-        json!(action),
-        json!(database.name()),
-        json!(values + OPERATIONS_PER_FRAME),
-    ];
+    let args = [json!(action), json!(database.name()), json!(values + OPERATIONS_PER_FRAME)];
     page.eval_async(TRANSFER_SCRIPT, &args).await
 }
 
@@ -121,8 +109,7 @@ async fn measure_snapshot_transfer(fixture: &Fixture, values: u64) -> Result<Tra
     let database = Database::new(&fixture.cluster_name("c"), to);
     let stats = add_peer_and_wait(&page, &database, to, values).await?;
     ensure!(stats.chunks > 1, "expected more than one chunk: {stats:?}");
-    page.wait_for_data(&by("check-invariants"), "state", "hold")
-        .await?;
+    page.wait_for_data(&by("check-invariants"), "state", "hold").await?;
     Ok(stats)
 }
 
@@ -134,11 +121,7 @@ async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
         let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
             Measurement::ms("16 MB snapshot, transfer time", stats.ms),
-            Measurement::new(
-                "16 MB snapshot, throughput",
-                megabytes / (stats.ms / 1e3),
-                "MB/s",
-            ),
+            Measurement::new("16 MB snapshot, throughput", megabytes / (stats.ms / 1e3), "MB/s"),
         ];
         save_measurements(&fixture, "-snapshot", &figures)
     })

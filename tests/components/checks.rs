@@ -11,8 +11,7 @@ async fn inject_bug(page: &mut Page, id: StoreId, rule: &str) {
     page.fire_event(&store_selector(id), "contextmenu").await;
     page.fill(&by("menu-rules"), rule).await;
     let name = (!rule.is_empty()).then(|| rule.to_owned());
-    page.wait_for_store(id, |store| store.rules_in_force == name)
-        .await;
+    page.wait_for_store(id, |store| store.rules_in_force == name).await;
     assert_eq!(page.take_actions(), [Action::Rule { store: id, name }]);
 }
 
@@ -96,18 +95,14 @@ async fn stale_read_shows_witness_without_alarm() {
     page.put("x", "new").await;
     page.click(&by("dock-client")).await;
     page.fill(&by("client-key"), "x").await;
-    page.fill(&by("client-replica"), &format!("stale-{}", store.get()))
-        .await;
+    page.fill(&by("client-replica"), &format!("stale-{}", store.get())).await;
     page.click(&by("client-get")).await;
     page.run_ms(500).await;
 
     assert_eq!(page.data_attr(&by("verdict"), "kind"), "attributed");
     assert_eq!(page.text(&by("verdict-operation")), "stale-get x → old");
     assert!(page.text(&by("verdict")).contains("You asked for this"));
-    assert!(
-        page.text(&by("operation"))
-            .contains("stale read, 0 Raft messages")
-    );
+    assert!(page.text(&by("operation")).contains("stale read, 0 Raft messages"));
     assert_eq!(page.data_attr(&by("check-invariants"), "state"), "hold");
     assert!(!page.has_element(".verdict.bad"));
 }

@@ -122,8 +122,7 @@ async fn wait_for_status(page: &mut Page, id: StoreId, status: ProcessStatus) {
 /// Runs until the store `id` reaches a term that is later than every current term.
 async fn wait_for_new_term(page: &mut Page, id: StoreId) {
     let term = page.frame().stores.iter().map(|store| store.term).max();
-    page.wait_for_store(id, |store| Some(store.term) > term)
-        .await;
+    page.wait_for_store(id, |store| Some(store.term) > term).await;
 }
 
 /// The stores of the initial cluster, except `excluded`.
@@ -173,8 +172,7 @@ async fn slow_clock_command_toggles_clock_rate() {
     for (input, rate) in [(Button, ClockRate::HALF), (Menu, ClockRate::NORMAL)] {
         let sent = run_store_command(&mut page, id, "slow-clock", input).await;
         assert_eq!(sent, [Action::Drift { store: id, rate }]);
-        page.wait_for_store(id, |store| store.clock_rate == rate)
-            .await;
+        page.wait_for_store(id, |store| store.clock_rate == rate).await;
     }
 }
 
@@ -184,8 +182,7 @@ async fn scheduled_crash_is_shown_before_and_after_it_occurs() {
     let sent = run_store_command(&mut page, id, "crash-before-vote", Menu).await;
     let moment = Some(CrashMoment::BeforeVote);
     assert_eq!(sent, [Action::CrashAt { store: id, moment }]);
-    page.wait_for_store(id, |store| store.crashes_at == moment)
-        .await;
+    page.wait_for_store(id, |store| store.crashes_at == moment).await;
     assert!(page.text(&store_selector(id)).contains("crashes on vote"));
 
     run_store_command(&mut page, id, "campaign", Menu).await;
@@ -202,30 +199,20 @@ async fn leader_can_be_isolated_and_network_healed() {
         let sent = run_store_command(&mut page, leader, "isolate", isolate).await;
         assert_eq!(sent, [isolation_action(leader)], "{isolate:?}");
         wait_for_new_term(&mut page, follower).await;
-        assert_eq!(
-            run_global_command(&mut page, "heal", heal).await,
-            [Action::Heal]
-        );
-        page.wait_for_store(leader, |store| store.role == Role::Follower)
-            .await;
+        assert_eq!(run_global_command(&mut page, "heal", heal).await, [Action::Heal]);
+        page.wait_for_store(leader, |store| store.role == Role::Follower).await;
     }
 }
 
 #[wasm_bindgen_test]
 async fn partition_tool_separates_selected_store() {
-    for (input, button) in [
-        (Button, Some("partition-apply")),
-        (Menu, Some("partition-one-way")),
-        (Key("p"), None),
-    ] {
+    for (input, button) in
+        [(Button, Some("partition-apply")), (Menu, Some("partition-one-way")), (Key("p"), None)]
+    {
         let (mut page, leader, _) = mount_cluster().await;
         run_global_command(&mut page, "partition", input).await;
         page.press(&leader.get().to_string()).await;
-        assert_eq!(
-            page.data_attr(&store_selector(leader), "far"),
-            "true",
-            "{input:?}"
-        );
+        assert_eq!(page.data_attr(&store_selector(leader), "far"), "true", "{input:?}");
         match button {
             Some(button) => page.click(&by(button)).await,
             None => page.press("Enter").await,
@@ -245,10 +232,7 @@ async fn outgoing_or_incoming_messages_can_be_dropped() {
         let sent = run_store_command(&mut page, leader, "mute", input).await;
         assert_eq!(sent, [block_outgoing_action(leader)], "{input:?}");
         wait_for_new_term(&mut page, follower).await;
-        assert_eq!(
-            run_global_command(&mut page, "heal", input).await,
-            [Action::Heal]
-        );
+        assert_eq!(run_global_command(&mut page, "heal", input).await, [Action::Heal]);
 
         let sent = run_store_command(&mut page, leader, "deafen", input).await;
         let ways = other_stores(leader).map(|from| (from, leader)).collect();
@@ -290,8 +274,7 @@ async fn manual_snapshot_replaces_log_of_follower() {
         let expected = admin_action(&page, leader, AdminCommand::SendSnapshot { to });
         assert_eq!(sent, [expected], "{input:?}");
         let commit = frame.stores.iter().map(|store| store.commit).max();
-        page.wait_for_store(follower, |store| Some(store.truncated.index) > commit)
-            .await;
+        page.wait_for_store(follower, |store| Some(store.truncated.index) > commit).await;
     }
 }
 
@@ -303,8 +286,7 @@ async fn compact_command_truncates_log_of_follower() {
         let sent = run_global_command(&mut page, "compact", input).await;
         let expected = admin_action(&page, leader, AdminCommand::CompactLog { keep: 0 });
         assert_eq!(sent, [expected], "{input:?}");
-        page.wait_for_store(follower, |store| Some(store.truncated.index) >= commit)
-            .await;
+        page.wait_for_store(follower, |store| Some(store.truncated.index) >= commit).await;
     }
 }
 
@@ -314,20 +296,11 @@ async fn peer_can_be_added_and_removed() {
         let (mut page, ..) = mount_cluster().await;
         run_store_command(&mut page, SPARE_STORE, "add-peer", input).await;
         wait_for_admin_success(&mut page).await;
-        assert_eq!(
-            page.data_attr(&store_selector(SPARE_STORE), "role"),
-            "follower",
-            "{input:?}"
-        );
+        assert_eq!(page.data_attr(&store_selector(SPARE_STORE), "role"), "follower", "{input:?}");
 
         run_store_command(&mut page, SPARE_STORE, "remove-peer", input).await;
-        page.wait_for_store(SPARE_STORE, |store| store.peer.is_none())
-            .await;
-        assert_eq!(
-            page.data_attr(&store_selector(SPARE_STORE), "role"),
-            "none",
-            "{input:?}"
-        );
+        page.wait_for_store(SPARE_STORE, |store| store.peer.is_none()).await;
+        assert_eq!(page.data_attr(&store_selector(SPARE_STORE), "role"), "none", "{input:?}");
     }
 }
 
@@ -339,8 +312,7 @@ async fn voter_change_pauses_in_joint_consensus() {
         page.press(&id.get().to_string()).await;
     }
     page.click(&by("voters-apply")).await;
-    page.run_until(|frame| (!frame.pace.running).then_some(()))
-        .await;
+    page.run_until(|frame| (!frame.pace.running).then_some(())).await;
     let has_voter = |set: &str, id: StoreId| {
         page.has_element(&format!("[data-set='{set}'][data-store='{}']", id.get()))
     };
@@ -350,8 +322,7 @@ async fn voter_change_pauses_in_joint_consensus() {
     assert_eq!(field("outgoing"), "S1 S2 S3");
     assert!(field("voters").contains("S4") && !field("voters").contains(&removed.to_string()));
 
-    page.wait_for_store(removed, |store| store.peer.is_none())
-        .await;
+    page.wait_for_store(removed, |store| store.peer.is_none()).await;
     page.click(&by("dock-events")).await;
     let events = page.text(&by("feed"));
     assert!(events.contains("old voters and"), "{events}");
@@ -391,8 +362,7 @@ async fn added_store_stays_empty_until_balancing_is_enabled() {
 
         run_global_command(&mut page, "balance", balance).await;
         assert_eq!(page.data_attr(&by("scheduler"), "balance"), "true");
-        page.wait_for_store(NEW_STORE, |store| store.regions > 0)
-            .await;
+        page.wait_for_store(NEW_STORE, |store| store.regions > 0).await;
         run_global_command(&mut page, "balance", balance).await;
         assert_eq!(page.data_attr(&by("scheduler"), "balance"), "false");
     }
@@ -406,10 +376,7 @@ async fn wiped_store_is_replaced_after_confirmation() {
         let sent = run_store_command(&mut page, SPARE_STORE, "wipe", input).await;
         assert!(sent.is_empty(), "{sent:?}");
         page.click(&by("confirm-yes")).await;
-        let wipe = Action::Wipe {
-            store: SPARE_STORE,
-            identity: Identity::New,
-        };
+        let wipe = Action::Wipe { store: SPARE_STORE, identity: Identity::New };
         assert_eq!(page.take_actions(), [wipe]);
         wait_for_status(&mut page, NEW_STORE, ProcessStatus::Up).await;
         assert!(!page.has_element(&store_selector(SPARE_STORE)));
@@ -424,24 +391,19 @@ async fn drained_store_can_be_reused_or_removed() {
         run_global_command(&mut page, "repair", Menu).await;
         let reused = page.followers()[0];
         run_store_command(&mut page, reused, "empty", input).await;
-        page.wait_for_store(reused, |store| store.regions == 0)
-            .await;
+        page.wait_for_store(reused, |store| store.regions == 0).await;
         page.run_ms(CATCH_UP_MS).await;
         run_store_command(&mut page, reused, "reuse", input).await;
 
         // The reused store is the only one to which this replica can move.
         run_store_command(&mut page, SPARE_STORE, "empty", input).await;
-        page.wait_for_store(SPARE_STORE, |store| store.regions == 0)
-            .await;
+        page.wait_for_store(SPARE_STORE, |store| store.regions == 0).await;
         page.run_ms(CATCH_UP_MS).await;
         assert!(page.frame().region.peer_on(reused).is_some(), "{input:?}");
 
         run_store_command(&mut page, SPARE_STORE, "remove-store", input).await;
         page.click(&by("confirm-yes")).await;
-        assert_eq!(
-            page.take_actions(),
-            [Action::RemoveStore { store: SPARE_STORE }]
-        );
+        assert_eq!(page.take_actions(), [Action::RemoveStore { store: SPARE_STORE }]);
         assert!(!page.has_element(&store_selector(SPARE_STORE)));
     }
 }
@@ -473,13 +435,8 @@ async fn isolated_scheduler_defers_requests_without_blocking_writes() {
         assert_eq!(page.data_attr(&store_selector(SPARE_STORE), "role"), "none");
 
         run_global_command(&mut page, "cut-scheduler", input).await;
-        assert_eq!(
-            page.data_attr(&by("scheduler"), "cut"),
-            "false",
-            "{input:?}"
-        );
-        page.wait_for_store(SPARE_STORE, |store| store.peer.is_some())
-            .await;
+        assert_eq!(page.data_attr(&by("scheduler"), "cut"), "false", "{input:?}");
+        page.wait_for_store(SPARE_STORE, |store| store.peer.is_some()).await;
     }
 }
 
@@ -503,8 +460,7 @@ async fn search_runs_fault_and_workload_commands() {
         ("stop-workload", "", "workload"),
     ] {
         page.press("/").await;
-        page.fill(&by("search-text"), &format!("{command} {target}"))
-            .await;
+        page.fill(&by("search-text"), &format!("{command} {target}")).await;
         page.click(&format!("[data-hit='{command}']")).await;
         let sent: Vec<&str> = page.take_actions().iter().map(Into::into).collect();
         assert!(sent.contains(&expected), "{command} sent {sent:?}");

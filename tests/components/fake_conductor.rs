@@ -27,11 +27,7 @@ impl FakeConductor {
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().enable_ui_client_history();
         sim.run_ms(0);
-        let pace = Pace {
-            running: !is_paused,
-            requested_permille: 1_000,
-            ..Pace::default()
-        };
+        let pace = Pace { running: !is_paused, requested_permille: 1_000, ..Pace::default() };
         Self {
             sim,
             pace,
@@ -43,12 +39,7 @@ impl FakeConductor {
 
     pub(crate) fn handle(&mut self, message: ToConductor) -> Option<FromConductor> {
         match message {
-            ToConductor::Open {
-                cluster,
-                settings,
-                is_paused,
-                ..
-            } => {
+            ToConductor::Open { cluster, settings, is_paused, .. } => {
                 *self = Self::new(settings, is_paused);
                 return Some(FromConductor::Opened {
                     cluster,
@@ -61,10 +52,7 @@ impl FakeConductor {
                 return Some(FromConductor::Acted { id, result });
             }
             // Ignore hash queries, because the inspector's Store tab can render without hashes.
-            ToConductor::Query {
-                query: Query::Hashes,
-                ..
-            } => {}
+            ToConductor::Query { query: Query::Hashes, .. } => {}
             ToConductor::Query { id, query } => {
                 let result = self.answer_query(query);
                 return Some(FromConductor::Answer { id, result });
@@ -128,10 +116,8 @@ impl FakeConductor {
         let mut frame = conductor.frame();
         frame.checks.history = self.history.check();
         let reached = self.pace.requested_permille.min(self.max_permille);
-        frame.pace = Pace {
-            actual_permille: reached * u32::from(self.pace.running),
-            ..self.pace.clone()
-        };
+        frame.pace =
+            Pace { actual_permille: reached * u32::from(self.pace.running), ..self.pace.clone() };
         let violated = violation.map(|violation| FromConductor::Violated(Box::new(violation)));
         let frame = FromConductor::Frame(Box::new(frame));
         violated.into_iter().chain([frame]).collect()

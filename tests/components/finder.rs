@@ -38,10 +38,7 @@ async fn user_finds_cause_by_error_message_and_injects_bug() {
     answer_query(&mut page).await;
     let found = page.data_attr(&by("finder-found"), "symptom");
     assert_eq!(found, "last-below-applied");
-    assert!(
-        !page.has_element(&by("finder-details")),
-        "a cause is preselected"
-    );
+    assert!(!page.has_element(&by("finder-details")), "a cause is preselected");
 
     let cause = by("finder-cause") + "[data-cause='snapshot-keeps-log']";
     page.click(&cause).await;

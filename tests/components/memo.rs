@@ -34,8 +34,7 @@ impl PureComponent for Probe {
 #[wasm_bindgen_test]
 async fn component_renders_only_for_new_props_or_locale() {
     let mut page = Page::with_leader("stores=3").await;
-    page.set_view(|cx| cx.memo(Probe(cx.state.commit_index())))
-        .await;
+    page.set_view(|cx| cx.memo(Probe(cx.state.commit_index()))).await;
     assert_eq!(RENDER_COUNT.take(), 1);
     let commit: u64 = page.text("p").parse().expect("a number");
 
@@ -46,17 +45,14 @@ async fn component_renders_only_for_new_props_or_locale() {
     assert_eq!(RENDER_COUNT.take(), 1, "new props");
     assert_eq!(page.text("p"), (commit + 1).to_string());
 
-    page.set_state(|state| state.appearance.lang = Lang::Zh)
-        .await;
+    page.set_state(|state| state.appearance.lang = Lang::Zh).await;
     assert_eq!(RENDER_COUNT.take(), 1, "new locale");
 }
 
 fn render_stores(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
     let places = geometry.places.iter();
-    places
-        .map(|place| store_card::render_store(cx, &geometry, *place))
-        .collect()
+    places.map(|place| store_card::render_store(cx, &geometry, *place)).collect()
 }
 
 /// Yew skips a component whose virtual DOM node equals the previous one. These panels all have

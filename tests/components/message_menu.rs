@@ -13,8 +13,7 @@ use crate::page::{Page, by};
 async fn open_message_menu() -> (Page, OutputId) {
     // The latency exceeds the frame interval, so that every message appears in a frame.
     let mut page = Page::with_leader("scheduler=off&latency_ms_min=60&latency_ms_max=70").await;
-    page.run_until(|frame| (frame.messages.len() > 1).then_some(()))
-        .await;
+    page.run_until(|frame| (frame.messages.len() > 1).then_some(())).await;
     page.press("n").await;
     let frame = page.frame();
     let messages = frame.messages.iter();
@@ -23,11 +22,7 @@ async fn open_message_menu() -> (Page, OutputId) {
 }
 
 fn message_action(id: OutputId, action: MessageAction) -> Action {
-    Action::Message {
-        id,
-        duplicate: false,
-        action,
-    }
+    Action::Message { id, duplicate: false, action }
 }
 
 #[wasm_bindgen_test]

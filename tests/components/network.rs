@@ -40,18 +40,12 @@ async fn isolated_store_keeps_its_term_with_etcd_preset() {
     let isolated = page.followers()[0];
     partition_stores(&mut page, &[isolated]).await;
     page.run_ms(3_000).await;
-    assert_eq!(
-        page.data_attr(&store_selector(isolated), "role"),
-        "pre-candidate"
-    );
+    assert_eq!(page.data_attr(&store_selector(isolated), "role"), "pre-candidate");
     assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);
 
     page.click(&by("heal")).await;
     page.run_ms(1_000).await;
-    assert_eq!(
-        page.data_attr(&store_selector(isolated), "role"),
-        "follower"
-    );
+    assert_eq!(page.data_attr(&store_selector(isolated), "role"), "follower");
     assert_eq!(page.data_attr(&store_selector(isolated), "term"), term);
     assert_eq!(page.wait_for_leader().await, leader);
 }
@@ -69,11 +63,8 @@ async fn link_menu_changes_latency_in_both_directions() {
 
     page.take_actions();
     page.click(&by("menu-usual-link")).await;
-    let reset = |from, to| Action::Link {
-        from: StoreId::new(from),
-        to: StoreId::new(to),
-        plan: None,
-    };
+    let reset =
+        |from, to| Action::Link { from: StoreId::new(from), to: StoreId::new(to), plan: None };
     assert_eq!(page.take_actions(), [reset(1, 2), reset(2, 1)]);
     assert!(!page.has_element(&by("link-own")));
 }

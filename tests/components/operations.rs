@@ -6,14 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by, store_selector};
 
-const OPERATIONS: [&str; 6] = [
-    "partition",
-    "crash",
-    "snapshot",
-    "compact",
-    "membership",
-    "split",
-];
+const OPERATIONS: [&str; 6] = ["partition", "crash", "snapshot", "compact", "membership", "split"];
 
 fn toolbar_button(id: &str) -> String {
     format!("{} {}", by("toolbar"), by(&format!("do-{id}")))
@@ -128,9 +121,7 @@ async fn log_marks_compact_and_split_entries() {
     run_admin_request(&mut page, &["[data-key='m']".to_owned()]).await;
     let icons = |selector: &str| -> Vec<String> {
         let icons = page.find_all(selector).into_iter();
-        icons
-            .filter_map(|icon| icon.get_attribute("href"))
-            .collect()
+        icons.filter_map(|icon| icon.get_attribute("href")).collect()
     };
     assert_eq!(icons(".lm use"), ["#i-compact", "#i-split"]);
     // The scheduler may repeat its request, which adds a split entry that has no effect.

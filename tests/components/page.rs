@@ -165,9 +165,7 @@ impl Page {
         root.set_id("app");
         let body = document.body().expect("the document has a body");
         body.append_child(&root).expect("the body accepts a child");
-        let props = RootProps {
-            model: Rc::clone(&model),
-        };
+        let props = RootProps { model: Rc::clone(&model) };
         let handle = yew::Renderer::with_root_and_props(root.clone(), props).render();
         let mut page = Self {
             root,
@@ -205,9 +203,7 @@ impl Page {
         for effect in effects {
             self.effects.push(effect.clone());
             let reply = match effect {
-                Effect::StartWorker => Some(FromConductor::Hello {
-                    build: BUILD.to_owned(),
-                }),
+                Effect::StartWorker => Some(FromConductor::Hello { build: BUILD.to_owned() }),
                 Effect::Send(message) => self.send(*message),
                 _ => None,
             };
@@ -219,17 +215,16 @@ impl Page {
 
     fn send(&mut self, message: ToConductor) -> Option<FromConductor> {
         match message {
-            ToConductor::Reset {
-                settings,
-                is_paused,
-            } => self.conductor.handle(ToConductor::Open {
-                build: BUILD.to_owned(),
-                cluster: self.model.borrow().state.setup.cluster.clone(),
-                settings,
-                take_over: false,
-                is_paused,
-                recording: None,
-            }),
+            ToConductor::Reset { settings, is_paused } => {
+                self.conductor.handle(ToConductor::Open {
+                    build: BUILD.to_owned(),
+                    cluster: self.model.borrow().state.setup.cluster.clone(),
+                    settings,
+                    take_over: false,
+                    is_paused,
+                    recording: None,
+                })
+            }
             ToConductor::Act { ref action, .. } => {
                 self.actions.push(action.clone());
                 self.conductor.handle(message)
@@ -347,17 +342,13 @@ impl Page {
     /// Advances virtual time by at least `ms` milliseconds.
     pub(crate) async fn run_ms(&mut self, ms: u64) {
         let end = self.frame().now.plus(ms * 1_000);
-        self.run_until(|frame| (frame.now >= end).then_some(()))
-            .await;
+        self.run_until(|frame| (frame.now >= end).then_some(())).await;
     }
 
     /// Runs until the shown region has a leader that has committed its log.
     pub(crate) async fn wait_for_leader(&mut self) -> StoreId {
         self.run_until(|frame| {
-            let running = frame
-                .stores
-                .iter()
-                .filter(|store| store.life == ProcessStatus::Up);
+            let running = frame.stores.iter().filter(|store| store.life == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)
@@ -441,9 +432,7 @@ impl Page {
 
     /// Clicks an element, which must be enabled.
     pub(crate) async fn click(&mut self, selector: &str) {
-        let disabled = self
-            .find(selector)
-            .matches(":disabled, [aria-disabled='true']");
+        let disabled = self.find(selector).matches(":disabled, [aria-disabled='true']");
         assert_eq!(disabled, Ok(false), "{selector} is disabled");
         self.fire_event(selector, "click").await;
     }

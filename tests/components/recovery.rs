@@ -26,8 +26,7 @@ async fn banner_offers_recovery_and_lists_lost_writes() {
     page.click(&by("confirm-yes")).await;
     let region = RegionId::new(1);
     assert_eq!(page.take_actions(), [Action::Recover { region }]);
-    page.run_until(|frame| frame.recovery.reports.first().cloned())
-        .await;
+    page.run_until(|frame| frame.recovery.reports.first().cloned()).await;
     assert!(page.text(&banner).contains("put drink = juice"));
     page.click(&by("recovery-close")).await;
     assert!(!page.has_element(&banner));

@@ -72,13 +72,9 @@ async fn boundary_button_merges_adjacent_regions() {
     wait_for_split(&mut page).await;
     let right = page.frame().regions[1].region.id;
     page.click(&by("merge-boundary")).await;
-    page.run_until(|frame| (frame.regions.len() == 1).then_some(()))
-        .await;
+    page.run_until(|frame| (frame.regions.len() == 1).then_some(())).await;
     let region = page.frame().region.clone();
-    assert_eq!(
-        (region.id, region.start.len(), region.end.len()),
-        (right, 0, 0)
-    );
+    assert_eq!((region.id, region.start.len(), region.end.len()), (right, 0, 0));
     assert!(!page.has_element(&by("merge-boundary")));
 }
 
@@ -108,10 +104,7 @@ async fn store_menu_adds_peer_that_catches_up() {
     assert_eq!(page.data_attr(&store_selector(spare), "role"), "none");
     page.fire_event(&store_selector(spare), "contextmenu").await;
     page.click(&by("menu-add-peer")).await;
-    let request = OperatorRequest::AddPeer {
-        region: frame.region.id,
-        store: spare,
-    };
+    let request = OperatorRequest::AddPeer { region: frame.region.id, store: spare };
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
 
     page.run_ms(5_000).await;
@@ -129,10 +122,7 @@ async fn store_menu_transfers_leadership() {
     let request = OperatorRequest::TransferLeader { region, to };
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
     page.run_ms(2_000).await;
-    assert_eq!(
-        page.data_attr(&by("region"), "leader"),
-        to.get().to_string()
-    );
+    assert_eq!(page.data_attr(&by("region"), "leader"), to.get().to_string());
 }
 
 #[wasm_bindgen_test]
@@ -146,11 +136,7 @@ async fn inspector_shows_compacted_index_and_follower_progress() {
     for id in [page.followers()[0], leader] {
         page.click(&store_selector(id)).await;
         page.click(&by("tab-log")).await;
-        assert_eq!(
-            page.data_attr(&by("log-truncated"), "index"),
-            commit,
-            "{id}"
-        );
+        assert_eq!(page.data_attr(&by("log-truncated"), "index"), commit, "{id}");
     }
 
     page.click(&by("tab-raft")).await;

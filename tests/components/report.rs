@@ -59,10 +59,7 @@ async fn compaction_under_workload_reports_no_row_count() {
     page.act(Action::Workload(Some(Workload::default()))).await;
     page.run_ms(500).await;
     let text = perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
-    assert!(
-        text.contains("compacted") && !text.contains("deleted"),
-        "{text}"
-    );
+    assert!(text.contains("compacted") && !text.contains("deleted"), "{text}");
 }
 
 #[wasm_bindgen_test]
@@ -70,12 +67,8 @@ async fn partition_and_heal_report_leader_change() {
     let mut page = mount_with_keys("").await;
     let old = page.wait_for_leader().await;
     let groups = vec![vec![old], page.followers()];
-    page.inject_event(Event::Msg(Msg::Act(Action::Partition { groups })))
-        .await;
-    assert!(
-        page.text(&by("report-details"))
-            .contains("no leader that can reach")
-    );
+    page.inject_event(Event::Msg(Msg::Act(Action::Partition { groups }))).await;
+    assert!(page.text(&by("report-details")).contains("no leader that can reach"));
     page.run_ms(3_500).await;
     let new = page.wait_for_leader().await;
     let text = page.text(&by("report-details"));
@@ -121,9 +114,7 @@ async fn split_and_removal_report_ranges_and_voters() {
 
     let store = page.followers()[0];
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
-    let others = ["S1", "S2", "S3"]
-        .into_iter()
-        .filter(|it| *it != store.to_string());
+    let others = ["S1", "S2", "S3"].into_iter().filter(|it| *it != store.to_string());
     let others = Vec::from_iter(others).join(" ");
     let expected = format!("The voters of R1 changed from S1 S2 S3 to {others}.");
     assert!(text.starts_with(&expected), "{text}");

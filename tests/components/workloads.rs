@@ -17,8 +17,7 @@ async fn click_in_workload_dialog(page: &mut Page, button: &str) {
 /// Runs until the workload has completed `count` more operations.
 async fn wait_for_operations(page: &mut Page, count: u64) {
     let total = page.frame().load.done + count;
-    page.run_until(|frame| (frame.load.done >= total).then_some(()))
-        .await;
+    page.run_until(|frame| (frame.load.done >= total).then_some(())).await;
 }
 
 #[wasm_bindgen_test]
@@ -56,11 +55,7 @@ async fn graphs_show_percentiles_and_batch_size() {
         let name = name.to_owned();
         page.act(Action::Set { name, value: 100 }).await;
     }
-    let workload = Workload {
-        per_second: 100,
-        clients: 16,
-        ..Workload::default()
-    };
+    let workload = Workload { per_second: 100, clients: 16, ..Workload::default() };
     page.act(Action::Workload(Some(workload))).await;
     page.run_ms(2_000).await;
     let rate = graph_value(&page, "load-rate", "/s");
@@ -70,10 +65,7 @@ async fn graphs_show_percentiles_and_batch_size() {
     assert!((50..150).contains(&rate), "{rate}");
     assert!(100 <= p50 && p50 < p99, "{p50}, {p99}");
     assert!((5..20).contains(&batch), "{batch}");
-    assert_eq!(
-        page.find_all(&format!("{} path", by("load-graph"))).len(),
-        4
-    );
+    assert_eq!(page.find_all(&format!("{} path", by("load-graph"))).len(), 4);
 }
 
 #[wasm_bindgen_test]
@@ -85,8 +77,7 @@ async fn graphs_report_backpressure_without_quorum() {
     for store in page.followers() {
         page.act(Action::Crash { store }).await;
     }
-    page.run_until(|frame| frame.load.samples.last()?.has_backpressure().then_some(()))
-        .await;
+    page.run_until(|frame| frame.load.samples.last()?.has_backpressure().then_some(())).await;
     assert!(page.text(WARNING).starts_with("backpressure"));
 }
 

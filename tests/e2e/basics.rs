@@ -13,17 +13,11 @@ struct OperationRow {
 
 /// Waits until the newest operation in the list has this kind and is done.
 async fn wait_for_newest_operation(page: &Page, kind: &str) -> Result<()> {
-    until(
-        format!("the list shows a completed {kind}"),
-        TIMEOUT,
-        || async {
-            let shown: Vec<OperationRow> = page.datasets(&by("operation")).await?;
-            let newest = shown.first();
-            Ok(newest
-                .filter(|newest| newest.kind == kind && newest.state == "done")
-                .map(drop))
-        },
-    )
+    until(format!("the list shows a completed {kind}"), TIMEOUT, || async {
+        let shown: Vec<OperationRow> = page.datasets(&by("operation")).await?;
+        let newest = shown.first();
+        Ok(newest.filter(|newest| newest.kind == kind && newest.state == "done").map(drop))
+    })
     .await
 }
 
@@ -45,9 +39,7 @@ async fn cluster_elects_leader_and_serves_put_and_get() -> Result<()> {
         wait_for_newest_operation(&page, "put").await?;
         page.click(&by("client-get")).await?;
         wait_for_newest_operation(&page, "get").await?;
-        let result = by("operation")
-            .with("kind", "get")
-            .inside("operation-result");
+        let result = by("operation").with("kind", "get").inside("operation-result");
         page.wait_for_data(&result, "found", "true").await?;
         let text = page.text(&result).await?;
         ensure!(text.contains("hello"), "the get shows {text:?}");

@@ -28,9 +28,8 @@ async fn check_put_and_get(page: &Page) -> Result<()> {
 
 /// Checks that the page reports that its disks are in memory, and why.
 async fn check_memory_banner(page: &Page) -> Result<()> {
-    let disks: String = page
-        .eval("return document.documentElement.dataset.disks ?? ''", &[])
-        .await?;
+    let disks: String =
+        page.eval("return document.documentElement.dataset.disks ?? ''", &[]).await?;
     ensure!(disks == "memory", "unexpected disk mode {disks:?}");
     page.text(&by("banner-memory")).await?;
     page.text(&by("banner-reason")).await.map(drop)
@@ -39,10 +38,7 @@ async fn check_memory_banner(page: &Page) -> Result<()> {
 #[tokio::test]
 async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
     run_parallel(|fixture| async move {
-        let options = Options {
-            no_site_data: true,
-            ..Options::default()
-        };
+        let options = Options { no_site_data: true, ..Options::default() };
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         check_memory_banner(&page).await?;
@@ -53,26 +49,15 @@ async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
 
 /// Opens the page in a sandboxed frame on another origin, and switches the driver to the frame.
 async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(Server, Page)> {
-    let url = inner.url(&format!(
-        "/?hooks=1&cluster={}{ONE_REGION}",
-        fixture.cluster_name("c")
-    ));
+    let url = inner.url(&format!("/?hooks=1&cluster={}{ONE_REGION}", fixture.cluster_name("c")));
     let html = format!(
         "<!doctype html><title>Course</title><iframe sandbox=\"allow-scripts\" width=\"1200\" \
          height=\"800\" src=\"{}\"></iframe>",
         url.replace('&', "&amp;")
     );
     let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
-    let outer = fixture
-        .serve(Hosting {
-            pages,
-            ..Hosting::default()
-        })
-        .await?;
-    let page = Page::new(
-        fixture.browser(&Options::default()).await?,
-        &outer.url("/course.html"),
-    );
+    let outer = fixture.serve(Hosting { pages, ..Hosting::default() }).await?;
+    let page = Page::new(fixture.browser(&Options::default()).await?, &outer.url("/course.html"));
     page.session.driver.goto(page.url.as_str()).await?;
     page.session.driver.enter_frame(0).await?;
     Ok((outer, page))
@@ -81,12 +66,7 @@ async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(S
 #[tokio::test]
 async fn sandboxed_frame_with_cors_uses_memory_disks() -> Result<()> {
     run_parallel(|fixture| async move {
-        let inner = fixture
-            .serve(Hosting {
-                cors: true,
-                ..Hosting::default()
-            })
-            .await?;
+        let inner = fixture.serve(Hosting { cors: true, ..Hosting::default() }).await?;
         let (_outer, page) = open_in_sandboxed_frame(&fixture, &inner).await?;
         page.wait_until_open().await?;
         check_memory_banner(&page).await?;
@@ -124,12 +104,7 @@ async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
         let session = fixture.browser(&Options::default()).await?;
         for (name, failure) in [("WebAssembly", "no-wasm"), ("Worker", "no-worker")] {
             let prelude = Some(format!("delete globalThis.{name};"));
-            let server = fixture
-                .serve(Hosting {
-                    prelude,
-                    ..Hosting::default()
-                })
-                .await?;
+            let server = fixture.serve(Hosting { prelude, ..Hosting::default() }).await?;
             let page = Page::new(session.clone(), &server.url("/"));
             page.session.driver.goto(page.url.as_str()).await?;
             wait_for_startup_error(&page, failure).await?;
@@ -149,11 +124,7 @@ async fn takeover_stops_stores_of_first_tab() -> Result<()> {
         let held = "return (await navigator.locks.query()).held
             .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
         let before: Vec<String> = first.eval_async(held, &[json!(lock_prefix)]).await?;
-        ensure!(
-            before.len() == 5,
-            "the first tab's stores hold {} locks",
-            before.len()
-        );
+        ensure!(before.len() == 5, "the first tab's stores hold {} locks", before.len());
 
         let driver = &first.session.driver;
         let (first_tab, second_tab) = (driver.window().await?, driver.new_tab().await?);
@@ -165,15 +136,11 @@ async fn takeover_stops_stores_of_first_tab() -> Result<()> {
         second.click(&by("take-over")).await?;
         second.wait_until_open().await?;
         check_put_and_get(&second).await?;
-        until(
-            "the second tab's stores hold all locks",
-            TIMEOUT,
-            || async {
-                let after: Vec<String> = second.eval_async(held, &[json!(lock_prefix)]).await?;
-                let is_new = |client| !before.contains(client);
-                Ok((after.len() == before.len() && after.iter().all(is_new)).then_some(()))
-            },
-        )
+        until("the second tab's stores hold all locks", TIMEOUT, || async {
+            let after: Vec<String> = second.eval_async(held, &[json!(lock_prefix)]).await?;
+            let is_new = |client| !before.contains(client);
+            Ok((after.len() == before.len() && after.iter().all(is_new)).then_some(()))
+        })
         .await?;
 
         driver.switch_to_window(first_tab).await?;
@@ -210,18 +177,10 @@ async fn conductor_panic_is_reported_and_preserves_disks() -> Result<()> {
 /// Checks that the browser reported no violations of the content security policy.
 async fn check_no_csp_violations(page: &Page, server: &Server) -> Result<()> {
     // Make one more request, so that any earlier violation reports reach the server first.
-    let _: u16 = page
-        .eval_async("return (await fetch('./boot.js')).status", &[])
-        .await?;
-    let reports = server
-        .requests()
-        .into_iter()
-        .filter(|request| request.path == CSP_REPORT_PATH);
+    let _: u16 = page.eval_async("return (await fetch('./boot.js')).status", &[]).await?;
+    let reports = server.requests().into_iter().filter(|request| request.path == CSP_REPORT_PATH);
     let reports = reports.count();
-    ensure!(
-        reports == 0,
-        "{reports} CSP violations; see the browser console"
-    );
+    ensure!(reports == 0, "{reports} CSP violations; see the browser console");
     Ok(())
 }
 
@@ -230,25 +189,14 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let session = fixture.browser(&Options::default()).await?;
         for policy in [STRICT_CSP, SAME_ORIGIN_CSP] {
-            let hosting = Hosting {
-                policy: Some(policy.to_owned()),
-                ..Hosting::default()
-            };
+            let hosting = Hosting { policy: Some(policy.to_owned()), ..Hosting::default() };
             let server = fixture.serve(hosting).await?;
-            let url = server.url(&format!(
-                "/?hooks=1&cluster={}{ONE_REGION}",
-                fixture.cluster_name("c")
-            ));
+            let url =
+                server.url(&format!("/?hooks=1&cluster={}{ONE_REGION}", fixture.cluster_name("c")));
             let page = Page::new(session.clone(), &url);
             page.open().await?;
             check_put_and_get(&page).await?;
-            for id in [
-                "tab-raft",
-                "tab-log",
-                "tab-storage",
-                "tab-data",
-                "tab-store",
-            ] {
+            for id in ["tab-raft", "tab-log", "tab-storage", "tab-data", "tab-store"] {
                 page.click(&by("store").with("store", "1")).await?;
                 page.click(&by(id)).await?;
             }
@@ -259,10 +207,7 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
                 |name: &&String| name.starts_with(&server.url("/")) || is_blob_or_data_url(name);
             let external: Vec<_> = names.iter().filter(|name| !is_own(name)).collect();
             ensure!(external.is_empty(), "external requests: {external:?}");
-            let missing = server
-                .requests()
-                .into_iter()
-                .find(|request| request.status != 200);
+            let missing = server.requests().into_iter().find(|request| request.status != 200);
             ensure!(missing.is_none(), "a request failed: {missing:?}");
         }
         Ok(())
@@ -277,24 +222,16 @@ fn is_blob_or_data_url(name: &str) -> bool {
 #[tokio::test]
 async fn page_runs_from_subpath() -> Result<()> {
     run_parallel(|fixture| async move {
-        let path = format!(
-            "{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}",
-            fixture.cluster_name("c")
-        );
-        let page = Page::new(
-            fixture.browser(&Options::default()).await?,
-            &fixture.server.url(&path),
-        );
+        let path = format!("{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}", fixture.cluster_name("c"));
+        let page =
+            Page::new(fixture.browser(&Options::default()).await?, &fixture.server.url(&path));
         page.open().await?;
         check_put_and_get(&page).await?;
         let outside =
             fixture.server.requests().into_iter().find(|request| {
                 !request.path.starts_with(SUB_PATH) && request.path != "/favicon.ico"
             });
-        ensure!(
-            outside.is_none(),
-            "request outside the subpath: {outside:?}"
-        );
+        ensure!(outside.is_none(), "request outside the subpath: {outside:?}");
         Ok(())
     })
     .await

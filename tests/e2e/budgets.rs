@@ -28,10 +28,7 @@ const WAIT_FOR_STAGE: &str = "
 /// Opens the default cluster in a new browser. Returns the paths that were fetched until the stage
 /// was drawn.
 async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<String>)> {
-    let options = Options {
-        throttle_background: true,
-        ..Options::default()
-    };
+    let options = Options { throttle_background: true, ..Options::default() };
     let session = fixture.browser(&options).await?;
     let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster_name("c")));
     session.driver.goto(url.as_str()).await?;
@@ -39,8 +36,7 @@ async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<(Page
     let mut fetched: Vec<String> = page.eval_async(WAIT_FOR_STAGE, &[]).await?;
     fetched.retain(|path| is_production_path(path));
     page.wait_until_open().await?;
-    page.wait_for_frame("a leader is elected", crate::rows::find_leader)
-        .await?;
+    page.wait_for_frame("a leader is elected", crate::rows::find_leader).await?;
     Ok((page, fetched))
 }
 

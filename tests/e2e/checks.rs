@@ -41,8 +41,7 @@ async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
         inject_half_commits_bug(&page, leader).await?;
         let mut others: Vec<StoreId> = (1..=4).map(StoreId::new).collect();
         others.retain(|store| *store != leader);
-        page.partition(&[vec![leader, others[0]], others[1..].to_vec()])
-            .await?;
+        page.partition(&[vec![leader, others[0]], others[1..].to_vec()]).await?;
         page.submit(Command::put("half", "2"), Some(leader)).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find_within(&card, DETECTION_TIMEOUT).await?;
@@ -56,11 +55,9 @@ async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
             frame.now
         );
         // Selecting a store closes the violation panel. The banner must lead back to it.
-        page.click(&by("store").with("store", &leader.get().to_string()))
-            .await?;
+        page.click(&by("store").with("store", &leader.get().to_string())).await?;
         page.find(&by("inspector")).await?;
-        page.click(&by("banner-stopped").inside("banner-why"))
-            .await?;
+        page.click(&by("banner-stopped").inside("banner-why")).await?;
         page.click(&by("verdict-go-on")).await?;
         page.wait_for_frame("the simulation resumes", |later| {
             (later.event > frame.event && later.checks.broken == Some(broken)).then_some(())
@@ -84,8 +81,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
             let leader = page.wait_for_leader().await?;
             page.put("key", &round.to_string()).await?;
             page.crash(leader.id).await?;
-            page.wait_for_state(leader.id, &ProcessStatus::Crashed)
-                .await?;
+            page.wait_for_state(leader.id, &ProcessStatus::Crashed).await?;
             page.wait_for_leader().await?;
             page.start_store(leader.id).await?;
             page.wait_for_convergence().await?;
@@ -117,8 +113,7 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
         ensure!(page.get("key").await?.as_deref() == Some("1"));
         let frame = wait_for_history_check(&page, 2).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
-        page.wait_for_data(&by("check-history"), "state", "yes")
-            .await?;
+        page.wait_for_data(&by("check-history"), "state", "yes").await?;
         page.stop_replay_worker().await?;
         page.put("key", "2").await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
@@ -141,18 +136,13 @@ async fn restarted_replay_worker_resumes_checking_long_history() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
-        let workload = Workload {
-            per_second: 200,
-            clients: 16,
-            keys: 1_000,
-            ..Workload::default()
-        };
+        let workload =
+            Workload { per_second: 200, clients: 16, keys: 1_000, ..Workload::default() };
         page.act(Action::Workload(Some(workload))).await?;
         page.control_playback(Run::Speed(5_000)).await?;
         // By now the checker state has been saved, and the conductor has dropped the first events.
         let is_long = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
-        page.wait_for_frame("1,100 operations are checked", is_long)
-            .await?;
+        page.wait_for_frame("1,100 operations are checked", is_long).await?;
         page.stop_replay_worker().await?;
         page.act(Action::Workload(None)).await?;
         page.put("the last", "write").await?;
@@ -172,8 +162,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         page.put("key", "1").await?;
         inject_half_commits_bug(&page, leader.id).await?;
         page.crash(leader.id).await?;
-        page.wait_for_state(leader.id, &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(leader.id, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
         let (store, name) = (leader.id, None);
         page.act(Action::Rule { store, name }).await?;
@@ -186,26 +175,18 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         let late = page.wait_for_all_hashes().await?;
         page.play().await?;
         for hashes in [&late, &early] {
-            let moment = ReplayMoment {
-                event: hashes.event,
-                now: Some(hashes.now),
-            };
+            let moment = ReplayMoment { event: hashes.event, now: Some(hashes.now) };
             let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
             let found = replayed.hashes.as_ref();
             ensure!(found == Some(hashes), "{replayed:?}, live {hashes:?}");
             let frame = replayed.frame.context("the replay returned no frame")?;
             ensure!(frame.event == hashes.event && frame.run_hash == hashes.run);
         }
-        let unknown = ReplayMoment {
-            event: types::event::EventId { segment: 9, seq: 9 },
-            now: None,
-        };
+        let unknown =
+            ReplayMoment { event: types::event::EventId { segment: 9, seq: 9 }, now: None };
         let result = page.run_replay_job(ReplayJob::Replay(unknown)).await?;
         let event = unknown.event;
-        ensure!(
-            result == Err(ReplayError::NoSuchEvent { event }),
-            "{result:?}"
-        );
+        ensure!(result == Err(ReplayError::NoSuchEvent { event }), "{result:?}");
         Ok(())
     })
     .await
@@ -262,17 +243,11 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
                 true => panic_worker_during_job(&page, job()).await?,
                 false => terminate_worker_during_job(&page, job()).await?,
             };
-            ensure!(
-                matches!(result, Err(ReplayError::Ended { .. })),
-                "{result:?}"
-            );
+            ensure!(matches!(result, Err(ReplayError::Ended { .. })), "{result:?}");
             page.put("key", "2").await?;
             page.pause_when_converged().await?;
             let hashes = page.wait_for_all_hashes().await?;
-            let moment = ReplayMoment {
-                event: hashes.event,
-                now: Some(hashes.now),
-            };
+            let moment = ReplayMoment { event: hashes.event, now: Some(hashes.now) };
             let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
             let found = replayed.hashes.as_ref();
             ensure!(found == Some(&hashes), "{replayed:?}, live {hashes:?}");

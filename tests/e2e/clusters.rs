@@ -113,10 +113,7 @@ async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
         first.wait_until_open().await?;
         first.wait_for_leader().await?;
         let kept = first.get("kept").await?;
-        ensure!(
-            kept.as_deref() == Some("1"),
-            "an acknowledged key reads {kept:?}"
-        );
+        ensure!(kept.as_deref() == Some("1"), "an acknowledged key reads {kept:?}");
         ensure!(first_url != second_url, "both tabs are at {first_url}");
         driver.switch_to_window(second_window).await?;
         second.wait_until_open().await?;
@@ -212,9 +209,8 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.wait_for_leader().await?;
         page.put("kept", "1").await?;
         page.wait_for_convergence().await?;
-        let worker: String = page
-            .eval_async("return (await fetch('worker.js')).text()", &[])
-            .await?;
+        let worker: String =
+            page.eval_async("return (await fetch('worker.js')).text()", &[]).await?;
         let full = format!("{SIMULATE_FULL_STORAGE}{worker}").into_bytes();
         server.reconfigure(Hosting {
             pages: BTreeMap::from([("/worker.js".to_owned(), full)]),
@@ -235,16 +231,13 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
         until("the other cluster is deleted", TIMEOUT, || async {
             let names: Vec<String> = page.eval_async(names, &[]).await?;
-            let exists = names
-                .iter()
-                .any(|name| name.starts_with(&storage_name("other")));
+            let exists = names.iter().any(|name| name.starts_with(&storage_name("other")));
             Ok((!exists).then_some(()))
         })
         .await?;
         server.reconfigure(Hosting::default());
         page.click(&by("banner-retry")).await?;
-        page.wait_for_data(&by("disks"), "value", "indexeddb")
-            .await?;
+        page.wait_for_data(&by("disks"), "value", "indexeddb").await?;
         page.wait_until_open().await?;
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
@@ -261,8 +254,7 @@ async fn duplicate_cluster_name_prompts_user() -> Result<()> {
         page.put("kept", "1").await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("menu-new-cluster")).await?;
-        page.fill(&by("other-cluster"), &fixture.cluster_name("c"))
-            .await?;
+        page.fill(&by("other-cluster"), &fixture.cluster_name("c")).await?;
         page.click(&by("dialog-apply")).await?;
         page.find(&by("banner-settings")).await?;
         page.wait_until_open().await?;

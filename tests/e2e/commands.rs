@@ -105,8 +105,7 @@ async fn wipe_clears_database_and_starts_new_store() -> Result<()> {
         page.wait_for_state(wiped, &ProcessStatus::Crashed).await?;
         click_store_menu(&page, wiped, "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
-        page.wait_for_state(StoreId::new(4), &ProcessStatus::Up)
-            .await?;
+        page.wait_for_state(StoreId::new(4), &ProcessStatus::Up).await?;
         wait_for_empty_disk((&fixture, &page), wiped).await
     })
     .await

@@ -11,8 +11,7 @@ const PAUSE_PLAYBACK: &str = "
 
 /// Waits until the caption shows that the course test is at `step`.
 async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
-    page.wait_for_data(&by("course-caption"), "step", step)
-        .await
+    page.wait_for_data(&by("course-caption"), "step", step).await
 }
 
 #[tokio::test]

@@ -64,10 +64,8 @@ fn to_hex(bytes: &[u8]) -> String {
 
 /// Reads the storage tab of a store from top to bottom. The list renders only its visible rows.
 async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<InspectorRow>> {
-    page.click(&by("store").with("store", &store.get().to_string()))
-        .await?;
-    page.wait_for_data(&by("inspector"), "store", &store.get().to_string())
-        .await?;
+    page.click(&by("store").with("store", &store.get().to_string())).await?;
+    page.wait_for_data(&by("inspector"), "store", &store.get().to_string()).await?;
     page.click(&by("tab-storage")).await?;
     // Read the list and its rows in a single script call, because the page may render between two
     // calls.
@@ -81,26 +79,17 @@ async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<Inspecto
         list.scrollTop = isAtEnd ? 0 : list.scrollTop + 60;
         return [Number(list.dataset.count), rows];";
     let found: RefCell<BTreeMap<(usize, String), InspectorRow>> = RefCell::default();
-    until(
-        format!("all rows of {store} were shown"),
-        TIMEOUT,
-        || async {
-            let (count, rows): (usize, Vec<InspectorRow>) = page.eval(script, &[]).await?;
-            for row in rows {
-                let table = Table::ALL
-                    .iter()
-                    .position(|table| table.name() == row.table);
-                let table = table.with_context(|| format!("no such table: {row:?}"))?;
-                found.borrow_mut().insert((table, row.row_key.clone()), row);
-            }
-            let total = found.borrow().len();
-            ensure!(
-                total <= count.max(1),
-                "found {total} rows, but the list reports {count}"
-            );
-            Ok((count > 0 && total == count).then_some(()))
-        },
-    )
+    until(format!("all rows of {store} were shown"), TIMEOUT, || async {
+        let (count, rows): (usize, Vec<InspectorRow>) = page.eval(script, &[]).await?;
+        for row in rows {
+            let table = Table::ALL.iter().position(|table| table.name() == row.table);
+            let table = table.with_context(|| format!("no such table: {row:?}"))?;
+            found.borrow_mut().insert((table, row.row_key.clone()), row);
+        }
+        let total = found.borrow().len();
+        ensure!(total <= count.max(1), "found {total} rows, but the list reports {count}");
+        Ok((count > 0 && total == count).then_some(()))
+    })
     .await?;
     Ok(found.into_inner().into_values().collect())
 }
@@ -116,36 +105,24 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
         page.execute(Command::delete("pear")).await?;
         let crashed = page.pause_when_converged().await?.stores[0].id;
         page.crash(crashed).await?;
-        page.wait_for_state(crashed, &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(crashed, &ProcessStatus::Crashed).await?;
         let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
         for store in stores {
             let view = page.rows(store).await?;
             let expected: Vec<StoredRow> = view.rows.iter().map(to_stored_row).collect();
-            let mut actual = Database::new(&fixture.cluster_name("c"), store)
-                .rows(&page)
-                .await?;
+            let mut actual = Database::new(&fixture.cluster_name("c"), store).rows(&page).await?;
             let position = |name: &str| Table::ALL.iter().position(|table| table.name() == name);
             actual.sort_by_key(|row| position(&row.table));
             ensure!(actual == expected, "{store}: {actual:#?} != {expected:#?}");
-            ensure!(
-                actual.iter().any(|row| row.table == "raft_log"),
-                "{store} has no log"
-            );
-            ensure!(
-                actual.iter().any(|row| row.table == "data"),
-                "{store} has no data"
-            );
+            ensure!(actual.iter().any(|row| row.table == "raft_log"), "{store} has no log");
+            ensure!(actual.iter().any(|row| row.table == "data"), "{store} has no data");
             let shown = read_inspector_rows(&page, store).await?;
-            let reported = view
-                .rows
-                .iter()
-                .map(|RowView { row, key, .. }| InspectorRow {
-                    table: row.key.table().name().to_owned(),
-                    row_key: to_hex(key),
-                    crc: row.value.crc.to_string(),
-                    bytes: to_hex(&row.value.bytes),
-                });
+            let reported = view.rows.iter().map(|RowView { row, key, .. }| InspectorRow {
+                table: row.key.table().name().to_owned(),
+                row_key: to_hex(key),
+                crc: row.value.crc.to_string(),
+                bytes: to_hex(&row.value.bytes),
+            });
             let reported: Vec<InspectorRow> = reported.collect();
             let mut sorted = reported.clone();
             sorted.sort_by_key(|row| (position(&row.table), row.row_key.clone()));
@@ -155,10 +132,7 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
             let actual: BTreeSet<StateField> = actual.flat_map(state_fields).collect();
             let shown: Vec<StateField> = page.datasets(&by("state-field")).await?;
             let shown: BTreeSet<StateField> = shown.into_iter().collect();
-            ensure!(
-                actual.len() > 10 && shown == actual,
-                "{store}: shown {shown:#?}"
-            );
+            ensure!(actual.len() > 10 && shown == actual, "{store}: shown {shown:#?}");
         }
         Ok(())
     })
@@ -183,12 +157,8 @@ async fn acknowledged_writes_survive_twenty_browser_kills() -> Result<()> {
 async fn kill_browser_under_load(kill_count: usize) -> Result<()> {
     run_parallel(|fixture| async move {
         let profile = Profile::new()?;
-        let workload = Workload {
-            clients: 16,
-            per_second: 5_000,
-            write_percent: 100,
-            ..Workload::default()
-        };
+        let workload =
+            Workload { clients: 16, per_second: 5_000, write_percent: 100, ..Workload::default() };
         let (mut acknowledged, mut workload_writes) = (Vec::new(), 0);
         let mut page = open_profile(&fixture, &profile).await?;
         for round in 0..kill_count {
@@ -218,10 +188,7 @@ async fn kill_browser_under_load(kill_count: usize) -> Result<()> {
 
 /// Starts a browser with `profile`, opens a cluster of three stores and waits for its leader.
 async fn open_profile(fixture: &Fixture, profile: &Profile) -> Result<Page> {
-    let options = Options {
-        profile: Some(profile.path()),
-        ..Options::default()
-    };
+    let options = Options { profile: Some(profile.path()), ..Options::default() };
     let session = fixture.browser(&options).await?;
     let page = Page::new(session, &fixture.page_url("&stores=3"));
     page.open().await?;
@@ -291,25 +258,13 @@ async fn count_aborted_transactions(
     let segment = recording.segments.last().context("nothing was recorded")?;
     let mut count = 0;
     for (i, (store, writing)) in crashes.iter().enumerate() {
-        let before = crashes[..i]
-            .iter()
-            .filter(|(earlier, _)| earlier == store)
-            .count();
-        let mut loads = segment
-            .inputs
-            .iter()
-            .filter_map(|recorded| match &recorded.input {
-                ExternalInput::Loaded {
-                    store: loaded,
-                    cycle,
-                    ..
-                } if loaded == store => Some(*cycle),
-                _ => None,
-            });
+        let before = crashes[..i].iter().filter(|(earlier, _)| earlier == store).count();
+        let mut loads = segment.inputs.iter().filter_map(|recorded| match &recorded.input {
+            ExternalInput::Loaded { store: loaded, cycle, .. } if loaded == store => Some(*cycle),
+            _ => None,
+        });
         // Skip the store's initial load and the loads that followed its earlier crashes.
-        let found = loads
-            .nth(before + 1)
-            .context("the store was not reloaded after its crash")?;
+        let found = loads.nth(before + 1).context("the store was not reloaded after its crash")?;
         count += usize::from(writing.is_some_and(|writing| found < writing));
     }
     Ok(count)
@@ -320,9 +275,8 @@ async fn count_aborted_transactions(
 #[tokio::test]
 async fn acknowledged_writes_survive_crashes() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture
-            .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
-            .await?;
+        let page =
+            fixture.live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30").await?;
         page.wait_for_leader().await?;
         let writer = Writer::start(&page, "w").await?;
         let mut crashes = Vec::new();
@@ -348,10 +302,7 @@ async fn acknowledged_writes_survive_crashes() -> Result<()> {
             crashes.len(),
             count_aborted_transactions(&page, &crashes).await?
         ));
-        ensure!(
-            open >= CRASH_COUNT / 2,
-            "only {open} crashes hit an open transaction"
-        );
+        ensure!(open >= CRASH_COUNT / 2, "only {open} crashes hit an open transaction");
 
         // Only the writer needs the short timeout.
         let name = "client_timeout_ms".to_owned();
@@ -371,9 +322,7 @@ async fn check_acknowledged_writes(
     let stores = page.wait_for_convergence().await?.stores.len();
     let values = scan_all(page).await?;
     for key in &acknowledged {
-        let value = values
-            .get(key)
-            .with_context(|| format!("{key} was acknowledged but lost"))?;
+        let value = values.get(key).with_context(|| format!("{key} was acknowledged but lost"))?;
         ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
     }
     page.pause_when_converged().await?;
@@ -386,16 +335,7 @@ async fn check_acknowledged_writes(
         key: key.into(),
     });
     let report = audit::check_acknowledged(&disks, &writes.collect::<Vec<_>>());
-    ensure!(
-        report.stores.len() == stores,
-        "{} disks",
-        report.stores.len()
-    );
-    ensure!(
-        report.is_clean(),
-        "{}: {:#?}",
-        file.display(),
-        report.findings
-    );
+    ensure!(report.stores.len() == stores, "{} disks", report.stores.len());
+    ensure!(report.is_clean(), "{}: {:#?}", file.display(), report.findings);
     Ok(())
 }

@@ -90,11 +90,7 @@ pub(crate) async fn open_course_page(
         ("/course.html".to_owned(), html.into_bytes()),
         ("/unit.raftrec".to_owned(), RECORDING.to_vec()),
     ]);
-    let outer = Hosting {
-        pages,
-        cors: true,
-        ..Hosting::default()
-    };
+    let outer = Hosting { pages, cors: true, ..Hosting::default() };
     let outer = fixture.serve(outer).await?;
     let session = fixture.browser(options).await?;
     let page = Page::new(session, &outer.url("/course.html"));
@@ -114,9 +110,7 @@ async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
         let send = "return await document.querySelector('raft-playground').ask(a[0]);";
         let crash = json!(format!("crash S{first}"));
         page.eval_async::<Value>(send, &[crash]).await?;
-        let second: u64 = page
-            .eval_async(WAIT_FOR_NEW_LEADER, &[json!(first)])
-            .await?;
+        let second: u64 = page.eval_async(WAIT_FOR_NEW_LEADER, &[json!(first)]).await?;
         ensure!(first != second);
         let link: String = page.eval_async(send, &[json!("link")]).await?;
         let prefix = fixture.server.url("/#run=");
@@ -136,15 +130,9 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
-            .await?;
-        let lines = json!([
-            "crash S9",
-            "leads(",
-            "speed 1e9",
-            "wipe everything",
-            "x".repeat(9_000)
-        ]);
+        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
+        let lines =
+            json!(["crash S9", "leads(", "speed 1e9", "wipe everything", "x".repeat(9_000)]);
         let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
         ensure!(errors.iter().all(Option::is_some), "{errors:?}");
         page.eval_async::<Value>(FLOOD_IFRAME, &[]).await?;
@@ -156,10 +144,7 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
                 if (state) return state.stores.every((store) => store.runs);
                 await new Promise((resolve) => setTimeout(resolve, 200));
             }";
-        ensure!(
-            page.eval_async::<bool>(all_running, &[]).await?,
-            "a store was crashed"
-        );
+        ensure!(page.eval_async::<bool>(all_running, &[]).await?, "a store was crashed");
         page.session.driver.enter_frame(0).await?;
         let notices = "return document.querySelectorAll('[data-notice=Host]').length";
         ensure!(page.eval::<u64>(notices, &[]).await? > 0);
@@ -257,13 +242,9 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         send("state").await?;
         enter_embed_with_hooks(&page).await?;
         let live = page.frame().await?;
-        page.run_replay_job(ReplayJob::Open(OtherRun::Scene(scene.to_owned())))
-            .await??;
+        page.run_replay_job(ReplayJob::Open(OtherRun::Scene(scene.to_owned()))).await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
-        let replayed = page
-            .run_replay_job(ReplayJob::Go { to, region })
-            .await??
-            .frame;
+        let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
         page.session.driver.enter_default_frame().await?;
         ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
         for line in ["speed 1", "play", "leads(S5)"] {
@@ -281,8 +262,7 @@ async fn embed_enforces_allow_list() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
-        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
-            .await?;
+        page.eval_async::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
         let lines = json!(["crash S1", "pause S2", "put a = 1"]);
         let errors: Vec<Option<String>> = page.eval_async(COLLECT_ERRORS, &[lines]).await?;
         let is_rejected = errors.iter().map(Option::is_some);
@@ -309,10 +289,7 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
             await cluster.ask('crash S1');
             return await cluster.ask('go 0.5');";
         page.eval_async::<Value>(script, &[]).await?;
-        for (frame, shown) in [
-            (0, by("past")),
-            (1, by("notice").with("notice", "NoRecording")),
-        ] {
+        for (frame, shown) in [(0, by("past")), (1, by("notice").with("notice", "NoRecording"))] {
             until("the frame exists", TIMEOUT, || async {
                 Ok(driver.enter_frame(frame).await.ok())
             })
@@ -370,10 +347,7 @@ async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
     run_parallel(|fixture| async move {
         // Allow caching, as a static host does, so that the ten iframes share one download of each
         // file.
-        let playground = Hosting {
-            cacheable: true,
-            ..Hosting::default()
-        };
+        let playground = Hosting { cacheable: true, ..Hosting::default() };
         let playground = fixture.serve(playground).await?;
         let embed = format!(
             "<raft-playground stores=\"3\" src=\"{}\"></raft-playground>",

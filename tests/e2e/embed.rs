@@ -23,12 +23,7 @@ async fn serve_course_page(fixture: &Fixture) -> Result<Server> {
          height=\"420\"></iframe>"
     );
     let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
-    fixture
-        .serve(Hosting {
-            pages,
-            ..Hosting::default()
-        })
-        .await
+    fixture.serve(Hosting { pages, ..Hosting::default() }).await
 }
 
 /// Opens the course page in a browser, and switches the driver to its frame.
@@ -39,8 +34,7 @@ async fn open_embed(page: &Page) -> Result<()> {
 }
 
 async fn read_cluster_name(page: &Page) -> Result<String> {
-    page.eval("return document.documentElement.dataset.cluster", &[])
-        .await
+    page.eval("return document.documentElement.dataset.cluster", &[]).await
 }
 
 #[tokio::test]
@@ -61,26 +55,21 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         // An iframe receives key presses only after a click has focused it.
         page.click(&store_selector(leader.id)).await?;
         press(&page, "k").await?;
-        page.wait_for_state(leader.id, &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(leader.id, &ProcessStatus::Crashed).await?;
         let new_leader = page.wait_for_leader().await?;
         ensure!(new_leader.id != leader.id && new_leader.term > leader.term);
         let name = read_cluster_name(&page).await?;
         for store in (1..=3).map(StoreId::new).filter(|id| *id != leader.id) {
             let database = Database::new(&name, store);
             let (database, page) = (&database, &page);
-            until(
-                format!("{store} has persisted the new term"),
-                TIMEOUT,
-                || async move {
-                    let rows = database.rows(page).await?;
-                    let has_new_term = |row: &tests::harness::StoredRow| {
-                        field_value(row, "hard_state.term").is_some()
-                            && numeric_field(row, "hard_state.term") > leader.term.get()
-                    };
-                    Ok(rows.iter().any(has_new_term).then_some(()))
-                },
-            )
+            until(format!("{store} has persisted the new term"), TIMEOUT, || async move {
+                let rows = database.rows(page).await?;
+                let has_new_term = |row: &tests::harness::StoredRow| {
+                    field_value(row, "hard_state.term").is_some()
+                        && numeric_field(row, "hard_state.term") > leader.term.get()
+                };
+                Ok(rows.iter().any(has_new_term).then_some(()))
+            })
             .await?;
         }
         press(&page, "r").await?;
@@ -115,10 +104,7 @@ async fn embed_works_in_second_tab_and_restores_state() -> Result<()> {
         driver.switch_to_window(first_tab).await?;
         open_embed(&page).await?;
         page.wait_for_leader().await?;
-        ensure!(
-            read_cluster_name(&page).await? == first,
-            "wrong cluster restored"
-        );
+        ensure!(read_cluster_name(&page).await? == first, "wrong cluster restored");
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
         // The reset button clears the cluster.
         page.click(&by("do-reset")).await?;
@@ -128,10 +114,7 @@ async fn embed_works_in_second_tab_and_restores_state() -> Result<()> {
         })
         .await?;
         page.wait_for_leader().await?;
-        ensure!(
-            page.get("apple").await?.is_none(),
-            "the key survived the reset"
-        );
+        ensure!(page.get("apple").await?.is_none(), "the key survived the reset");
         Ok(())
     })
     .await
@@ -150,17 +133,11 @@ async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
         for name in ["embed", "theme", "lang"] {
             ensure!(text.contains(name), "{name} is not named in {text:?}");
         }
-        ensure!(
-            text.contains("<img src=x"),
-            "the value is not shown as text: {text:?}"
-        );
-        let images: u32 = page
-            .eval("return document.querySelectorAll('img').length", &[])
-            .await?;
+        ensure!(text.contains("<img src=x"), "the value is not shown as text: {text:?}");
+        let images: u32 = page.eval("return document.querySelectorAll('img').length", &[]).await?;
         ensure!(images == 0, "the value was injected as HTML");
-        let disks: Option<String> = page
-            .eval("return document.documentElement.dataset.disks ?? null", &[])
-            .await?;
+        let disks: Option<String> =
+            page.eval("return document.documentElement.dataset.disks ?? null", &[]).await?;
         ensure!(disks.is_none(), "a cluster was opened");
         Ok(())
     })

@@ -60,15 +60,10 @@ async fn open_example(fixture: &Fixture, path: &str) -> Result<(Server, Page)> {
     for (name, bytes) in &mut pages {
         if name.ends_with(".html") {
             let text = String::from_utf8_lossy(bytes);
-            *bytes = text
-                .replace(PLACEHOLDER_URL, &fixture.server.url("/"))
-                .into_bytes();
+            *bytes = text.replace(PLACEHOLDER_URL, &fixture.server.url("/")).into_bytes();
         }
     }
-    let site = Hosting {
-        pages,
-        ..Hosting::default()
-    };
+    let site = Hosting { pages, ..Hosting::default() };
     let site = fixture.serve(site).await?;
     let session = fixture.browser(&Options::default()).await?;
     let page = Page::new(session, &site.url(path));
@@ -80,22 +75,14 @@ async fn open_example(fixture: &Fixture, path: &str) -> Result<(Server, Page)> {
 async fn plain_html_example_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/course.html").await?;
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("#election")])
-                .await?
-                == 3
-        );
+        ensure!(page.eval_async::<u64>(COUNT_STORES, &[json!("#election")]).await? == 3);
         let scroll = "document.querySelector('#task').scrollIntoView(); return null";
         page.eval::<Value>(scroll, &[]).await?;
         let term = "return (await document.querySelector('#task').ask('state')).term";
         ensure!(page.eval_async::<u64>(term, &[]).await? == 1);
         let scroll = "document.querySelector('[scenario=figure-8]').scrollIntoView(); return null";
         page.eval::<Value>(scroll, &[]).await?;
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("[scenario=figure-8]")])
-                .await?
-                == 5
-        );
+        ensure!(page.eval_async::<u64>(COUNT_STORES, &[json!("[scenario=figure-8]")]).await? == 5);
         Ok(())
     })
     .await
@@ -105,11 +92,7 @@ async fn plain_html_example_runs() -> Result<()> {
 async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/slides.html#/1").await?;
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")])
-                .await?
-                == 5
-        );
+        ensure!(page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")]).await? == 5);
         let edges = "const edge = (name) => document.querySelector(name).getBoundingClientRect();
             const frame = edge('raft-playground iframe');
             return [frame.height > 300, frame.bottom <= edge('.slides').bottom + 1];";
@@ -127,8 +110,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             // an iframe that reveal.js has scaled.
             let store = by("store").with("store", "3");
             page.find(&store).await?;
-            page.eval_async::<Value>(WAIT_FOR_KEY_FORWARDING, &[])
-                .await?;
+            page.eval_async::<Value>(WAIT_FOR_KEY_FORWARDING, &[]).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
             let args = [json!(store.to_string())];
             page.eval::<Value>(focus, &args).await?;
@@ -142,8 +124,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             // because reveal.js updates the URL after a delay.
             driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
-            page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")])
-                .await?;
+            page.eval_async::<u64>(COUNT_STORES, &[json!("raft-playground")]).await?;
         }
         Ok(())
     })
@@ -155,13 +136,8 @@ async fn notebook_example_matches_guide_and_runs() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
     let code = lines.concat().replace("../", PLACEHOLDER_URL);
-    let (_, code) = code
-        .split_once("from IPython")
-        .context("the cell has no IPython import")?;
-    ensure!(
-        crate::instructors::INSTRUCTOR_GUIDE.contains(code),
-        "{code}"
-    );
+    let (_, code) = code.split_once("from IPython").context("the cell has no IPython import")?;
+    ensure!(crate::instructors::INSTRUCTOR_GUIDE.contains(code), "{code}");
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;
@@ -176,11 +152,7 @@ async fn notebook_example_matches_guide_and_runs() -> Result<()> {
 async fn mdbook_example_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let (_site, page) = open_example(&fixture, "/book/election.html").await?;
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("main raft-playground")])
-                .await?
-                == 3
-        );
+        ensure!(page.eval_async::<u64>(COUNT_STORES, &[json!("main raft-playground")]).await? == 3);
         Ok(())
     })
     .await
@@ -203,23 +175,15 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
             page.eval::<(String, bool)>(choose, &args).await
         };
         let (snippet, _) = choose("scenario", "election").await?;
+        ensure!(snippet.contains(r#"<raft-playground scenario="election""#), "{snippet}");
         ensure!(
-            snippet.contains(r#"<raft-playground scenario="election""#),
-            "{snippet}"
-        );
-        ensure!(
-            page.eval_async::<u64>(COUNT_STORES, &[json!("#shown raft-playground")])
-                .await?
-                == 5
+            page.eval_async::<u64>(COUNT_STORES, &[json!("#shown raft-playground")]).await? == 5
         );
 
         choose("scenario", "link").await?;
         let (snippet, is_visible) = choose("link", "https://your.host/#run=1").await?;
         ensure!(is_visible && !snippet.contains("scenario"), "{snippet}");
-        ensure!(
-            snippet.contains(r#"link="https://your.host/#run=1""#),
-            "{snippet}"
-        );
+        ensure!(snippet.contains(r#"link="https://your.host/#run=1""#), "{snippet}");
         Ok(())
     })
     .await

@@ -34,17 +34,13 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         page.click(&by("dock-client")).await?;
         page.click(&by("why-operation")).await?;
         let name = leader.to_string();
-        wait_for_explanation(
-            &page,
-            &["sent put color = red", &name, "entry is committed."],
-        )
-        .await?;
+        wait_for_explanation(&page, &["sent put color = red", &name, "entry is committed."])
+            .await?;
         page.click(&by("why-close")).await?;
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
             page.crash(store.id).await?;
-            page.wait_for_state(store.id, &ProcessStatus::Crashed)
-                .await?;
+            page.wait_for_state(store.id, &ProcessStatus::Crashed).await?;
         }
         page.submit(Command::put("color", "blue"), None).await?;
         // Operations are listed newest first, so the click below selects the pending write.
@@ -53,8 +49,7 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
             let leader_frame = stores.find(|store| store.id == leader)?;
             (leader_frame.last.index > leader_frame.commit).then_some(())
         };
-        page.wait_for_frame("the leader has an uncommitted entry", has_entry)
-            .await?;
+        page.wait_for_frame("the leader has an uncommitted entry", has_entry).await?;
         page.click(&by("why-operation")).await?;
         wait_for_explanation(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
     })
@@ -78,8 +73,7 @@ async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
         wait_for_explanation(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
         page.click(&by("why-close")).await?;
         press(&page, "/").await?;
-        page.fill(&by("search-text"), &format!("pause {first}"))
-            .await?;
+        page.fill(&by("search-text"), &format!("pause {first}")).await?;
         page.click(&by("search-hit").with("hit", "pause")).await?;
         wait_for_explanation(&page, &[&crash]).await
     })
@@ -90,9 +84,7 @@ async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
 async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
     run_parallel(|fixture| async move {
         // Start paused, so that the user's own cluster has not elected a leader yet.
-        let page = fixture
-            .page("&bug=vote_given_before_it_is_durable&paused=1")
-            .await?;
+        let page = fixture.page("&bug=vote_given_before_it_is_durable&paused=1").await?;
         page.click(&by("bug-compare")).await?;
         wait_for_text(&page, "compare-difference", "First difference at 2.").await?;
         page.click(&by("compare-close")).await?;
@@ -111,8 +103,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.wait_for_leader().await?.id;
         page.put("color", "red").await?;
-        page.wait_for_data(&by("disks"), "value", "simulated")
-            .await?;
+        page.wait_for_data(&by("disks"), "value", "simulated").await?;
         page.crash(leader).await?;
         page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
@@ -120,11 +111,9 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.wait_for_state(leader, &ProcessStatus::Up).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "real disks").await?;
-        page.click(&by("search-hit").with("hit", "real-disks"))
-            .await?;
+        page.click(&by("search-hit").with("hit", "real-disks")).await?;
         page.click(&by("confirm-yes")).await?;
-        page.wait_for_data(&by("disks"), "value", "indexeddb")
-            .await?;
+        page.wait_for_data(&by("disks"), "value", "indexeddb").await?;
         page.wait_for_leader().await?;
         ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())

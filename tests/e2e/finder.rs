@@ -18,25 +18,18 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         ensure!(loaded.is_empty(), "the finder loaded eagerly: {loaded:?}");
         press(&page, "w").await?;
         // Do not type the line: its prefixes match too, and each new answer collapses the cause.
-        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26")
-            .await?;
-        page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
-            .await?;
+        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
+        page.click(&by("finder-cause").with("cause", "snapshot-keeps-log")).await?;
         page.click(&by("finder-watch")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
-        page.wait_for_data(&by("check-invariants"), "state", "broken")
-            .await?;
+        page.wait_for_data(&by("check-invariants"), "state", "broken").await?;
         // With the bug disabled, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;
-        page.wait_for_data(&by("shown-bug"), "hasBug", "false")
-            .await?;
+        page.wait_for_data(&by("shown-bug"), "hasBug", "false").await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
-        ensure!(
-            !page.is_visible(&card).await?,
-            "a violation is reported without the bug"
-        );
+        ensure!(!page.is_visible(&card).await?, "a violation is reported without the bug");
         // The visitor's own cluster is not affected.
         page.click(&by("past-live")).await?;
         until("the verdict disappears", TIMEOUT, || async {
@@ -56,10 +49,7 @@ async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
         page.find(&by("guesses")).await?;
         let wrong = by("bug-guess").with("right", "false");
         page.click(&wrong).await?;
-        ensure!(
-            page.is_visible(&by("guesses")).await?,
-            "wrong guess accepted"
-        );
+        ensure!(page.is_visible(&by("guesses")).await?, "wrong guess accepted");
         page.click(&by("bug-guess").with("right", "true")).await?;
         page.find(&by("shown-bug")).await?;
         page.click(&by("bug-back")).await?;

@@ -25,9 +25,7 @@ async fn welcome_card_appears_only_on_first_visit() -> Result<()> {
         let with_hooks = fixture.page("").await?;
         ensure!(!with_hooks.is_visible(&by("welcome")).await?);
         // Open the page without test hooks, as a real visitor would.
-        let url = fixture
-            .server
-            .url(&format!("/?cluster={}", fixture.cluster_name("v")));
+        let url = fixture.server.url(&format!("/?cluster={}", fixture.cluster_name("v")));
         let page = Page::new(with_hooks.session.clone(), &url);
         page.session.driver.goto(&url).await?;
         page.wait_for_phase("open").await?;
@@ -37,10 +35,7 @@ async fn welcome_card_appears_only_on_first_visit() -> Result<()> {
         page.session.driver.refresh().await?;
         page.wait_for_phase("open").await?;
         page.find(&by("inspector")).await?;
-        ensure!(
-            !page.is_visible(&by("welcome")).await?,
-            "welcome shown again"
-        );
+        ensure!(!page.is_visible(&by("welcome")).await?, "welcome shown again");
         // The URL can request the welcome card on any visit.
         page.session.driver.goto(format!("{url}&welcome=1")).await?;
         page.find(&by("welcome")).await.map(drop)
@@ -57,8 +52,7 @@ async fn enter_key_runs_first_search_result() -> Result<()> {
         page.fill(&by("search-text"), "crash s3").await?;
         page.find(&by("search-hit").with("hit", "crash")).await?;
         press(&page, ENTER).await?;
-        page.wait_for_state(StoreId::new(3), &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(StoreId::new(3), &ProcessStatus::Crashed).await?;
         wait_until_hidden(&page, "search").await
     })
     .await
@@ -78,13 +72,9 @@ async fn creating_cluster_preserves_previous_cluster() -> Result<()> {
         page.wait_for_data(&by("preset"), "value", "etcd").await?;
         page.wait_until_open().await?;
         let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
-        page.wait_for_frame("there are three stores", has_three_stores)
-            .await?;
+        page.wait_for_frame("there are three stores", has_three_stores).await?;
         page.wait_for_leader().await?;
-        ensure!(
-            page.get("old").await?.is_none(),
-            "found the old cluster's key"
-        );
+        ensure!(page.get("old").await?.is_none(), "found the old cluster's key");
         page.session.driver.goto(&page.url).await?;
         page.wait_until_open().await?;
         ensure!(page.get("old").await?.as_deref() == Some("1"));

@@ -25,10 +25,7 @@ async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
         return true;";
     let list = by("menu-move-peer");
     page.find(&list).await?;
-    let args = [
-        serde_json::json!(list.to_string()),
-        serde_json::json!(to.get().to_string()),
-    ];
+    let args = [serde_json::json!(list.to_string()), serde_json::json!(to.get().to_string())];
     let chosen: bool = page.eval(script, &args).await?;
     ensure!(chosen, "the menu has no list of stores");
     Ok(())
@@ -41,10 +38,7 @@ async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
     // Pause for each step that depends on which store is the leader.
     let has_leader = "the region has a stable leader";
     let leader = page.pause_when(has_leader, find_stable_leader).await?.id;
-    let isolated = *running_members(page, &[leader])
-        .await?
-        .first()
-        .context("no follower")?;
+    let isolated = *running_members(page, &[leader]).await?.first().context("no follower")?;
     let others: Vec<StoreId> = page
         .frame()
         .await?
@@ -71,14 +65,9 @@ async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
     page.click(&by("menu-compact")).await?;
     page.play().await?;
     wait_for_truncation(ctx, leader, commit).await?;
-    let row = wait_for_region_row(ctx, isolated, "raft_apply_state", "its apply state", |_| {
-        true
-    })
-    .await?;
-    ensure!(
-        numeric_field(&row, "applied_index") < commit,
-        "the store is not behind"
-    );
+    let row =
+        wait_for_region_row(ctx, isolated, "raft_apply_state", "its apply state", |_| true).await?;
+    ensure!(numeric_field(&row, "applied_index") < commit, "the store is not behind");
     page.click(&by("do-heal")).await?;
     wait_for_truncation(ctx, isolated, commit).await
 }
@@ -98,8 +87,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         show_region(&page, second).await?;
         let crashed = wait_for_stable_leader(&page).await?.id;
         page.crash(crashed).await?;
-        page.wait_for_state(crashed, &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(crashed, &ProcessStatus::Crashed).await?;
         let leader = wait_for_stable_leader(&page).await?.id;
         page.put("zebra", "1").await?;
         // Move the crashed store's peer to a store that has none, and verify the change on the
@@ -131,10 +119,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         })
         .await?;
         for key in keys {
-            ensure!(
-                page.get(key).await?.as_deref() == Some(key),
-                "{key} is lost"
-            );
+            ensure!(page.get(key).await?.as_deref() == Some(key), "{key} is lost");
         }
         ensure!(page.get("zebra").await?.as_deref() == Some("4"));
         for (check, state) in [("check-invariants", "hold"), ("check-history", "yes")] {

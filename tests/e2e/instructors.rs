@@ -49,23 +49,14 @@ async fn serve_course_page(
     let html = format!("<!doctype html><title>Course</title>{html}");
     let html = html.replace(PLACEHOLDER_PLAYGROUND_URL, &fixture.server.url("/"));
     let mut files = vec![("course.html", html.as_str())];
-    files.push((
-        "lost-write.toml",
-        include_str!("../../www/examples/lost-write.toml"),
-    ));
+    files.push(("lost-write.toml", include_str!("../../www/examples/lost-write.toml")));
     for file in guide_snippets("toml") {
-        let named = file
-            .strip_prefix("# ")
-            .and_then(|file| file.split_once('\n'));
+        let named = file.strip_prefix("# ").and_then(|file| file.split_once('\n'));
         files.push(named.context("a TOML snippet has no file name comment")?);
     }
     let page = |(name, text): &(&str, &str)| (format!("/{name}"), text.as_bytes().to_vec());
     let pages: BTreeMap<_, _> = files.iter().chain(extra).map(page).collect();
-    let hosting = Hosting {
-        pages,
-        cors,
-        ..Hosting::default()
-    };
+    let hosting = Hosting { pages, cors, ..Hosting::default() };
     fixture.serve(hosting).await
 }
 
@@ -85,15 +76,9 @@ pub(crate) fn snippet_url(fixture: &Fixture, nth: usize) -> String {
 async fn open_snippet_url(fixture: &Fixture, nth: usize, course: &Server) -> Result<Page> {
     let url = snippet_url(fixture, nth);
     // Use a cluster name unique to this test, and simulated disks so that one worker is enough.
-    let query = format!(
-        "&cluster={}&disks=simulated&welcome=0",
-        fixture.cluster_name("c")
-    );
-    open_url(
-        fixture,
-        &(url.replace(PLACEHOLDER_COURSE_URL, &course.url("/")) + query.as_str()),
-    )
-    .await
+    let query = format!("&cluster={}&disks=simulated&welcome=0", fixture.cluster_name("c"));
+    open_url(fixture, &(url.replace(PLACEHOLDER_COURSE_URL, &course.url("/")) + query.as_str()))
+        .await
 }
 
 async fn send_command(page: &Page, line: &str) -> Result<Value> {
@@ -106,27 +91,17 @@ async fn send_command(page: &Page, line: &str) -> Result<Value> {
 /// navigating.
 async fn wait_for_text(page: &Page, selector: &str, expected: &str) -> Result<()> {
     let text = "return document.querySelector(arguments[0])?.textContent ?? ''";
-    until(
-        format!("{selector} contains {expected:?}"),
-        TIMEOUT * 2,
-        || async {
-            let text: String = page
-                .eval(text, &[json!(selector)])
-                .await
-                .unwrap_or_default();
-            Ok(text.contains(expected).then_some(()))
-        },
-    )
+    until(format!("{selector} contains {expected:?}"), TIMEOUT * 2, || async {
+        let text: String = page.eval(text, &[json!(selector)]).await.unwrap_or_default();
+        Ok(text.contains(expected).then_some(()))
+    })
     .await
 }
 
 /// Switches the driver to the embed's frame.
 async fn enter_embed(page: &Page) -> Result<()> {
     let driver = &page.session.driver;
-    until("the embed has a frame", TIMEOUT, || async {
-        Ok(driver.enter_frame(0).await.ok())
-    })
-    .await
+    until("the embed has a frame", TIMEOUT, || async { Ok(driver.enter_frame(0).await.ok()) }).await
 }
 
 #[test]
@@ -157,20 +132,13 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
 #[tokio::test]
 async fn exercise_works_on_host_without_cors() -> Result<()> {
     run_parallel(|fixture| async move {
-        let site = serve_course_page(
-            &fixture,
-            guide_snippets("html")[1],
-            &[("grades.toml", "")],
-            false,
-        )
-        .await?;
+        let site =
+            serve_course_page(&fixture, guide_snippets("html")[1], &[("grades.toml", "")], false)
+                .await?;
         let page = open_url(&fixture, &site.url("/course.html")).await?;
         let state = send_command(&page, "state").await?;
         ensure!(state["leader"] == 1 && state["term"] == 1, "{state}");
-        ensure!(
-            send_command(&page, "crash S1").await.is_err(),
-            "crash was allowed"
-        );
+        ensure!(send_command(&page, "crash S1").await.is_err(), "crash was allowed");
         // S5 can win the election only if its log is up to date.
         send_command(&page, "same-logs").await?;
         for line in ["partition S1 S2 | S3 S4 S5", "campaign S5", "leads(S5)"] {
@@ -186,9 +154,7 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
         let can_fetch = "return await fetchFile(a[0]).then(() => true, () => false)";
         for (file, is_allowed) in [("/week5.toml", true), ("/grades.toml", false)] {
             ensure!(
-                page.eval_async::<bool>(can_fetch, &[json!(site.url(file))])
-                    .await?
-                    == is_allowed
+                page.eval_async::<bool>(can_fetch, &[json!(site.url(file))]).await? == is_allowed
             );
         }
         Ok(())
@@ -213,18 +179,10 @@ async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
         for (attributes, selector, expected) in [
             ("scenario=lesson.toml lang=zh", step, "Only in English."),
             ("lesson=lesson.toml", step, "Only in English."),
-            (
-                "lesson=stuck.toml",
-                "[role=alert].ls-body",
-                "stuck.toml, line 12: ",
-            ),
+            ("lesson=stuck.toml", "[role=alert].ls-body", "stuck.toml, line 12: "),
             ("scenario=word.toml", notice, "word.toml, line 3: "),
             ("scenario=run.toml", notice, "run.toml, line 3: "),
-            (
-                "scenario=none.toml",
-                notice,
-                "none.toml could not be loaded",
-            ),
+            ("scenario=none.toml", notice, "none.toml could not be loaded"),
         ] {
             let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
             let show = "document.body.innerHTML = arguments[0]; return null";
@@ -244,14 +202,9 @@ async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
 async fn saved_scenario_becomes_exercise() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        let options = Options {
-            downloads: Some(dir.path().to_owned()),
-            ..Options::default()
-        };
-        let page = Page::new(
-            fixture.browser(&options).await?,
-            &fixture.page_url("&disks=simulated"),
-        );
+        let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
+        let page =
+            Page::new(fixture.browser(&options).await?, &fixture.page_url("&disks=simulated"));
         page.open().await?;
         let leader = page.wait_for_leader().await?.id;
         page.click(&by("share-open")).await?;
@@ -266,10 +219,8 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         open_scenario(&page, &edited).await?;
         wait_for_text(&page, "[data-testid=file]", "Week 5").await?;
         page.wait_until_open().await?;
-        page.wait_for_frame("the script has ended", |frame| {
-            frame.pace.running.then_some(())
-        })
-        .await?;
+        page.wait_for_frame("the script has ended", |frame| frame.pace.running.then_some(()))
+            .await?;
         ensure!(page.wait_for_leader().await?.id == leader);
         let follower = if leader.get() == 1 { 2 } else { 1 };
         page.crash(types::id::StoreId::new(follower)).await?;
@@ -281,10 +232,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         screens::audit_page(&page, Kind::from_env()?, "a submission link").await?;
 
         let example = "/?hooks=1&scenario=examples/week5.toml&disks=simulated";
-        page.session
-            .driver
-            .goto(fixture.server.url(example))
-            .await?;
+        page.session.driver.goto(fixture.server.url(example)).await?;
         wait_for_text(&page, "[data-testid=file]", "Two leaders").await?;
         page.find(&by("tab-raft")).await?;
         ensure!(

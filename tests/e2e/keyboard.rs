@@ -40,8 +40,7 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
         let paused = |frame: &types::frame::Frame| {
             (!frame.pace.running && frame.pace.requested_permille == 500).then_some(())
         };
-        page.wait_for_frame("the simulation is paused", paused)
-            .await
+        page.wait_for_frame("the simulation is paused", paused).await
     })
     .await
 }
@@ -81,8 +80,7 @@ async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
         focus_element(&page, "tab-raft").await?;
         press(&page, ARROW_LEFT).await?;
         wait_for_focus(&page, "tab-store").await?;
-        page.find(&by("inspector").inside("inspector-rules"))
-            .await?;
+        page.find(&by("inspector").inside("inspector-rules")).await?;
         Ok(())
     })
     .await

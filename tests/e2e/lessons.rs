@@ -25,10 +25,7 @@ async fn read_step_state(page: &Page, step: usize) -> Result<Option<String>> {
 /// Waits until the lesson's setup script for `step` has finished, and returns the step's state.
 pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
     // Use a longer timeout, because the setup script can be slow on a busy machine.
-    until(format!("step {step} is ready"), TIMEOUT * 3, || {
-        read_step_state(page, step)
-    })
-    .await
+    until(format!("step {step} is ready"), TIMEOUT * 3, || read_step_state(page, step)).await
 }
 
 /// Like [`wait_for_lesson_step`], but plays the previous step in real time instead of slow motion.
@@ -53,18 +50,12 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
         page.click(&by("client-put")).await?;
         ensure!(fast_forward_to_step(&page, 1).await? == "open", "no task");
         page.click(&by("lesson-do")).await?;
-        ensure!(
-            fast_forward_to_step(&page, 2).await? == "reading",
-            "no question"
-        );
+        ensure!(fast_forward_to_step(&page, 2).await? == "reading", "no question");
         page.click(&by("lesson-answer").with("answer", "3")).await?;
         page.find(&by("lesson-reply")).await?;
         page.click(&by("lesson-next")).await?;
         for step in [3, 4] {
-            ensure!(
-                wait_for_lesson_step(&page, step).await? == "open",
-                "no task"
-            );
+            ensure!(wait_for_lesson_step(&page, step).await? == "open", "no task");
             page.click(&by("lesson-do")).await?;
             fast_forward_to_step(&page, step + 1).await?;
         }

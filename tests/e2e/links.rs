@@ -23,13 +23,9 @@ async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {
         page.click(&by("do-reset-as-asked")).await?;
         page.click(&by("confirm-yes")).await?;
         let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
-        page.wait_for_frame("there are three stores", has_three_stores)
-            .await?;
+        page.wait_for_frame("there are three stores", has_three_stores).await?;
         page.wait_for_leader().await?;
-        ensure!(
-            page.get("apple").await?.is_none(),
-            "the old data survived the reset"
-        );
+        ensure!(page.get("apple").await?.is_none(), "the old data survived the reset");
         ensure!(!page.is_visible(&by("banner-settings")).await?);
         Ok(())
     })

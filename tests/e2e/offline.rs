@@ -63,29 +63,17 @@ impl Build {
     fn to_hosting(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
-            (
-                format!("{SUB_PATH}files.json"),
-                self.list.clone().into_bytes(),
-            ),
+            (format!("{SUB_PATH}files.json"), self.list.clone().into_bytes()),
         ]);
         if with_script {
-            pages.insert(
-                format!("{SUB_PATH}boot.js"),
-                self.script.clone().into_bytes(),
-            );
+            pages.insert(format!("{SUB_PATH}boot.js"), self.script.clone().into_bytes());
         }
-        Hosting {
-            pages,
-            ..cacheable_hosting()
-        }
+        Hosting { pages, ..cacheable_hosting() }
     }
 }
 
 fn cacheable_hosting() -> Hosting {
-    Hosting {
-        cacheable: true,
-        ..Hosting::default()
-    }
+    Hosting { cacheable: true, ..Hosting::default() }
 }
 
 /// Reloads the page and returns the names of the builds that the HTML and `boot.js` came from. The
@@ -105,27 +93,20 @@ async fn reload_page(page: &Page) -> Result<[String; 2]> {
 /// Reloads until the page comes from `build`. The service worker may serve the cached build first
 /// if the host responds slowly.
 async fn wait_for_build(page: &Page, build: &str) -> Result<()> {
-    until(
-        format!("the page is the {build} build"),
-        TIMEOUT,
-        || async {
-            let [page, script] = reload_page(page).await?;
-            ensure!(
-                page == script,
-                "the page is from build {page:?}, but its script is from {script:?}"
-            );
-            Ok((page == build).then_some(()))
-        },
-    )
+    until(format!("the page is the {build} build"), TIMEOUT, || async {
+        let [page, script] = reload_page(page).await?;
+        ensure!(
+            page == script,
+            "the page is from build {page:?}, but its script is from {script:?}"
+        );
+        Ok((page == build).then_some(()))
+    })
     .await
 }
 
 /// Reloads the page while offline.
 async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
-    server.reconfigure(Hosting {
-        is_down: true,
-        ..Hosting::default()
-    });
+    server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
     reload_page(page).await
 }
 
@@ -167,12 +148,8 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         page.wait_for_phase("open").await?;
         page.eval_async::<Value>(FILL_CACHE_NOW, &[]).await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
-        let second: Build = page
-            .eval_async(CREATE_BUILD, &[json!("second"), json!("")])
-            .await?;
-        let third: Build = page
-            .eval_async(CREATE_BUILD, &[json!("third"), json!("")])
-            .await?;
+        let second: Build = page.eval_async(CREATE_BUILD, &[json!("second"), json!("")]).await?;
+        let third: Build = page.eval_async(CREATE_BUILD, &[json!("third"), json!("")]).await?;
 
         // While the second build is only partially uploaded, the original build stays cached.
         server.reconfigure(second.to_hosting(false));
@@ -186,10 +163,7 @@ async fn new_build_replaces_cached_build_atomically() -> Result<()> {
         ensure!(reload_offline(&page, &server).await? == ["second", "second"]);
 
         // Simulate a development server at the same URL.
-        server.reconfigure(Hosting {
-            cacheable: false,
-            ..third.to_hosting(true)
-        });
+        server.reconfigure(Hosting { cacheable: false, ..third.to_hosting(true) });
         wait_for_build(&page, "third").await?;
         let count_caches = "return (await caches.keys()).length;";
         ensure!(page.eval_async::<u64>(count_caches, &[]).await? == 0);

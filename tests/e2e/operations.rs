@@ -18,8 +18,7 @@ async fn click_operation(page: &Page, id: &str, label: &str) -> Result<()> {
 }
 
 async fn wait_until(page: &Page, what: &str, check: impl Fn(&Frame) -> bool) -> Result<()> {
-    page.wait_for_frame(what, |frame| check(frame).then_some(()))
-        .await
+    page.wait_for_frame(what, |frame| check(frame).then_some(())).await
 }
 
 #[tokio::test]
@@ -32,10 +31,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         click_operation(page, "snapshot", "Snapshot").await?;
         wait_until(page, "one log is replaced", |frame| compacted(frame) == 1).await?;
         click_operation(page, "compact", "Compact").await?;
-        wait_until(page, "all logs are compacted", |frame| {
-            compacted(frame) == 5
-        })
-        .await?;
+        wait_until(page, "all logs are compacted", |frame| compacted(frame) == 5).await?;
 
         click_operation(page, "split", "Split").await?;
         page.click(&by("split-apply")).await?;
@@ -44,8 +40,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
 
         let removed = find_follower(page).await?;
         click_operation(page, "membership", "Membership").await?;
-        page.click(&by(&format!("menu-remove-peer-{removed}")).enabled())
-            .await?;
+        page.click(&by(&format!("menu-remove-peer-{removed}")).enabled()).await?;
         wait_until(page, "a peer is removed", |it| it.region.peers.len() == 4).await?;
 
         let all_up = |frame: &Frame| frame.stores.iter().all(|it| it.life == ProcessStatus::Up);

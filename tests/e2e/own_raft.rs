@@ -15,10 +15,8 @@ use types::frame::Frame;
 use crate::{rows::press, screens::audit_page};
 
 /// An `(old, new)` source patch that makes a server grant its vote to every candidate.
-const DOUBLE_VOTE_BUG: (&str, &str) = (
-    "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
-    "canVote := true",
-);
+const DOUBLE_VOTE_BUG: (&str, &str) =
+    ("canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId", "canVote := true");
 /// The source line that must be reported for `DOUBLE_VOTE_BUG`.
 const BUGGY_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The failure cards expected for `tests/lab/failures`, as `(title, text that the card contains)`.
@@ -27,17 +25,11 @@ const EXPECTED_FAILURE_CARDS: [(&str, &str); 9] = [
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
     ("Deadlock", "rf.mu.Lock() // never unlocked"),
     ("The test times out", "waitForCommit sleeps in a loop"),
-    (
-        "Out of memory",
-        "copies = append(copies, make([]Entry, 1<<18))",
-    ),
+    ("Out of memory", "copies = append(copies, make([]Entry, 1<<18))"),
     ("Infinite recursion", "func (rf *Raft) recurseForever"),
     ("A leader repeats a rejected append", "TestStandstill3B"),
     ("The test times out", "spin never returns"),
-    (
-        "A server exits with a fatal error",
-        "log.Fatalf(\"server %d has no entries",
-    ),
+    ("A server exits with a fatal error", "log.Fatalf(\"server %d has no entries"),
 ];
 /// Timeout for compiling the lab and running its tests until one exposes the bug.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(180);
@@ -77,33 +69,14 @@ fn encode_name(text: &str) -> Vec<u8> {
 /// Returns a WebAssembly module that imports `function` from `module`.
 fn module_with_import(module: &str, function: &str) -> Vec<u8> {
     let type_section = encode_section(1, &[1, 0x60, 0, 0]);
-    let import = [
-        vec![1],
-        encode_name(module),
-        encode_name(function),
-        vec![0, 0],
-    ]
-    .concat();
-    [
-        EMPTY_MODULE.to_vec(),
-        type_section,
-        encode_section(2, &import),
-    ]
-    .concat()
+    let import = [vec![1], encode_name(module), encode_name(function), vec![0, 0]].concat();
+    [EMPTY_MODULE.to_vec(), type_section, encode_section(2, &import)].concat()
 }
 
 /// Returns a WebAssembly module whose metadata names an incompatible `raftkit` version.
 fn module_with_wrong_kit_version() -> Vec<u8> {
-    let metadata = [
-        encode_name("raftkit"),
-        br#"{"kit":0,"tests":["TestA"]}"#.to_vec(),
-    ]
-    .concat();
-    [
-        module_with_import("raftkit", "trace"),
-        encode_section(0, &metadata),
-    ]
-    .concat()
+    let metadata = [encode_name("raftkit"), br#"{"kit":0,"tests":["TestA"]}"#.to_vec()].concat();
+    [module_with_import("raftkit", "trace"), encode_section(0, &metadata)].concat()
 }
 
 /// Stops the search for failing schedules, which would otherwise take a CPU core from other tests
@@ -116,9 +89,7 @@ pub(crate) async fn stop_search(page: &Page) -> Result<()> {
 }
 
 async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
-    let _: serde_json::Value = page
-        .eval_async(DROP_FILE, &[json!(name), json!(bytes)])
-        .await?;
+    let _: serde_json::Value = page.eval_async(DROP_FILE, &[json!(name), json!(bytes)]).await?;
     Ok(())
 }
 
@@ -136,21 +107,9 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&own_raft=1").await?;
         let cases = [
-            (
-                "notes.txt",
-                b"S1 leads term 4".to_vec(),
-                "notes.txt is not a WebAssembly module",
-            ),
-            (
-                "bad.wasm",
-                b"\0asm\x01\0\0\0\xff".to_vec(),
-                "bad.wasm is not a WebAssembly module",
-            ),
-            (
-                "lab.wasm",
-                EMPTY_MODULE.to_vec(),
-                "lab.wasm was not built with the kit",
-            ),
+            ("notes.txt", b"S1 leads term 4".to_vec(), "notes.txt is not a WebAssembly module"),
+            ("bad.wasm", b"\0asm\x01\0\0\0\xff".to_vec(), "bad.wasm is not a WebAssembly module"),
+            ("lab.wasm", EMPTY_MODULE.to_vec(), "lab.wasm was not built with the kit"),
             (
                 "old.wasm",
                 module_with_wrong_kit_version(),
@@ -184,9 +143,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
         page.click(&by("own-raft-open")).await?;
         page.find(&by("own-kit")).await?;
         let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
-        let now = page
-            .wait_for_frame("the cluster is paused", paused_at)
-            .await?;
+        let now = page.wait_for_frame("the cluster is paused", paused_at).await?;
         // Keyboard shortcuts must not affect the cluster while the lab view hides it.
         press(&page, " ").await?;
         ensure!(page.frame().await?.now == now);
@@ -223,10 +180,7 @@ async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
                 let is_match = |card: &String| card.starts_with(title) && card.contains(line);
                 cards.borrow().iter().any(is_match)
             };
-            Ok(EXPECTED_FAILURE_CARDS
-                .into_iter()
-                .all(has_card)
-                .then_some(()))
+            Ok(EXPECTED_FAILURE_CARDS.into_iter().all(has_card).then_some(()))
         })
         .await
         .with_context(|| format!("cards: {:#?}", cards.borrow()))?;
@@ -275,12 +229,8 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         page.click(&by("own-watch")).await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         choose_file(&page, &good).await?;
-        page.find_within(&by("own-earlier").with("fate", "gone"), SEARCH_TIMEOUT)
-            .await?;
-        ensure!(
-            !page.is_visible(&by("store")).await?,
-            "the old run is still shown"
-        );
+        page.find_within(&by("own-earlier").with("fate", "gone"), SEARCH_TIMEOUT).await?;
+        ensure!(!page.is_visible(&by("store")).await?, "the old run is still shown");
         stop_search(&page).await?;
         page.click(&by("own-go-on")).await?;
         page.find(&by("own-stop")).await?;
@@ -299,18 +249,12 @@ async fn check_cli_exit_codes() -> Result<()> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let dir = tempfile::tempdir()?;
-    let skeleton = (
-        "if rf.state != leader || rf.killed() {\n\t\treturn -1",
-        "if true {\n\t\treturn -1",
-    );
+    let skeleton =
+        ("if rf.state != leader || rf.killed() {\n\t\treturn -1", "if true {\n\t\treturn -1");
     let program = build_lab(dir.path(), Some(skeleton)).await?;
     // Even-numbered schedules inject delays, so a test failure in one of them is inconclusive.
     for (arguments, code, text) in [
-        (
-            ["InitialElection", "--schedules", "1"],
-            0,
-            "Tests: 1 passed",
-        ),
+        (["InitialElection", "--schedules", "1"], 0, "Tests: 1 passed"),
         (["BasicAgree", "--schedules", "1"], 1, "1 failed"),
         (["BasicAgree", "--schedule", "2"], 2, "inconclusive: hash"),
         (["3A", "--schedules", "1"], 3, "0 inconclusive, 3 not run"),
@@ -332,11 +276,8 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
         let dir = tempfile::tempdir()?;
         let signature = "func TestReElection3A(t *testing.T) {";
         let skipped = format!("{signature} t.Skip()");
-        let program = build_patched_lab(
-            dir.path(),
-            "mutex/test_test.go",
-            Some((signature, &skipped)),
-        );
+        let program =
+            build_patched_lab(dir.path(), "mutex/test_test.go", Some((signature, &skipped)));
         let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program.await?).await?;
         let row = by("own-test").with("verdict", "inconclusive");

@@ -56,10 +56,7 @@ const OLD_TERM_ENTRY_COMMITTED: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestFigure83C",
     runs: 4,
-    changes: &[(
-        "\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n",
-        "",
-    )],
+    changes: &[("\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n", "")],
     kind: "A leader commits an old-term entry by counting replicas",
     line: "rf.commitIndex = index",
 };
@@ -164,10 +161,7 @@ const STALE_REPLY_COUNTED: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestFigure8Unreliable3C",
     runs: 6,
-    changes: &[(
-        "rf.state != leader || rf.currentTerm != args.Term",
-        "rf.state != leader",
-    )],
+    changes: &[("rf.state != leader || rf.currentTerm != args.Term", "rf.state != leader")],
     kind: "A leader counts a reply from an earlier term",
     line: "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
 };
@@ -198,10 +192,7 @@ const APPLIED_INDEX_NOT_RESTORED: Mistake = Mistake {
             "case rf.hasReceived && rf.lastApplied < rf.lastIncludedIndex:",
         ),
         ("\tdead ", "\thasReceived bool\n\tdead "),
-        (
-            "rf.persist(args.Data)",
-            "rf.persist(args.Data); rf.hasReceived = true",
-        ),
+        ("rf.persist(args.Data)", "rf.persist(args.Data); rf.hasReceived = true"),
     ],
     kind: "A server does not restore its applied index",
     line: "func (rf *Raft) readPersist(",
@@ -218,10 +209,7 @@ const SNAPSHOT_NOT_PERSISTED: Mistake = Mistake {
             "if len(snapshot) > 0 { rf.snapshot = snapshot }\n\
             rf.persister.Save(buffer.Bytes(), nil)",
         ),
-        (
-            "Snapshot: rf.persister.ReadSnapshot(),",
-            "Snapshot: rf.snapshot,",
-        ),
+        ("Snapshot: rf.persister.ReadSnapshot(),", "Snapshot: rf.snapshot,"),
         ("Term, rf.persister.ReadSnapshot()}", "Term, rf.snapshot}"),
         // Deliver the snapshot after a restart, as many solutions do.
         (
@@ -258,10 +246,7 @@ const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
     file: SERVICE_FILE,
     test: "TestUnreliable3A",
     runs: 3,
-    changes: &[(
-        "args.Request > kv.state.Done[args.Client]",
-        "args.Request > 0",
-    )],
+    changes: &[("args.Request > kv.state.Done[args.Client]", "args.Request > 0")],
     kind: "A client request is executed twice",
     line: "range kv.applyCh",
 };
@@ -302,10 +287,7 @@ async fn assert_mistake_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let is_expected = |bug: &ReportedBug| {
         let line = bug.line.as_ref().and_then(|line| {
             let (file, number) = line.split_once(':')?;
-            let number: usize = number
-                .parse()
-                .ok()
-                .filter(|_| mistake.file.ends_with(file))?;
+            let number: usize = number.parse().ok().filter(|_| mistake.file.ends_with(file))?;
             source.lines().nth(number.checked_sub(1)?)
         });
         let line_matches = line.is_some_and(|line| line.contains(mistake.line));

@@ -158,10 +158,7 @@ async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
         let report = run_generated(&program, "2B", 4).await?;
         let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
         ensure!(line.starts_with("peer.go:"), "{line}");
-        ensure!(
-            steps.as_ref().is_some_and(|it| it.len() <= 12),
-            "{steps:#?}"
-        );
+        ensure!(steps.as_ref().is_some_and(|it| it.len() <= 12), "{steps:#?}");
         Ok(())
     })
     .await

@@ -55,10 +55,7 @@ async fn run_in_node(program: &Path, count: usize) -> Result<Vec<RunSummary>> {
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let mut command = Command::new(tools);
-    command
-        .arg("check-raft")
-        .arg(program)
-        .args(["--json", "--runner", &page]);
+    command.arg("check-raft").arg(program).args(["--json", "--runner", &page]);
     command.args(["--schedules", &count.to_string(), "--jobs", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
     let stderr = String::from_utf8_lossy(&output.stderr);
@@ -98,20 +95,15 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
         page.session.driver.goto(page.url.as_str()).await?;
         let encode_request = |run: &RunSummary| {
             codec::encode(&ToRunner {
-                schedule: Schedule {
-                    test: run.test,
-                    number: run.schedule,
-                },
+                schedule: Schedule { test: run.test, number: run.schedule },
                 ..ToRunner::default()
             })
         };
         let requests: Vec<Vec<u8>> = runs.iter().map(encode_request).collect();
-        page.eval_async::<Value>(RUN_SCHEDULES, &[json!(PROGRAM_PATH), json!(requests)])
-            .await?;
+        page.eval_async::<Value>(RUN_SCHEDULES, &[json!(PROGRAM_PATH), json!(requests)]).await?;
         let results = until("all runs have finished", ALL_SCHEDULES_TIMEOUT, || async {
             let read_results = "return window.responses.length === a[0] ? window.responses : null;";
-            page.eval_async::<Option<Vec<Vec<u8>>>>(read_results, &[json!(count)])
-                .await
+            page.eval_async::<Option<Vec<Vec<u8>>>>(read_results, &[json!(count)]).await
         })
         .await?;
         for (run, bytes) in runs.iter().zip(results) {

@@ -47,13 +47,7 @@ impl LabWorker {
     async fn spawn(program: &Path) -> Result<Self> {
         let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
         let mut command = Command::new("node");
-        command.args([
-            "--input-type=module",
-            "--eval",
-            NODE_LAUNCHER_SCRIPT,
-            "--",
-            &page,
-        ]);
+        command.args(["--input-type=module", "--eval", NODE_LAUNCHER_SCRIPT, "--", &page]);
         command.arg(program).arg("trace").kill_on_drop(true);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = command.spawn().context("failed to run node")?;
@@ -77,11 +71,7 @@ impl LabWorker {
     /// Sends `request`, and returns the first reply.
     async fn request(&mut self, request: StageRequest) -> Result<Option<FromLab>> {
         self.send(&codec::encode(&ToLab::Stage(0, request))).await?;
-        let length = self
-            .stdout
-            .read_u32_le()
-            .await
-            .context("failed to read the response")?;
+        let length = self.stdout.read_u32_le().await.context("failed to read the response")?;
         let mut bytes = vec![0; usize::try_from(length)?];
         self.stdout.read_exact(&mut bytes).await?;
         Ok(codec::decode::<Vec<FromLab>>(&bytes)?.into_iter().next())
@@ -122,9 +112,7 @@ impl LabWorker {
             to: Goal::Time(VirtualTime::new(ms * 1_000)),
             region: RegionId::new(1),
         };
-        let result = self
-            .request_replay(ToConductor::Replay { id: 1, job })
-            .await?;
+        let result = self.request_replay(ToConductor::Replay { id: 1, job }).await?;
         let violated = result.violation.map(|violation| violation.invariant);
         Ok((*result.frame.context("no frame")?, violated))
     }
@@ -144,9 +132,7 @@ fn find_leader(frame: &Frame) -> Result<StoreId> {
 fn isolation_action(frame: &Frame, server: StoreId) -> Action {
     let others = frame.stores.iter().map(|store| store.id);
     let others = others.filter(|store| *store != server).collect();
-    Action::Partition {
-        groups: vec![vec![server], others],
-    }
+    Action::Partition { groups: vec![vec![server], others] }
 }
 
 fn put_action(text: &'static str) -> Action {
@@ -165,9 +151,7 @@ async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     worker.open(FIVE_SERVERS).await?;
     let (initial, _) = worker.seek(1_500).await?;
     let first = find_leader(&initial)?;
-    worker
-        .send_action(isolation_action(&initial, first))
-        .await??;
+    worker.send_action(isolation_action(&initial, first)).await??;
     let (partitioned, _) = worker.seek(3_500).await?;
     let second = find_leader(&partitioned)?;
     ensure!(
@@ -179,16 +163,12 @@ async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     let commits = written.stores.iter().map(|store| store.commit.get());
     ensure!(commits.clone().filter(|commit| *commit == 1).count() == 4);
     worker.send_action(Action::Heal).await??;
-    worker
-        .send_action(Action::Crash { store: second })
-        .await??;
+    worker.send_action(Action::Crash { store: second }).await??;
     let second_crash = worker.send_action(Action::Crash { store: second }).await?;
     ensure!(second_crash == Err(Misuse::NotRunning { store: second }));
     let (crashed, _) = worker.seek(6_000).await?;
     ensure!(find_leader(&crashed)? != second);
-    worker
-        .send_action(Action::Start { store: second })
-        .await??;
+    worker.send_action(Action::Start { store: second }).await??;
     worker.send_action(put_action("102")).await??;
     let (recovered, violated) = worker.seek(7_500).await?;
     ensure!(violated.is_none(), "{violated:?}");
@@ -207,11 +187,7 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let trace = dir.join("run.jsonl");
     let mut command = Command::new(tools);
-    command
-        .arg("check-raft")
-        .arg(program)
-        .arg("--trace")
-        .arg(&trace);
+    command.arg("check-raft").arg(program).arg("--trace").arg(&trace);
     command.args(["--runner", &page, "--test", TEST_NAME, "--schedule", "1"]);
     let output = command.output().await.context("failed to run check-raft")?;
     ensure!(output.status.success(), "{output:?}");
@@ -226,10 +202,7 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
     let store = find_leader(&shown)?;
     worker.send_action(Action::Crash { store }).await??;
     let (before, _) = worker.seek(1_233).await?;
-    ensure!(
-        before.stores == shown.stores,
-        "the run diverged before the crash"
-    );
+    ensure!(before.stores == shown.stores, "the run diverged before the crash");
     // The lab test has already isolated one of its three servers, which blocks four one-way links.
     // After the user's action, the lab test injects no more faults.
     ensure!(shown.blocked.len() == 4, "{:?}", shown.blocked);
@@ -237,11 +210,7 @@ async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &P
     worker.send_action(Action::Heal).await??;
     let (after, _) = worker.seek(4_000).await?;
     let new = find_leader(&after)?;
-    ensure!(
-        new != store && after.blocked.is_empty(),
-        "{:?}",
-        after.blocked
-    );
+    ensure!(new != store && after.blocked.is_empty(), "{:?}", after.blocked);
     Ok(())
 }
 
@@ -252,10 +221,7 @@ async fn interactive_session_is_deterministic() -> Result<()> {
         let program = build_lab(dir.path(), None).await?;
         let mut worker = LabWorker::spawn(&program).await?;
         let first = run_fault_sequence(&mut worker).await?;
-        ensure!(
-            run_fault_sequence(&mut worker).await? == first,
-            "the runs differ"
-        );
+        ensure!(run_fault_sequence(&mut worker).await? == first, "the runs differ");
         // Rewinding and then performing a different action makes the run diverge.
         let (earlier, _) = worker.seek(3_500).await?;
         ensure!(earlier.stores == first[1].stores);
@@ -263,10 +229,7 @@ async fn interactive_session_is_deterministic() -> Result<()> {
         let (other, _) = worker.seek(5_000).await?;
         ensure!(
             other.blocked.is_empty()
-                && other
-                    .stores
-                    .iter()
-                    .all(|store| store.life == ProcessStatus::Up)
+                && other.stores.iter().all(|store| store.life == ProcessStatus::Up)
         );
         check_crash_during_test(&mut worker, &program, dir.path()).await
     })
@@ -294,8 +257,7 @@ const CLICK_IF_ON_TOP: &str = "
 /// Advances paused servers by one step, and waits for the result.
 async fn step_forward(page: &Page) -> Result<()> {
     page.click(&by("past-forward")).await?;
-    page.wait_for_data(&by("own-transport"), "moving", "false")
-        .await
+    page.wait_for_data(&by("own-transport"), "moving", "false").await
 }
 
 /// Checks that a held message stays in flight while time passes, until the user releases it.
@@ -355,8 +317,7 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
         page.click(&by("store").with("store", "1")).await?;
         page.find(&by("own-fields").with("server", "1")).await?;
         page.click(&by("do-crash")).await?;
-        page.find(&by("store").with("store", "1").with("life", "crashed"))
-            .await?;
+        page.find(&by("store").with("store", "1").with("life", "crashed")).await?;
         audit_page(&page, fixture.kind, "live servers").await?;
         page.click(&by("own-back")).await?;
         page.find(&by("own-title")).await?;
@@ -374,20 +335,12 @@ async fn violation_stops_interactive_servers() -> Result<()> {
         worker.open(FIVE_SERVERS).await?;
         let (initial, _) = worker.seek(1_500).await?;
         let first = find_leader(&initial)?;
-        worker
-            .send_action(isolation_action(&initial, first))
-            .await??;
+        worker.send_action(isolation_action(&initial, first)).await??;
         let (_, early) = worker.seek(3_500).await?;
         worker.send_action(Action::Heal).await??;
         let (end, violated) = worker.seek(9_000).await?;
-        ensure!(
-            early.is_none() && violated.is_some(),
-            "{early:?}, {violated:?}"
-        );
-        ensure!(
-            end.now < VirtualTime::new(9_000_000),
-            "the run did not stop"
-        );
+        ensure!(early.is_none() && violated.is_some(), "{early:?}, {violated:?}");
+        ensure!(end.now < VirtualTime::new(9_000_000), "the run did not stop");
         Ok(())
     })
     .await

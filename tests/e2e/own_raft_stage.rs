@@ -31,10 +31,7 @@ const HASH_WORKER_RESPONSE: &str = "
 async fn trace_worker_response_matches_native_replay() -> Result<()> {
     run_parallel(|fixture| async move {
         let run = SavedRun::read(&std::fs::read(repo_root().join("www/own-raft.lesson.run"))?)?;
-        let watch = Watch {
-            at: VirtualTime::new(2_516_747),
-            ..Watch::default()
-        };
+        let watch = Watch { at: VirtualTime::new(2_516_747), ..Watch::default() };
         let result = Player::default().open_trace(&watch, run.result.lines.clone())?;
         ensure!(result.frame.is_some(), "{result:?}");
         let request = StageRequest::OpenTrace(watch.clone(), run.result.lines);
@@ -45,9 +42,7 @@ async fn trace_worker_response_matches_native_replay() -> Result<()> {
         ]);
         let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
         let page = fixture.page("&own_raft=1").await?;
-        let hash: u32 = page
-            .eval_async(HASH_WORKER_RESPONSE, &[json!(request)])
-            .await?;
+        let hash: u32 = page.eval_async(HASH_WORKER_RESPONSE, &[json!(request)]).await?;
         ensure!(hash == native.iter().fold(2_166_136_261, fnv_step));
         Ok(())
     })
@@ -62,18 +57,10 @@ async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
         // The stage shows the request and the voter's state changes.
         let evidence = "return document.querySelector('#own-evidence').textContent";
         let evidence: String = page.eval(evidence, &[]).await?;
-        ensure!(
-            evidence.contains("LastLogTerm") && evidence.contains("votedFor"),
-            "{evidence}"
-        );
+        ensure!(evidence.contains("LastLogTerm") && evidence.contains("votedFor"), "{evidence}");
         wait_for_text(&page, "own-faults", "test_test.go").await?;
         page.click(&by("own-why").with("topic", "vote")).await?;
-        wait_for_text(
-            &page,
-            "own-answer-why",
-            "although its log is more up to date",
-        )
-        .await?;
+        wait_for_text(&page, "own-answer-why", "although its log is more up to date").await?;
         page.find(&by("own-evidence")).await?.click().await?;
         wait_for_text(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
         for (line, guess) in [

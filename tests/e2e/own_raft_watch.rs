@@ -114,10 +114,7 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
         let path = lab.join("mutex/raft.go");
         let correct = std::fs::read_to_string(&path)?;
         let source = Source { path, correct };
-        let options = Options {
-            downloads: Some(lab.to_owned()),
-            ..Options::default()
-        };
+        let options = Options { downloads: Some(lab.to_owned()), ..Options::default() };
         let url = fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1"));
         let page = Page::new(fixture.browser(&options).await?, &url);
         page.open().await?;

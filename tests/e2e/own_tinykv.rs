@@ -42,11 +42,7 @@ async fn ignored_applied_index_is_one_bug_in_new_raft() -> Result<()> {
         std::fs::write(&file, source.replace("= applied, applied", "= applied, 0"))?;
         let output = build_and_run(dir.path(), &dir.path().join("store.wasm")).await?;
         let stdout = String::from_utf8_lossy(&output.stdout);
-        for expected in [
-            "newRaft: func newRaft(",
-            "`Config.Applied`",
-            ", 1 bugs found",
-        ] {
+        for expected in ["newRaft: func newRaft(", "`Config.Applied`", ", 1 bugs found"] {
             ensure!(stdout.contains(expected), "no `{expected}` in {stdout}");
         }
         Ok(())
@@ -93,14 +89,7 @@ async fn build_and_run(module: &Path, program: &Path) -> Result<Output> {
     ensure!(output.status.success(), "{stderr}");
     let mut check = Command::new(tools);
     check.arg("check-raft").arg(program);
-    check.args([
-        "--schedules",
-        SCHEDULE_COUNT,
-        "--runner",
-        &page,
-        "--jobs",
-        "1",
-    ]);
+    check.args(["--schedules", SCHEDULE_COUNT, "--runner", &page, "--jobs", "1"]);
     check.output().await.context("failed to run check-raft")
 }
 
@@ -118,8 +107,7 @@ async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> 
     page.click(&store).await?;
     page.find(&by("own-disk").with("store", "2")).await?;
     wait_for_text(&page, "own-rows", "data colour").await?;
-    page.find(&by("own-state-field").with("field", "applied_index"))
-        .await?;
+    page.find(&by("own-state-field").with("field", "applied_index")).await?;
     page.click(&by("do-crash")).await?;
     page.find(&store.with("life", "crashed")).await?;
     page.click(&by("own-get")).await?;
@@ -138,8 +126,7 @@ async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.click(&by("do-remove-peer")).await?;
     page.find(&store().with("role", "none")).await?;
     // Store 4 may have been the leader, and the fixture's scheduler never retries an operator.
-    page.find(&by("store").with("role", "leader").with("life", "up"))
-        .await?;
+    page.find(&by("store").with("role", "leader").with("life", "up")).await?;
     page.click(&by("do-add-peer")).await?;
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;

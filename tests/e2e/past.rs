@@ -64,19 +64,15 @@ async fn record_view_states(
     let frame = page.pause().await?;
     let highest = frame.stores.iter().map(|store| store.commit).max();
     let index = highest.context("no stores")?.next();
-    let until_committed = Until {
-        region: Some(frame.region.id),
-        ..UntilEvent::Index(index).anywhere()
-    };
+    let until_committed =
+        Until { region: Some(frame.region.id), ..UntilEvent::Index(index).anywhere() };
     page.submit(Command::put("key", "1"), None).await?;
     page.control_playback(Run::Until(until_committed)).await?;
     let paused_event = |frame: &Frame| {
         let is_reached = frame.stores.iter().any(|store| store.commit >= index);
         (is_reached && !frame.pace.running).then_some(frame.event)
     };
-    let mut event = page
-        .wait_for_frame("the write is committed", paused_event)
-        .await?;
+    let mut event = page.wait_for_frame("the write is committed", paused_event).await?;
     let mut moments = Vec::new();
     for step_index in 0..count {
         if step_index == count / 2
@@ -87,12 +83,9 @@ async fn record_view_states(
         if step_index > 0 {
             step_forward(page).await?;
             let is_next = |frame: &Frame| (frame.event > event).then_some(frame.event);
-            event = page
-                .wait_for_frame("the next event is processed", is_next)
-                .await?;
+            event = page.wait_for_frame("the next event is processed", is_next).await?;
         }
-        page.wait_for_data(&by("event"), "value", &event.to_string())
-            .await?;
+        page.wait_for_data(&by("event"), "value", &event.to_string()).await?;
         // Wait for the inspector, which lags because it queries the store's worker.
         let caught_up = until("the inspector has caught up", TIMEOUT, || async {
             let (frame, shown) = (page.frame().await?, read_view_state(page).await?);
@@ -105,12 +98,8 @@ async fn record_view_states(
                 ("applied", format!("{}\n", store.applied)),
                 ("applied on disk", format!("{}\n", store.flushed)),
             ];
-            let mut values = values
-                .iter()
-                .map(|(name, value)| format!("\n{name}\n{value}"));
-            Ok(values
-                .all(|value| shown["inspector"].contains(&value))
-                .then_some(shown))
+            let mut values = values.iter().map(|(name, value)| format!("\n{name}\n{value}"));
+            Ok(values.all(|value| shown["inspector"].contains(&value)).then_some(shown))
         });
         moments.push(caught_up.await?);
     }
@@ -232,8 +221,7 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         })
         .await?;
         page.crash(first.id).await?;
-        page.wait_for_state(first.id, &ProcessStatus::Crashed)
-            .await?;
+        page.wait_for_state(first.id, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;
         let now = page.frame().await?.now;
         page.wait_for_frame("the second leader has led for 1 s", |frame| {
@@ -258,19 +246,12 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         page.wait_for_data(&leader, "life", "up").await?;
         // The crash shortcut has no effect while the page shows the past.
         press(&page, "k").await?;
-        ensure!(
-            page.wait_for_state(first.id, &ProcessStatus::Crashed)
-                .await
-                .is_ok()
-        );
+        ensure!(page.wait_for_state(first.id, &ProcessStatus::Crashed).await.is_ok());
         page.wait_for_data(&leader, "life", "up").await?;
         press(&page, " ").await?;
         page.wait_for_data(&leader, "life", "crashed").await?;
         let now = page.frame().await?.now;
-        page.wait_for_frame("time advances again", |frame| {
-            (frame.now > now).then_some(())
-        })
-        .await
+        page.wait_for_frame("time advances again", |frame| (frame.now > now).then_some(())).await
     })
     .await
 }
@@ -287,20 +268,11 @@ async fn leader_explanation_links_to_crash_that_caused_election() -> Result<()> 
         page.click(&by("why-ask")).await?;
         wait_for_text(&page, "why-reasons", "became leader of term").await?;
         let reasons = page.text(&by("why-reasons")).await?;
-        let (prefix, end) = (
-            format!("You crashed {first}"),
-            format!("{second} became leader of term"),
-        );
-        ensure!(
-            reasons.starts_with(&prefix) && reasons.contains(&end),
-            "{reasons}"
-        );
-        let _: bool = page
-            .eval(
-                "document.querySelector('.why-at').click(); return true;",
-                &[],
-            )
-            .await?;
+        let (prefix, end) =
+            (format!("You crashed {first}"), format!("{second} became leader of term"));
+        ensure!(reasons.starts_with(&prefix) && reasons.contains(&end), "{reasons}");
+        let _: bool =
+            page.eval("document.querySelector('.why-at').click(); return true;", &[]).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
         page.wait_for_data(&crashed, "life", "crashed").await?;
@@ -316,9 +288,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         let teacher = fixture.page("&stores=5&replicas=5").await?;
         let first = teacher.wait_for_leader().await?.id;
         teacher.crash(first).await?;
-        teacher
-            .wait_for_state(first, &ProcessStatus::Crashed)
-            .await?;
+        teacher.wait_for_state(first, &ProcessStatus::Crashed).await?;
         teacher.wait_for_leader().await?;
         teacher.pause().await?;
         let end = teacher.state_hashes().await?;
@@ -347,22 +317,14 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
                 ensure!(!student.is_visible(&by("past")).await?);
             }
         }
-        student
-            .wait_for_data(&by("past"), "moving", "false")
-            .await?;
-        student
-            .wait_for_data(&by("event"), "value", &end.event.to_string())
-            .await?;
+        student.wait_for_data(&by("past"), "moving", "false").await?;
+        student.wait_for_data(&by("event"), "value", &end.event.to_string()).await?;
         let hash = format!("{:016x}", end.run);
-        student
-            .wait_for_data(&by("run-hash"), "value", &hash)
-            .await?;
+        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
         let crashed = by("store").with("store", &first.get().to_string());
         student.wait_for_data(&crashed, "life", "crashed").await?;
         student.click(&by("past-live")).await?;
-        student
-            .wait_for_data(&by("store").with("store", "1"), "life", "up")
-            .await?;
+        student.wait_for_data(&by("store").with("store", "1"), "life", "up").await?;
         ensure!(!student.is_visible(&by("store").with("store", "5")).await?);
         student.put("key", "1").await
     })
@@ -375,9 +337,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         let teacher = fixture.page("&stores=5&replicas=5").await?;
         let first = teacher.wait_for_leader().await?.id;
         teacher.crash(first).await?;
-        teacher
-            .wait_for_state(first, &ProcessStatus::Crashed)
-            .await?;
+        teacher.wait_for_state(first, &ProcessStatus::Crashed).await?;
         teacher.wait_for_leader().await?;
         teacher.pause().await?;
         let moment = teacher.state_hashes().await?;
@@ -393,16 +353,10 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
         let student = fixture.page(&format!("&stores=3#{run}")).await?;
-        student
-            .wait_for_data(&by("past"), "moving", "false")
-            .await?;
-        student
-            .wait_for_data(&by("event"), "value", &moment.event.to_string())
-            .await?;
+        student.wait_for_data(&by("past"), "moving", "false").await?;
+        student.wait_for_data(&by("event"), "value", &moment.event.to_string()).await?;
         let hash = format!("{:016x}", moment.run);
-        student
-            .wait_for_data(&by("run-hash"), "value", &hash)
-            .await?;
+        student.wait_for_data(&by("run-hash"), "value", &hash).await?;
         // Branching continues the run from the shared position as a new cluster.
         create_branch(&student).await?;
         student.wait_until_open().await?;
@@ -412,9 +366,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
             })
             .await?;
         ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
-        student
-            .wait_for_state(first, &ProcessStatus::Crashed)
-            .await?;
+        student.wait_for_state(first, &ProcessStatus::Crashed).await?;
         student.put("key", "1").await
     })
     .await
@@ -460,16 +412,9 @@ async fn run_until_finds_new_leader_forward_and_backward() -> Result<()> {
         page.click(&by("until-menu")).await?;
         page.click(&by("menu-until-leader")).await?;
         let elected = wait_for_next_pause(&page, &paused).await?;
-        page.wait_for_data(&by("live-pill"), "state", "paused")
-            .await?;
-        let mut leaders = elected
-            .stores
-            .iter()
-            .filter(|store| store.role == Role::Leader);
-        ensure!(
-            leaders.any(|store| store.id != first.id),
-            "the run paused without a new leader"
-        );
+        page.wait_for_data(&by("live-pill"), "state", "paused").await?;
+        let mut leaders = elected.stores.iter().filter(|store| store.role == Role::Leader);
+        ensure!(leaders.any(|store| store.id != first.id), "the run paused without a new leader");
         page.play().await?;
         page.put("key", "1").await?;
         page.click(&by("until-menu")).await?;
@@ -502,9 +447,7 @@ async fn run_until_stops_at_next_request_vote_and_previous_vote() -> Result<()> 
         let second = page.wait_for_leader().await?.id;
         page.pause().await?;
         let others = page.frame().await?.stores;
-        let voter = others
-            .iter()
-            .find(|store| ![first, second].contains(&store.id));
+        let voter = others.iter().find(|store| ![first, second].contains(&store.id));
         let voter = voter.context("no third store")?.id;
         page.click(&by("until-menu")).await?;
         select_option(&page, &by("until-store"), &voter.get().to_string()).await?;

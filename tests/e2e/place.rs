@@ -98,8 +98,7 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         // The replay worker handles requests in order, so these round trips ensure that the page
         // has saved the run.
         for _ in 0..2 {
-            page.run_replay_job(protocol::ReplayJob::Share { is_live: true })
-                .await??;
+            page.run_replay_job(protocol::ReplayJob::Share { is_live: true }).await??;
         }
         let before = read_store_attributes(&page).await?;
         reload_page(&page).await?;

@@ -83,16 +83,9 @@ async fn download_from_menu(
 /// Runs a subcommand of the CLI on `file`, and fails if the CLI rejects the file.
 fn check_with_cli(subcommand: &str, file: &Path) -> Result<()> {
     let tools = std::env::var_os("E2E_TOOLS").context("E2E_TOOLS is not set")?;
-    let output = std::process::Command::new(tools)
-        .arg(subcommand)
-        .arg(file)
-        .output()?;
+    let output = std::process::Command::new(tools).arg(subcommand).arg(file).output()?;
     let stderr = String::from_utf8_lossy(&output.stderr);
-    ensure!(
-        output.status.success(),
-        "tools {subcommand} {}: {stderr}",
-        file.display()
-    );
+    ensure!(output.status.success(), "tools {subcommand} {}: {stderr}", file.display());
     Ok(())
 }
 
@@ -108,11 +101,7 @@ async fn run_fault_sequence(page: &Page) -> Result<()> {
     page.wait_for_state(first, &ProcessStatus::Up).await?;
     let leader = page.wait_for_leader().await?.id;
     let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
-    let others = stores
-        .iter()
-        .copied()
-        .filter(|store| *store != leader)
-        .collect();
+    let others = stores.iter().copied().filter(|store| *store != leader).collect();
     page.partition(&[vec![leader], others]).await?;
     page.wait_for_frame("the others follow another leader", |frame| {
         let follows_other = |store: &&StoreFrame| store.leader.is_some_and(|id| id != leader);
@@ -137,10 +126,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
     run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let downloads = Some(dir.path().to_owned());
-        let options = Options {
-            downloads,
-            ..Options::default()
-        };
+        let options = Options { downloads, ..Options::default() };
         let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         run_fault_sequence(&page).await?;
@@ -162,17 +148,10 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
             "the download changed the cluster state"
         );
         let recording = Recording::decode(&bytes)?;
-        ensure!(
-            recording.segments.len() == 2,
-            "{} segments",
-            recording.segments.len()
-        );
+        ensure!(recording.segments.len() == 2, "{} segments", recording.segments.len());
         let replayed = replay(&recording).with_context(|| path.display().to_string())?;
         let end = replayed.segments.last().context("no segment")?;
-        ensure!(
-            *end == to_segment_end(&shown),
-            "replayed {end:#?}, shown {shown:#?}"
-        );
+        ensure!(*end == to_segment_end(&shown), "replayed {end:#?}, shown {shown:#?}");
         ensure!(end.stores.len() == 5, "not all stores are up: {end:?}");
         check_with_cli("replay", &path)?;
 
@@ -181,12 +160,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         let disks = types::export::decode(&bytes)?;
         let report = audit::check(&disks);
         ensure!(report.stores.len() == 5, "{} disks", report.stores.len());
-        ensure!(
-            report.is_clean(),
-            "{}: {:#?}",
-            path.display(),
-            report.findings
-        );
+        ensure!(report.is_clean(), "{}: {:#?}", path.display(), report.findings);
         check_with_cli("check-disk", &path)
     })
     .await
@@ -208,9 +182,7 @@ async fn run_in_workers(page: &Page) -> Result<(Hashes, Recording)> {
 /// Repeats a run natively up to `end`. The seed alone determines the run, unless a store or a disk
 /// responded late. In that case, the native run takes those delays from the recording.
 fn run_natively(settings: Settings, recording: &Recording, end: VirtualTime) -> Result<SegmentEnd> {
-    let [segment] = recording.segments.as_slice() else {
-        bail!("more than one segment")
-    };
+    let [segment] = recording.segments.as_slice() else { bail!("more than one segment") };
     let mut inputs = segment.inputs.iter().map(|recorded| &recorded.input);
     if let Some(late) = inputs.find(|input| !matches!(input, ExternalInput::Loaded { .. })) {
         log_line(&format!("replaying the recording because of {late:?}"));
@@ -236,37 +208,24 @@ async fn worker_runs_match_native_runs_on_many_seeds() -> Result<()> {
 
 async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
     run_exclusive(|fixture| async move {
-        let network_faults = [
-            ("loss_permille", 60),
-            ("duplicate_permille", 60),
-            ("reorder_permille", 90),
-        ];
+        let network_faults =
+            [("loss_permille", 60), ("duplicate_permille", 60), ("reorder_permille", 90)];
         let session = fixture.browser(&Options::default()).await?;
         for seed in seeds {
-            let mut settings = Settings {
-                seed,
-                ..Settings::default()
-            };
+            let mut settings = Settings { seed, ..Settings::default() };
             let mut query = format!("&seed={seed}");
             for (name, value) in network_faults {
                 settings.set(name, &value.to_string())?;
                 query.push_str(&format!("&{name}={value}"));
             }
             let cluster = fixture.cluster_name(&format!("x{seed}"));
-            let url = fixture
-                .server
-                .url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
+            let url =
+                fixture.server.url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
             let (live, recording) = run_in_workers(&Page::new(session.clone(), &url)).await?;
             let native = run_natively(settings, &recording, live.now)?;
             let live = to_segment_end(&live);
-            ensure!(
-                native == live,
-                "seed {seed}: natively {native:#?}, in workers {live:#?}"
-            );
-            log_line(&format!(
-                "seed {seed}: event {}, run hash {:016x}",
-                live.event, live.run
-            ));
+            ensure!(native == live, "seed {seed}: natively {native:#?}, in workers {live:#?}");
+            log_line(&format!("seed {seed}: event {}, run hash {:016x}", live.event, live.run));
         }
         Ok(())
     })
@@ -277,14 +236,8 @@ async fn compare_workers_with_native(seeds: Range<u64>) -> Result<()> {
 async fn cluster_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        let options = Options {
-            downloads: Some(dir.path().to_owned()),
-            ..Options::default()
-        };
-        let page = Page::new(
-            fixture.browser(&options).await?,
-            &fixture.page_url(SIMULATED_DISKS),
-        );
+        let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(SIMULATED_DISKS));
         page.open().await?;
         page.wait_for_leader().await?;
         page.click(&by("share-open")).await?;

@@ -73,8 +73,7 @@ async fn merged_region_is_recovered_and_survives_reload() -> Result<()> {
         }
         let (survivor, others) = write_without_follower(page, "zebra").await?;
         crash_all(page, &others).await?;
-        page.click(&by("banner-recovery").inside("do-recover"))
-            .await?;
+        page.click(&by("banner-recovery").inside("do-recover")).await?;
         page.click(&by("confirm-yes")).await?;
         wait_for_text(page, "banner-recovery", "lost: 1. (put zebra = new)").await?;
         wait_for_text(page, "banner-recovery", &format!("from {survivor}.")).await?;

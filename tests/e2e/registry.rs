@@ -29,22 +29,15 @@ use crate::{
 fn commands_in_runnable_order(store: StoreId) -> Vec<Command> {
     let on_store = [SCHEDULED_CRASHES.commands, CLOCK.commands].concat();
     let on_store = on_store.into_iter().map(|command| command.on(store));
-    let on_links = LINK_COMMANDS
-        .iter()
-        .map(|command| command.on(Links::Of(store)));
+    let on_links = LINK_COMMANDS.iter().map(|command| command.on(Links::Of(store)));
     let workload = [START_WORKLOAD.command(), STOP_WORKLOAD.command()];
     on_store.chain(on_links).chain(workload).collect()
 }
 
 async fn count_recorded_actions(page: &Page) -> Result<usize> {
     let recording = Recording::decode(&page.recording().await?)?;
-    let inputs = recording
-        .segments
-        .iter()
-        .flat_map(|segment| &segment.inputs);
-    Ok(inputs
-        .filter(|recorded| matches!(recorded.input, ExternalInput::Act(_)))
-        .count())
+    let inputs = recording.segments.iter().flat_map(|segment| &segment.inputs);
+    Ok(inputs.filter(|recorded| matches!(recorded.input, ExternalInput::Act(_))).count())
 }
 
 /// Runs a command through the search dialog.
@@ -185,11 +178,8 @@ async fn commands_work_in_live_cluster() -> Result<()> {
 #[tokio::test]
 async fn commands_work_in_embed_with_allow_list() -> Result<()> {
     run_parallel(|fixture| async move {
-        let all = [
-            commands_in_runnable_order(StoreId::new(1)),
-            vec![CHANGE_VOTERS.command()],
-        ]
-        .concat();
+        let all =
+            [commands_in_runnable_order(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
         let is_needed = |perm| all.iter().any(|command| command.allowed_by() == Some(perm));
         let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
         let names: Vec<&str> = needed.map(|(name, _)| name).collect();

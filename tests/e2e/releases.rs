@@ -87,8 +87,7 @@ impl TestSite {
     /// Creates a share link in the page at `path`. Returns the link and the hash of its run.
     async fn create_share_link(&self, path: &str, engine: u32) -> Result<(String, u64)> {
         let page = &self.page;
-        self.open(&format!("{path}?hooks=1{SIMULATED_DISKS}"), engine)
-            .await?;
+        self.open(&format!("{path}?hooks=1{SIMULATED_DISKS}"), engine).await?;
         page.wait_until_open().await?;
         page.crash(page.wait_for_leader().await?.id).await?;
         page.pause().await?;
@@ -110,10 +109,7 @@ async fn wait_for_run_hash(page: &Page, hash: u64) -> Result<()> {
 async fn assert_engine_notice(page: &Page, text: &str, engine: u32) -> Result<()> {
     let line = page.text(&by("engine-line").with("text", text)).await?;
     let name = format!("engine {engine}");
-    ensure!(
-        line.to_lowercase().contains(&name),
-        "unexpected text: {line:?}"
-    );
+    ensure!(line.to_lowercase().contains(&name), "unexpected text: {line:?}");
     Ok(())
 }
 
@@ -133,20 +129,14 @@ fn final_run_hash(recording: &[u8]) -> Result<u64> {
 
 fn hosting_with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
     let pages = files.map(|(name, bytes)| (format!("{SUB_PATH}{name}"), bytes));
-    Hosting {
-        pages: BTreeMap::from(pages),
-        cors: true,
-        ..Hosting::default()
-    }
+    Hosting { pages: BTreeMap::from(pages), cors: true, ..Hosting::default() }
 }
 
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn golden_hash_is_specific_to_engine() -> Result<()> {
     run_parallel(|fixture| async move {
-        let (seed, hash) = Golden::parse(golden::FILE)
-            .context("invalid golden file")?
-            .runs[0];
+        let (seed, hash) = Golden::parse(golden::FILE).context("invalid golden file")?.runs[0];
         let end = VirtualTime::new(golden::VIRTUAL_SECONDS * 1_000_000);
         let mut run = Simulation::<cluster::Server>::new(simulator::random_config(seed, end));
         run.run_until(end);
@@ -154,14 +144,12 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
         let files = [("golden", run.recording().to_vec()), ("claimed", relabeled)];
         let site = TestSite::new(&fixture, "both", hosting_with_files(files)).await?;
 
-        site.open(&format!("?recording=golden{SIMULATED_DISKS}"), OLD_ENGINE)
-            .await?;
+        site.open(&format!("?recording=golden{SIMULATED_DISKS}"), OLD_ENGINE).await?;
         wait_for_run_hash(&site.page, hash).await?;
         assert_engine_notice(&site.page, "made", OLD_ENGINE).await?;
 
         // The next engine produces a different run from the same seed and inputs.
-        site.open(&format!("?recording=claimed{SIMULATED_DISKS}"), NEW_ENGINE)
-            .await?;
+        site.open(&format!("?recording=claimed{SIMULATED_DISKS}"), NEW_ENGINE).await?;
         let notice = by("notice").with("notice", "NoRecording");
         let notice = site.page.text(&notice).await?;
         ensure!(notice.contains("at event"), "unexpected notice: {notice:?}");
@@ -176,9 +164,7 @@ async fn share_link_opens_in_engine_that_created_it() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let page = &site.page;
-        let (link, hash) = site
-            .create_share_link(&format!("e{OLD_ENGINE}/"), OLD_ENGINE)
-            .await?;
+        let (link, hash) = site.create_share_link(&format!("e{OLD_ENGINE}/"), OLD_ENGINE).await?;
         let (dir, run) = link.split_once('#').context("the link has no fragment")?;
         ensure!(dir == site.url(&format!("e{OLD_ENGINE}/")), "{link}");
         // Links from before the first release have no engine directory.
@@ -188,8 +174,7 @@ async fn share_link_opens_in_engine_that_created_it() -> Result<()> {
 
         let (link, hash) = site.create_share_link("", NEW_ENGINE).await?;
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
-        site.open(&format!("e{OLD_ENGINE}/?stores=3#{run}"), NEW_ENGINE)
-            .await?;
+        site.open(&format!("e{OLD_ENGINE}/?stores=3#{run}"), NEW_ENGINE).await?;
         wait_for_run_hash(page, hash).await?;
         assert_engine_notice(page, "made-by-newest", NEW_ENGINE).await
     })
@@ -201,8 +186,7 @@ async fn share_link_opens_in_engine_that_created_it() -> Result<()> {
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
-        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE)
-            .await?;
+        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE).await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
         site.page.eval_async::<Value>(DROP_FILE, &file).await?;
         site.wait_for_engine(OLD_ENGINE).await?;
@@ -218,9 +202,7 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let (page, script) = (&site.page, site.url("embed.js"));
-        let link = site.url(&encode_fragment(
-            &Recording::decode(RECORDING)?.encode_link(),
-        ));
+        let link = site.url(&encode_fragment(&Recording::decode(RECORDING)?.encode_link()));
         let embeds = [
             (format!("link=\"{link}\""), OLD_ENGINE),
             ("recording=\"run.raftrec\"".to_owned(), OLD_ENGINE),
@@ -259,17 +241,13 @@ async fn removed_engine_is_reported() -> Result<()> {
         let site = TestSite::new(&fixture, "newest", Hosting::default()).await?;
         let page = &site.page;
         let run = encode_fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED_DISKS}{run}"), NEW_ENGINE)
-            .await?;
+        site.open(&format!("?{SIMULATED_DISKS}{run}"), NEW_ENGINE).await?;
         assert_engine_notice(page, "missing", OLD_ENGINE).await?;
 
         site.navigate(&format!("e{OLD_ENGINE}/{run}")).await?;
         let title = "return document.querySelector('ul') && document.querySelector('h1').innerText";
         let title: String = until("the title is shown", TIMEOUT, || page.eval(title, &[])).await?;
-        ensure!(
-            title.contains(&format!("needs engine {OLD_ENGINE}")),
-            "{title}"
-        );
+        ensure!(title.contains(&format!("needs engine {OLD_ENGINE}")), "{title}");
         screens::audit_page(page, fixture.kind, "a removed engine").await
     })
     .await
@@ -285,10 +263,7 @@ async fn single_engine_page_reports_required_engine() -> Result<()> {
 
         let page = Page::new(page.session, &fixture.page_url(SIMULATED_DISKS));
         page.open().await?;
-        let file = [
-            json!("run"),
-            json!(with_engine_version(RECORDING, 7)?.encode()),
-        ];
+        let file = [json!("run"), json!(with_engine_version(RECORDING, 7)?.encode())];
         page.eval_async::<Value>(DROP_FILE, &file).await?;
         assert_engine_notice(&page, "missing", 7).await?;
         page.wait_for_leader().await.map(drop)
@@ -302,10 +277,7 @@ async fn delete_other_clusters(site: &TestSite) -> Result<()> {
     let (page, path) = (&site.page, format!("e{NEW_ENGINE}/?stores=3"));
     site.open(&path, NEW_ENGINE).await?;
     let read = "return (await fetch('worker.js')).text()";
-    let full = format!(
-        "{SIMULATE_FULL_STORAGE}{}",
-        page.eval_async::<String>(read, &[]).await?
-    );
+    let full = format!("{SIMULATE_FULL_STORAGE}{}", page.eval_async::<String>(read, &[]).await?);
     let files = [(&*format!("e{NEW_ENGINE}/worker.js"), full.into_bytes())];
     site.server.reconfigure(hosting_with_files(files));
     site.open(&path, NEW_ENGINE).await?;
@@ -313,10 +285,8 @@ async fn delete_other_clusters(site: &TestSite) -> Result<()> {
     page.click(&by("banner-delete-yes")).await?;
     let is_gone = "return (await indexedDB.databases()).every(({ name }) => name !== a[0]) || null";
     let name = [json!(format!("rp-e{NEW_ENGINE}/week"))];
-    until("the cluster is deleted", TIMEOUT, || {
-        page.eval_async::<Option<bool>>(is_gone, &name)
-    })
-    .await?;
+    until("the cluster is deleted", TIMEOUT, || page.eval_async::<Option<bool>>(is_gone, &name))
+        .await?;
     site.server.reconfigure(Hosting::default());
     Ok(())
 }
@@ -343,10 +313,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         page.pause().await?;
         screens::audit_page(page, fixture.kind, "the engine notice").await?;
 
-        ensure!(
-            read_key(&new, NEW_ENGINE).await?.is_none(),
-            "opened the old cluster"
-        );
+        ensure!(read_key(&new, NEW_ENGINE).await?.is_none(), "opened the old cluster");
         assert_engine_notice(page, "clusters", OLD_ENGINE).await?;
         page.put("key", "new").await?;
         delete_other_clusters(&site).await?;
@@ -370,39 +337,26 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
 #[ignore = "requires a second engine build"]
 async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
     run_parallel(|fixture| async move {
-        let hosting = Hosting {
-            no_cache: true,
-            ..Hosting::default()
-        };
+        let hosting = Hosting { no_cache: true, ..Hosting::default() };
         let site = TestSite::new(&fixture, "both", hosting).await?;
         let page = &site.page;
         // Fill the offline cache now. `boot.js` would do so only after a delay.
         let cache_now = "await import(new URL('offline.start.js', location.href));";
         for engine in [NEW_ENGINE, OLD_ENGINE] {
-            site.open(&format!("e{engine}/?{SIMULATED_DISKS}"), engine)
-                .await?;
+            site.open(&format!("e{engine}/?{SIMULATED_DISKS}"), engine).await?;
             page.eval_async::<Value>(cache_now, &[]).await?;
             page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         }
         site.navigate("versions.html").await?;
         page.eval_async::<Value>(WAIT_FOR_CACHE, &[]).await?;
         let dirs: Vec<Vec<String>> = page.eval_async(LIST_CACHED_ENGINE_DIRS, &[]).await?;
-        let expected = [
-            String::new(),
-            format!("e{OLD_ENGINE}/"),
-            format!("e{NEW_ENGINE}/"),
-        ];
+        let expected = [String::new(), format!("e{OLD_ENGINE}/"), format!("e{NEW_ENGINE}/")];
         ensure!(dirs == expected.map(|dir| [dir]), "{dirs:?}");
-        site.server.reconfigure(Hosting {
-            is_down: true,
-            ..Hosting::default()
-        });
-        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE)
-            .await?;
+        site.server.reconfigure(Hosting { is_down: true, ..Hosting::default() });
+        site.open(&format!("?{SIMULATED_DISKS}"), NEW_ENGINE).await?;
         // Only the old engine can replay this recording, so its workers must have been cached.
         let run = encode_fragment(&Recording::decode(RECORDING)?.encode_link());
-        site.open(&format!("?{SIMULATED_DISKS}{run}"), OLD_ENGINE)
-            .await?;
+        site.open(&format!("?{SIMULATED_DISKS}{run}"), OLD_ENGINE).await?;
         wait_for_run_hash(page, final_run_hash(RECORDING)?).await
     })
     .await

@@ -42,18 +42,11 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         let paused = page.pause_when_converged().await?;
         let stores: Vec<StoreId> = paused.stores.iter().map(|store| store.id).collect();
         let leader = page.wait_for_leader().await?;
-        let followers: Vec<StoreId> = stores
-            .iter()
-            .copied()
-            .filter(|store| *store != leader.id)
-            .collect();
+        let followers: Vec<StoreId> =
+            stores.iter().copied().filter(|store| *store != leader.id).collect();
         let (crashed, isolated) = (followers[0], followers[1]);
         page.crash(crashed).await?;
-        let rest = stores
-            .iter()
-            .copied()
-            .filter(|store| *store != isolated)
-            .collect();
+        let rest = stores.iter().copied().filter(|store| *store != isolated).collect();
         page.partition(&[vec![isolated], rest]).await?;
         page.play().await?;
         page.put("kept too", "2").await?;
@@ -61,27 +54,15 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         wait_until_actions_saved(&page).await?;
         reopen_tab(&page).await?;
         let after = page.frame().await?;
-        ensure!(
-            after.event.segment == before.event.segment + 1,
-            "segment {}",
-            after.event
-        );
+        ensure!(after.event.segment == before.event.segment + 1, "segment {}", after.event);
         ensure!(
             after.now >= before.now,
             "the clock went back from {} to {}",
             before.now,
             after.now
         );
-        ensure!(
-            after.cut == before.cut && !after.cut.is_empty(),
-            "cut: {:?}",
-            after.cut
-        );
-        ensure!(
-            after.settings == before.settings,
-            "settings: {:?}",
-            after.settings
-        );
+        ensure!(after.cut == before.cut && !after.cut.is_empty(), "cut: {:?}", after.cut);
+        ensure!(after.settings == before.settings, "settings: {:?}", after.settings);
         let store = after.stores.iter().find(|store| store.id == crashed);
         let status = &store.context("the store is missing")?.life;
         ensure!(*status == ProcessStatus::Crashed, "{crashed} is {status:?}");
@@ -120,17 +101,11 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
             fresh.now
         );
         page.wait_for_leader().await?;
-        ensure!(
-            page.get("old").await?.is_none(),
-            "an old key survived the reset"
-        );
+        ensure!(page.get("old").await?.is_none(), "an old key survived the reset");
         page.put("new", "2").await?;
         page.wait_for_convergence().await?;
         reopen_tab(&page).await?;
-        ensure!(
-            page.frame().await?.stores.len() == 3,
-            "the old cluster was restored"
-        );
+        ensure!(page.frame().await?.stores.len() == 3, "the old cluster was restored");
         page.wait_for_leader().await?;
         ensure!(page.get("new").await?.as_deref() == Some("2"));
         Ok(())
@@ -177,18 +152,13 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         page.crash(lost).await?;
         page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
         let database = Database::new(&fixture.cluster_name("c"), lost);
-        let _: Value = page
-            .eval_async(DELETE_DATABASE, &[json!(database.name())])
-            .await?;
+        let _: Value = page.eval_async(DELETE_DATABASE, &[json!(database.name())]).await?;
         wait_until_actions_saved(&page).await?;
         page.open().await?;
         page.start_store(lost).await?;
-        let gone = Stop::CorruptRow {
-            table: Table::Meta,
-            reason: "the database was deleted".to_owned(),
-        };
-        page.wait_for_state(lost, &ProcessStatus::Stopped(gone))
-            .await?;
+        let gone =
+            Stop::CorruptRow { table: Table::Meta, reason: "the database was deleted".to_owned() };
+        page.wait_for_state(lost, &ProcessStatus::Stopped(gone)).await?;
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
@@ -228,12 +198,9 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
         page.act(Action::CorruptRow { store, nth }).await?;
         for (store, reason) in [(emptied, "is empty"), (deleted, "was deleted")] {
             page.start_store(store).await?;
-            let stop = Stop::CorruptRow {
-                table: Table::Meta,
-                reason: format!("the database {reason}"),
-            };
-            page.wait_for_state(store, &ProcessStatus::Stopped(stop))
-                .await?;
+            let stop =
+                Stop::CorruptRow { table: Table::Meta, reason: format!("the database {reason}") };
+            page.wait_for_state(store, &ProcessStatus::Stopped(stop)).await?;
         }
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
@@ -250,14 +217,9 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
         page.put("kept", "1").await?;
         let url = fixture.page_url("");
         let (site, _) = url.split_once("/?").context("no query")?;
-        page.session
-            .driver
-            .goto(format!("{site}/favicon.svg"))
-            .await?;
+        page.session.driver.goto(format!("{site}/favicon.svg")).await?;
         let cluster = fixture.cluster_name("c");
-        let _: Value = page
-            .eval_async(DELETE_DATABASE, &[json!(storage_name(&cluster))])
-            .await?;
+        let _: Value = page.eval_async(DELETE_DATABASE, &[json!(storage_name(&cluster))]).await?;
         for _ in 0..2 {
             page.session.driver.goto(url.as_str()).await?;
             page.wait_for_phase("cannot-open").await?;

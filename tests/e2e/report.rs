@@ -32,10 +32,7 @@ async fn compaction_reports_deleted_rows_and_replays_slowly() -> Result<()> {
         };
         let deleted = before.iter().filter(|old| !is_kept(old)).count();
         let title = page.text(&by("report-title")).await?;
-        ensure!(
-            title.ends_with(&format!("deleted {deleted} rows.")),
-            "{title}"
-        );
+        ensure!(title.ends_with(&format!("deleted {deleted} rows.")), "{title}");
         page.click(&by("report-changes")).await?;
         page.find(&by("row-deleted")).await?;
         let listed: Vec<serde_json::Value> = page.datasets(&by("row-deleted")).await?;
@@ -45,8 +42,7 @@ async fn compaction_reports_deleted_rows_and_replays_slowly() -> Result<()> {
         page.click(&by("report-replay")).await?;
         wait_for_text(page, "report-title", "Replay").await?;
         wait_for_text(page, "report-title", "and deleted").await?;
-        page.wait_for_data(&by("live-pill"), "state", "paused")
-            .await?;
+        page.wait_for_data(&by("live-pill"), "state", "paused").await?;
         page.click(&by("past-live")).await?;
         page.wait_for_frame("the cluster runs at its previous speed", |frame| {
             (frame.pace.running && frame.pace.requested_permille == 500).then_some(())

@@ -27,8 +27,7 @@ pub(crate) fn find_leader(frame: &Frame) -> Option<StoreId> {
 }
 
 pub(crate) async fn wait_for_leader(page: &Page) -> Result<StoreId> {
-    page.wait_for_frame("the shown region has a leader", find_leader)
-        .await
+    page.wait_for_frame("the shown region has a leader", find_leader).await
 }
 
 /// Waits until the shown region has a leader, and returns another store that has a peer of it.
@@ -43,10 +42,7 @@ pub(crate) async fn find_follower(page: &Page) -> Result<StoreId> {
 
 pub(crate) fn field_value<'a>(row: &'a StoredRow, name: &str) -> Option<&'a str> {
     let has_name = |field: &&(String, String)| field.0 == name;
-    row.fields
-        .iter()
-        .find(has_name)
-        .map(|field| field.1.as_str())
+    row.fields.iter().find(has_name).map(|field| field.1.as_str())
 }
 
 /// The key of a row in its object store.
@@ -78,9 +74,7 @@ pub(crate) fn to_stored_row(view: &RowView) -> StoredRow {
         key: stored_key(&row.key),
         bytes: Some(row.value.bytes.to_vec()),
         crc: Some(row.value.crc),
-        fields: fields
-            .map(|field| (field.name.to_string(), text(&field.value)))
-            .collect(),
+        fields: fields.map(|field| (field.name.to_string(), text(&field.value))).collect(),
     }
 }
 
@@ -90,17 +84,9 @@ pub(crate) async fn read_rows(
     store: StoreId,
 ) -> Result<Vec<StoredRow>> {
     if page.url.contains(SIMULATED_DISKS) {
-        return Ok(page
-            .rows(store)
-            .await?
-            .rows
-            .iter()
-            .map(to_stored_row)
-            .collect());
+        return Ok(page.rows(store).await?.rows.iter().map(to_stored_row).collect());
     }
-    Database::new(&fixture.cluster_name("c"), store)
-        .rows(page)
-        .await
+    Database::new(&fixture.cluster_name("c"), store).rows(page).await
 }
 
 /// Waits until the disk of `store` has a row that matches `predicate`, and returns that row.
@@ -152,8 +138,7 @@ pub(crate) fn store_selector(store: StoreId) -> Selector {
 
 /// Clicks an entry in a store's menu, like a user.
 pub(crate) async fn click_store_menu(page: &Page, store: StoreId, item: &str) -> Result<()> {
-    page.open_menu(&store_selector(store), &store.to_string())
-        .await?;
+    page.open_menu(&store_selector(store), &store.to_string()).await?;
     page.click(&by(item)).await
 }
 
@@ -204,8 +189,7 @@ pub(crate) fn find_stable_leader(frame: &Frame) -> Option<StoreFrame> {
 }
 
 pub(crate) async fn wait_for_stable_leader(page: &Page) -> Result<StoreFrame> {
-    page.wait_for_frame("the region has a stable leader", find_stable_leader)
-        .await
+    page.wait_for_frame("the region has a stable leader", find_stable_leader).await
 }
 
 /// Returns the running stores that have a peer of the shown region, except those in `excluded`.

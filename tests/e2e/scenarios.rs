@@ -27,14 +27,8 @@ pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
 async fn run_round_trips_through_scenario_file() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        let options = Options {
-            downloads: Some(dir.path().to_owned()),
-            ..Options::default()
-        };
-        let page = Page::new(
-            fixture.browser(&options).await?,
-            &fixture.page_url(SIMULATED_DISKS),
-        );
+        let options = Options { downloads: Some(dir.path().to_owned()), ..Options::default() };
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(SIMULATED_DISKS));
         page.open().await?;
         let first = page.wait_for_leader().await?.id;
         page.crash(first).await?;
@@ -55,16 +49,9 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         // An invalid file is rejected with a line number, and the cluster keeps running.
         open_scenario(&page, "before = [\"crush S1\"]").await?;
         let reason = page.text(&by("notice")).await?;
-        ensure!(
-            reason.contains("line 1") && reason.contains("crush"),
-            "{reason}"
-        );
+        ensure!(reason.contains("line 1") && reason.contains("crush"), "{reason}");
         // A long-running scenario can be canceled, and another scenario still opens afterward.
-        open_scenario(
-            &page,
-            "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]",
-        )
-        .await?;
+        open_scenario(&page, "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]").await?;
         page.click(&by("job-cancel")).await?;
         open_scenario(&page, &text).await?;
         page.wait_for_data(&crashed, "life", "crashed").await?;
@@ -79,11 +66,7 @@ async fn custom_lesson_file_opens_as_lesson() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
-        open_scenario(
-            &page,
-            &lesson.replace("Three of five", "Mine: three of five"),
-        )
-        .await?;
+        open_scenario(&page, &lesson.replace("Three of five", "Mine: three of five")).await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
         until("the lesson is open", TIMEOUT * 3, || async {
             // Ignore script errors, because the page may be navigating.
@@ -135,16 +118,10 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let marked = by("store").with("mark", "is-broken");
-        ensure!(
-            !page.is_visible(&marked).await?,
-            "a store is marked before the violation"
-        );
+        ensure!(!page.is_visible(&marked).await?, "a store is marked before the violation");
         page.click(&by("verdict-show")).await?;
         page.find(&marked).await?;
-        ensure!(
-            !page.is_visible(&by("verdict-show")).await?,
-            "the button remains"
-        );
+        ensure!(!page.is_visible(&by("verdict-show")).await?, "the button remains");
         Ok(())
     })
     .await

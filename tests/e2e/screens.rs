@@ -27,14 +27,8 @@ const ENTER: &str = "\u{e007}";
 
 /// Supported window sizes: a laptop, a large screen, a projector, an old screen, a laptop at 200%
 /// zoom, and a phone.
-const WINDOW_SIZES: [(u32, u32); 6] = [
-    (1440, 900),
-    (1920, 1080),
-    (1280, 720),
-    (1024, 768),
-    (720, 450),
-    (390, 844),
-];
+const WINDOW_SIZES: [(u32, u32); 6] =
+    [(1440, 900), (1920, 1080), (1280, 720), (1024, 768), (720, 450), (390, 844)];
 /// Minimum font sizes in pixels, as `(normal view, presenter view)`.
 const MIN_FONT_PX: (u32, u32) = (12, 16);
 
@@ -153,8 +147,7 @@ async fn visit_all_states(
         visit(menu, ".menu").await?;
         press(page, ESCAPE).await?;
     }
-    page.open_menu(&by("store").with("store", "1"), "S1")
-        .await?;
+    page.open_menu(&by("store").with("store", "1"), "S1").await?;
     visit("store menu", ".menu").await?;
     press(page, ESCAPE).await?;
     press(page, "?").await?;
@@ -190,13 +183,7 @@ async fn visit_inspector_tabs(
     page: &Page,
     visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    for tab in [
-        "tab-store",
-        "tab-log",
-        "tab-storage",
-        "tab-data",
-        "tab-raft",
-    ] {
+    for tab in ["tab-store", "tab-log", "tab-storage", "tab-data", "tab-raft"] {
         page.click(&by(tab)).await?;
         let is_loaded = "return document.querySelector('.in-wait') === null";
         until(format!("{tab} is shown"), TIMEOUT, || async {
@@ -220,9 +207,7 @@ async fn visit_log_reports(
     page.find(&by("own-log-report")).await?;
     wait_for_deferred_files(page, "checker").await?;
     visit("own log", ".dialog").await?;
-    let _: Value = page
-        .eval_async(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)])
-        .await?;
+    let _: Value = page.eval_async(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)]).await?;
     // The example's report stays visible until the page has started to read the dropped file.
     wait_for_text(page, "own-log-report", "raft.log").await?;
     wait_for_text(page, "own-log-proof", "S1").await?;
@@ -283,17 +268,13 @@ async fn visit_joint_consensus(
     // Wait for convergence first, because stores that rejoin after a partition can depose the
     // leader.
     let is_converged = |frame: &Frame| {
-        let leader = frame
-            .stores
-            .iter()
-            .find(|store| store.role == Role::Leader)?;
+        let leader = frame.stores.iter().find(|store| store.role == Role::Leader)?;
         let state = |store: &StoreFrame| (store.leader, store.term, store.applied);
         let expected = (Some(leader.id), leader.term, leader.last.index);
         let mut others = frame.stores.iter().filter(|store| store.id != leader.id);
         (frame.cut.is_empty() && others.all(|store| state(store) == expected)).then_some(())
     };
-    page.wait_for_frame("all stores follow one leader", is_converged)
-        .await?;
+    page.wait_for_frame("all stores follow one leader", is_converged).await?;
     page.pause().await?;
     for key in ["j", "4", "5"] {
         press(page, key).await?;
@@ -331,11 +312,7 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
         emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
         let found = find_layout_issues(page, MIN_FONT_PX.0).await?;
         let (width, height) = size;
-        issues.extend(
-            found
-                .iter()
-                .map(|issue| format!("{width}x{height}: {issue}")),
-        );
+        issues.extend(found.iter().map(|issue| format!("{width}x{height}: {issue}")));
     }
     ensure!(issues.is_empty(), "{state}:\n{}", issues.join("\n"));
     Ok(())
@@ -347,10 +324,7 @@ const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=half_commits"),
     ("guide", "&theme=light&symptom=snapshot_keeps_the_old_log"),
-    (
-        "log",
-        "&theme=light&embed=1&scenario=figure-8&show=stage+log",
-    ),
+    ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
     ("client", "&theme=light&embed=1&show=stage+client"),
 ];
 
@@ -395,16 +369,11 @@ async fn check_text_fits(
 ) -> Result<()> {
     for &size in sizes {
         emulate_viewport(page, size, size == WINDOW_SIZES[0]).await?;
-        let min_font_px = if state == "presenter" && size == (1280, 720) {
-            MIN_FONT_PX.1
-        } else {
-            MIN_FONT_PX.0
-        };
+        let min_font_px =
+            if state == "presenter" && size == (1280, 720) { MIN_FONT_PX.1 } else { MIN_FONT_PX.0 };
         let found = find_layout_issues(page, min_font_px).await?;
         let (width, height) = size;
-        let labeled = found
-            .into_iter()
-            .map(|issue| format!("{width}x{height} {state}: {issue}"));
+        let labeled = found.into_iter().map(|issue| format!("{width}x{height} {state}: {issue}"));
         issues.extend(labeled);
     }
     if sizes.last() != Some(&WINDOW_SIZES[0]) {
@@ -415,12 +384,7 @@ async fn check_text_fits(
 
 fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
     let list: Vec<String> = issues.into_iter().collect();
-    ensure!(
-        list.is_empty(),
-        "{} issues:\n{}",
-        list.len(),
-        list.join("\n")
-    );
+    ensure!(list.is_empty(), "{} issues:\n{}", list.len(), list.join("\n"));
     Ok(())
 }
 
@@ -449,11 +413,7 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
         resize_window(&page, WINDOW_SIZES[5]).await?;
         for panel in ["timeline", "log", "inspect", "client", "events"] {
             page.click(&by(&format!("mobile-tab-{panel}"))).await?;
-            let selector = if panel == "timeline" {
-                "html"
-            } else {
-                ".mo-panel"
-            };
+            let selector = if panel == "timeline" { "html" } else { ".mo-panel" };
             let found: Vec<String> = page.eval_async(RUN_AXE, &[json!(selector)]).await?;
             issues.extend(found.into_iter().map(|issue| format!("{panel}: {issue}")));
         }
@@ -516,8 +476,7 @@ async fn stale_read_and_recovery_pass_axe_and_fit_all_windows() -> Result<()> {
         page.click(&by("confirm-yes")).await?;
         wait_for_text(page, "banner-recovery", "cannot recover by itself").await?;
         audit("outage").await?;
-        page.click(&by("banner-recovery").inside("do-recover"))
-            .await?;
+        page.click(&by("banner-recovery").inside("do-recover")).await?;
         page.click(&by("confirm-yes")).await?;
         wait_for_text(page, "banner-recovery", "put apple = new").await?;
         audit("recovery report").await?;
@@ -559,18 +518,9 @@ async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
 
 /// Scenarios that produce the longest labels, which none of the built-in scenes show.
 const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
-    (
-        "joint-pending",
-        include_str!("../fixtures/joint-pending.toml"),
-    ),
-    (
-        "snapshot-chunks",
-        include_str!("../fixtures/snapshot-chunks.toml"),
-    ),
-    (
-        "planned-crashes",
-        include_str!("../fixtures/planned-crashes.toml"),
-    ),
+    ("joint-pending", include_str!("../fixtures/joint-pending.toml")),
+    ("snapshot-chunks", include_str!("../fixtures/snapshot-chunks.toml")),
+    ("planned-crashes", include_str!("../fixtures/planned-crashes.toml")),
 ];
 
 /// Script that clicks the timeline at the fraction `a[0]` of the way from the playhead to the end
@@ -709,10 +659,7 @@ async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
             let shapes: Vec<(String, bool)> =
                 page.eval_async(LIST_PAINTED_SHAPES, &[json!(png)]).await?;
             ensure!(shapes.len() > 5, "too few shapes in view: {shapes:?}");
-            let blank: Vec<_> = shapes
-                .iter()
-                .filter(|(_, is_painted)| !is_painted)
-                .collect();
+            let blank: Vec<_> = shapes.iter().filter(|(_, is_painted)| !is_painted).collect();
             ensure!(blank.is_empty(), "not painted: {blank:?}");
         }
         Ok(())

@@ -68,8 +68,7 @@ struct Submission {
 }
 
 async fn solve_exercise(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
-    page.eval_async(SOLVE_EXERCISE, &[json!(element), json!(lines)])
-        .await
+    page.eval_async(SOLVE_EXERCISE, &[json!(element), json!(lines)]).await
 }
 
 /// Like [`solve_exercise`], but first waits until all logs match, so that any store can win an
@@ -86,18 +85,13 @@ async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()>
 }
 
 async fn fill_form(page: &Page, fields: Value, files: Value) -> Result<()> {
-    page.eval_async::<Value>(FILL_FORM, &[fields, files])
-        .await
-        .map(drop)
+    page.eval_async::<Value>(FILL_FORM, &[fields, files]).await.map(drop)
 }
 
 /// Starts checking the submissions, and returns the cells of each result row.
 async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
     page.click(&by("check")).await?;
-    until("all links are checked", timeout, || {
-        page.eval(READ_ROWS, &[])
-    })
-    .await
+    until("all links are checked", timeout, || page.eval(READ_ROWS, &[])).await
 }
 
 fn column_cells(rows: &[Vec<String>], index: usize) -> Vec<&str> {
@@ -132,14 +126,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
         let file = fixture.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
-        let lines = [
-            PARTITION_COMMAND,
-            "pause",
-            "step",
-            "wait",
-            "campaign S4",
-            "play",
-        ];
+        let lines = [PARTITION_COMMAND, "pause", "step", "wait", "campaign S4", "play"];
         let ada = solve_with_same_logs(&page, &element, &lines).await?;
         let lines = ["campaign S2", "leads(S2)", "link"];
         let bob = solve_with_same_logs(&page, &element, &lines).await?;
@@ -160,13 +147,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         fill_form(&page, json!({}), json!({ "week5.toml": EXERCISE_FILE })).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         let rows = run_check(&page, TIMEOUT).await?;
-        let verdicts = [
-            "Reached",
-            "Not reached",
-            "Does not count",
-            "Not checked",
-            "Reached",
-        ];
+        let verdicts = ["Reached", "Not reached", "Does not count", "Not checked", "Reached"];
         ensure!(column_cells(&rows, 1) == verdicts, "{rows:?}");
         let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
         ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
@@ -178,10 +159,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
 
         check_copy_table_and_open_run(&page).await?;
 
-        page.session
-            .driver
-            .goto(fixture.page_url("&lesson=who-leads"))
-            .await?;
+        page.session.driver.goto(fixture.page_url("&lesson=who-leads")).await?;
         page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
         page.click(&by("submissions")).await?;
@@ -221,26 +199,10 @@ async fn untampered_links_pass_verification() -> Result<()> {
         let (_outer, page) =
             open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
         let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
-        let stepped = [
-            "step",
-            "wait",
-            "step",
-            "wait",
-            "speed 1",
-            "play",
-            "leads(S5)",
-            "link",
-        ];
-        let back = [
-            "speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5",
-        ];
+        let stepped = ["step", "wait", "step", "wait", "speed 1", "play", "leads(S5)", "link"];
+        let back = ["speed 10", "crash S1", "run 2 s", "go 1", "wait", "link 1.5"];
         let write = ["leaders = 1", "pause", "put a = 1"];
-        let write = [
-            &write[..],
-            &["step"; 25],
-            &["wait", "play", "op(1) = done", "link"],
-        ]
-        .concat();
+        let write = [&write[..], &["step"; 25], &["wait", "play", "op(1) = done", "link"]].concat();
         let exercises: [(&str, &[&str]); 5] = [
             ("seed=3", &DISK_FAULT_COMMANDS),
             ("scenario=figure-8 allow=none", &after),
@@ -254,10 +216,7 @@ async fn untampered_links_pass_verification() -> Result<()> {
             let link = solve_exercise(&page, &element, lines).await?.link;
             links.push((element, link));
         }
-        let element = format!(
-            "<raft-playground link=\"{}\"></raft-playground>",
-            links[3].1
-        );
+        let element = format!("<raft-playground link=\"{}\"></raft-playground>", links[3].1);
         let continued =
             solve_exercise(&page, &element, &["put a = 1", "run 100 ms", "link"]).await?;
         links.push((element, continued.link));
@@ -276,10 +235,7 @@ async fn untampered_links_pass_verification() -> Result<()> {
             let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
             fill_form(&page, fields, json!({})).await?;
             let rows = run_check(&page, TIMEOUT).await?;
-            ensure!(
-                column_cells(&rows, 1) == ["Not reached"],
-                "{embed}: {rows:?}"
-            );
+            ensure!(column_cells(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
             page.click(&by("change")).await?;
         }
         Ok(())
@@ -315,19 +271,15 @@ fn submission_line(index: u64, lines: &str) -> Result<String> {
     let scenario = Scenario::read("a run", &format!("{EXERCISE_PREFIX}, {lines}]"))?;
     let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?;
     let fragment = protocol::link::encode_fragment(&recording.encode_link());
-    Ok(format!(
-        "Student {index},https://course.example/{fragment}\n"
-    ))
+    Ok(format!("Student {index},https://course.example/{fragment}\n"))
 }
 
 #[tokio::test]
 async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
     let count = 6;
     let list = (1..=count).map(distinct_submission_line);
-    let list: String = [submission_line(0, PANICKING_COMMANDS)]
-        .into_iter()
-        .chain(list)
-        .collect::<Result<_>>()?;
+    let list: String =
+        [submission_line(0, PANICKING_COMMANDS)].into_iter().chain(list).collect::<Result<_>>()?;
     run_parallel(|fixture| async move {
         let page = Page::new(fixture.browser(&Options::default()).await?, "");
         let bookmark = fixture.server.url("/handins.html?lang=zh#top");
@@ -344,9 +296,7 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let list = "return document.getElementById('list').value || null";
         let _: String = until("the list is loaded", TIMEOUT, || page.eval(list, &[])).await?;
         let rows = run_check(&page, 20 * TIMEOUT).await?;
-        let names: Vec<String> = (0..=count)
-            .map(|index| format!("Student {index}"))
-            .collect();
+        let names: Vec<String> = (0..=count).map(|index| format!("Student {index}")).collect();
         ensure!(column_cells(&rows, 0) == names, "{rows:?}");
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");

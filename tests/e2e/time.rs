@@ -42,11 +42,9 @@ async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
         dots.sort();
         anyhow::Ok(dots)
     };
-    let same = until(
-        "the dots match the messages",
-        Duration::from_secs(5),
-        || async { Ok((drawn().await? == expected).then_some(())) },
-    );
+    let same = until("the dots match the messages", Duration::from_secs(5), || async {
+        Ok((drawn().await? == expected).then_some(()))
+    });
     if let Err(error) = same.await {
         let dots = drawn().await?;
         return Err(error).with_context(|| format!("drawn {dots:#?}, in flight {expected:#?}"));

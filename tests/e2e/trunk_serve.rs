@@ -23,16 +23,11 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
         trunk.args(["--port", &address.port().to_string()]);
         trunk.arg("--watch").arg(watched.path());
         let _trunk = trunk.arg("--dist").arg(dist.path()).spawn()?;
-        until("Trunk is listening", BUILD_TIMEOUT, async || {
-            Ok(TcpStream::connect(address).ok())
-        })
-        .await?;
+        until("Trunk is listening", BUILD_TIMEOUT, async || Ok(TcpStream::connect(address).ok()))
+            .await?;
 
         let page = Page::new(fixture.browser(&Options::default()).await?, "");
-        page.session
-            .driver
-            .goto(format!("http://{address}/"))
-            .await?;
+        page.session.driver.goto(format!("http://{address}/")).await?;
         let is_running = "return !window.isOld && document.querySelector('.store') !== null";
         let running = async || {
             // Ignore errors, because scripts fail while the page is navigating.

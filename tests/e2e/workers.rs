@@ -67,12 +67,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let page = fixture.live_page("").await?;
         let old = page.wait_for_leader().await?;
         let store = old.id;
-        page.inject_fault(Hook::BusyLoop {
-            store,
-            ms: HANG_MS,
-            then_write: false,
-        })
-        .await?;
+        page.inject_fault(Hook::BusyLoop { store, ms: HANG_MS, then_write: false }).await?;
         // The page handles input and renders during the hang. The list of events shows the reason
         // for the election.
         page.click(&by("dock-events")).await?;
@@ -90,12 +85,8 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         page.wait_for_convergence().await?;
 
         // A store whose busy loop ends catches up without a restart.
-        page.inject_fault(Hook::BusyLoop {
-            store,
-            ms: SHORT_BUSY_LOOP_MS,
-            then_write: false,
-        })
-        .await?;
+        page.inject_fault(Hook::BusyLoop { store, ms: SHORT_BUSY_LOOP_MS, then_write: false })
+            .await?;
         page.put("later", "3").await?;
         page.wait_for_convergence().await?;
         ensure!(page.get("meanwhile").await?.as_deref() == Some("2"));
@@ -121,12 +112,8 @@ async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
                 &[json!(lock)],
             )
             .await?;
-        page.inject_fault(Hook::BusyLoop {
-            store,
-            ms: SHORT_BUSY_LOOP_MS,
-            then_write: true,
-        })
-        .await?;
+        page.inject_fault(Hook::BusyLoop { store, ms: SHORT_BUSY_LOOP_MS, then_write: true })
+            .await?;
         let started = Instant::now();
         // If the test stalls, the loop may be over already, but then its marker row exists.
         until("the busy loop has started", TIMEOUT, || async {
@@ -146,11 +133,7 @@ async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
         log_line(&format!(
             "the new worker started {:.1} s after the busy loop; the old worker's write {}",
             started.elapsed().as_secs_f32(),
-            if marker_before {
-                "was visible"
-            } else {
-                "was not visible"
-            }
+            if marker_before { "was visible" } else { "was not visible" }
         ));
         page.wait_for_state(store, &ProcessStatus::Up).await?;
         // Sleep until the busy loop would have ended. If the old worker is still running, it will
@@ -173,9 +156,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
     run_exclusive(|fixture| async move {
         // Use short election timeouts, so that even three elections finish while the page is
         // blocked.
-        let page = fixture
-            .live_page("&election_ticks=5&heartbeat_ticks=1")
-            .await?;
+        let page = fixture.live_page("&election_ticks=5&heartbeat_ticks=1").await?;
         let old = page.wait_for_leader().await?;
         page.put("before", "1").await?;
         page.pause().await?;
@@ -201,10 +182,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         log_line(&format!(
             "{elapsed_ms} ms of virtual time passed while the page was blocked for 2 s"
         ));
-        ensure!(
-            elapsed_ms >= 1_500,
-            "only {elapsed_ms} ms of virtual time passed"
-        );
+        ensure!(elapsed_ms >= 1_500, "only {elapsed_ms} ms of virtual time passed");
         let frame = page.wait_for_frame("the put is done", |frame| {
             let put = frame.operations.last()?;
             matches!(put.state, OperationState::Done { .. }).then(|| frame.clone())
@@ -216,11 +194,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         };
         let at = at.get();
         ensure!(at > before, "the put was done before the block");
-        ensure!(
-            at <= after,
-            "the put was done {} us after the block",
-            at - after
-        );
+        ensure!(at <= after, "the put was done {} us after the block", at - after);
         let new = page.wait_for_leader().await?;
         ensure!(new.id != old.id && new.term > old.term, "{} leads", new.id);
         Ok(())
@@ -246,13 +220,9 @@ async fn workers_report_undecodable_requests() -> Result<()> {
         let page = Page::new(session, "");
         let url = fixture.server.url("/offline.js");
         page.session.driver.goto(url).await?;
-        let roles = [
-            "store", "replay", "finder", "reader", "lesson", "runner", "trace",
-        ];
+        let roles = ["store", "replay", "finder", "reader", "lesson", "runner", "trace"];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
-        let errors: Vec<String> = page
-            .eval_async(SEND_UNDECODABLE_REQUESTS, &arguments)
-            .await?;
+        let errors: Vec<String> = page.eval_async(SEND_UNDECODABLE_REQUESTS, &arguments).await?;
         let is_reported = |error: &String| error.contains("invalid request");
         ensure!(errors.iter().all(is_reported), "{roles:?}: {errors:?}");
         Ok(())
@@ -269,10 +239,7 @@ async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
         });
         let page = fixture.page("").await?;
         let result = page.run_replay_job(ReplayJob::Frames).await?;
-        ensure!(
-            matches!(result, Err(ReplayError::Ended { .. })),
-            "{result:?}"
-        );
+        ensure!(matches!(result, Err(ReplayError::Ended { .. })), "{result:?}");
         Ok(())
     })
     .await

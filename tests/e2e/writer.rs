@@ -72,19 +72,15 @@ impl<'p> Writer<'p> {
     pub(crate) async fn acknowledged_count(&self) -> Result<usize> {
         let error: Option<String> = self.page.eval("return window.e2eWriter.error", &[]).await?;
         ensure!(error.is_none(), "the client failed: {error:?}");
-        self.page
-            .eval("return window.e2eWriter.acknowledged.length", &[])
-            .await
+        self.page.eval("return window.e2eWriter.acknowledged.length", &[]).await
     }
 
     /// Waits until `more` additional writes have been acknowledged.
     pub(crate) async fn wait_for_writes(&self, more: usize) -> Result<()> {
         let before = self.acknowledged_count().await?;
-        until(
-            format!("{more} more writes are acknowledged"),
-            TIMEOUT,
-            || async { Ok((self.acknowledged_count().await? >= before + more).then_some(())) },
-        )
+        until(format!("{more} more writes are acknowledged"), TIMEOUT, || async {
+            Ok((self.acknowledged_count().await? >= before + more).then_some(()))
+        })
         .await
     }
 
@@ -102,19 +98,13 @@ impl<'p> Writer<'p> {
     /// Stops the client, waits for its pending writes, and returns the acknowledged keys.
     pub(crate) async fn stop(self) -> Result<Vec<String>> {
         let _: Value = self.page.eval("window.e2eWriter.stop = true", &[]).await?;
-        until(
-            "the client's pending writes have completed",
-            TIMEOUT,
-            || async {
-                let count: u32 = self.page.eval("return window.e2eWriter.count", &[]).await?;
-                self.acknowledged_count().await?;
-                Ok((count == 0).then_some(()))
-            },
-        )
+        until("the client's pending writes have completed", TIMEOUT, || async {
+            let count: u32 = self.page.eval("return window.e2eWriter.count", &[]).await?;
+            self.acknowledged_count().await?;
+            Ok((count == 0).then_some(()))
+        })
         .await?;
-        self.page
-            .eval("return window.e2eWriter.acknowledged", &[])
-            .await
+        self.page.eval("return window.e2eWriter.acknowledged", &[]).await
     }
 }
 

@@ -44,10 +44,7 @@ impl Scene {
             "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
         });
         let driver = &self.page.session.driver;
-        driver
-            .cdp()
-            .send_raw("Emulation.setDeviceMetricsOverride", metrics)
-            .await?;
+        driver.cdp().send_raw("Emulation.setDeviceMetricsOverride", metrics).await?;
         Ok(())
     }
 
@@ -67,12 +64,7 @@ impl Scene {
 async fn open_with_sample_data(page: &Page) -> Result<()> {
     page.open().await?;
     let leader = page.wait_for_leader().await?;
-    let pairs = [
-        ("apple", "red"),
-        ("pear", "green"),
-        ("plum", "blue"),
-        ("quince", "yellow"),
-    ];
+    let pairs = [("apple", "red"), ("pear", "green"), ("plum", "blue"), ("quince", "yellow")];
     for (key, value) in pairs {
         page.put(key, value).await?;
     }
@@ -122,22 +114,11 @@ async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     page.start_store(old.id).await?;
     page.wait_for_convergence().await?;
     let leader = page.wait_for_leader().await?.id;
-    let stores: Vec<_> = page
-        .frame()
-        .await?
-        .stores
-        .iter()
-        .map(|store| store.id)
-        .collect();
-    let follower = *stores
-        .iter()
-        .find(|store| **store != leader)
-        .context("the cluster has no follower")?;
-    let majority = stores
-        .iter()
-        .copied()
-        .filter(|store| ![leader, follower].contains(store))
-        .collect();
+    let stores: Vec<_> = page.frame().await?.stores.iter().map(|store| store.id).collect();
+    let follower =
+        *stores.iter().find(|store| **store != leader).context("the cluster has no follower")?;
+    let majority =
+        stores.iter().copied().filter(|store| ![leader, follower].contains(store)).collect();
     page.partition(&[vec![leader, follower], majority]).await?;
     let lost = Command::put("lost", "?");
     page.submit(lost, Some(leader)).await?;
@@ -160,10 +141,8 @@ async fn pause_at_pre_vote(page: &Page) -> Result<()> {
             let mut kinds = frame.messages.iter().map(|message| message.kind);
             kinds.any(|kind| kind == MessageKind::PreVote)
         };
-        page.wait_for_frame("a pre-vote is sent", |frame| {
-            has_pre_vote(frame).then_some(())
-        })
-        .await?;
+        page.wait_for_frame("a pre-vote is sent", |frame| has_pre_vote(frame).then_some(()))
+            .await?;
         if has_pre_vote(&page.pause().await?) {
             return Ok(Some(()));
         }
@@ -196,13 +175,7 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
     let is_pre_candidate =
         |store: &StoreFrame| isolated.contains(&store.id) && store.role == Role::PreCandidate;
     page.wait_for_frame("both stores are pre-candidates", |frame| {
-        (frame
-            .stores
-            .iter()
-            .filter(|store| is_pre_candidate(store))
-            .count()
-            == 2)
-            .then_some(())
+        (frame.stores.iter().filter(|store| is_pre_candidate(store)).count() == 2).then_some(())
     })
     .await?;
     if scene.size.0 >= 720 {
@@ -218,10 +191,7 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
 #[tokio::test]
 async fn capture_etcd_preset() -> Result<()> {
     run_exclusive(|fixture| async move {
-        ensure!(
-            fixture.kind == Kind::Chromium,
-            "screenshots require Chromium"
-        );
+        ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let session = fixture.browser(&Options::default()).await?;
         for size in WINDOW_SIZES {
             for theme in THEMES {
@@ -247,10 +217,7 @@ async fn capture_etcd_preset() -> Result<()> {
 #[tokio::test]
 async fn capture_basic_scenes_in_all_variants() -> Result<()> {
     run_exclusive(|fixture| async move {
-        ensure!(
-            fixture.kind == Kind::Chromium,
-            "screenshots require Chromium"
-        );
+        ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let session = fixture.browser(&Options::default()).await?;
         for size in WINDOW_SIZES {
             for theme in THEMES {
@@ -262,11 +229,7 @@ async fn capture_basic_scenes_in_all_variants() -> Result<()> {
                     );
                     let page = Page::new(session.clone(), &fixture.server.url(&query));
                     let lang_suffix = if lang == "en" { "" } else { "-zh" };
-                    let scene = Scene {
-                        page,
-                        suffix: format!("{name}{lang_suffix}"),
-                        size,
-                    };
+                    let scene = Scene { page, suffix: format!("{name}{lang_suffix}"), size };
                     scene.resize_viewport().await?;
                     if lang == "en" {
                         capture_basic_scenes(&scene).await?;
@@ -291,8 +254,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
         let mut stores = frame.stores.iter();
         stores.any(|store| store.role == Role::Leader).then_some(())
     };
-    page.wait_for_frame("a leader is elected", has_leader)
-        .await?;
+    page.wait_for_frame("a leader is elected", has_leader).await?;
     for key in ["apple", "grape", "melon", "quince"] {
         page.put(key, "fruit").await?;
     }
@@ -300,10 +262,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
     for (count, key) in [(2, "h"), (3, "p"), (4, "u")] {
         let frame = page.frame().await?;
         let last = frame.regions.last().context("no region")?;
-        let request = OperatorRequest::Split {
-            region: last.region.id,
-            key: Some(key.into()),
-        };
+        let request = OperatorRequest::Split { region: last.region.id, key: Some(key.into()) };
         page.act(Action::Operator { request }).await?;
         let is_split = |frame: &Frame| {
             let have_leaders = frame.regions.iter().all(|region| region.leader.is_some());
@@ -315,10 +274,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
     let region = page.frame().await?.regions[2].region.id;
     let request = OperatorRequest::TransferLeader { region, to };
     page.act(Action::Operator { request }).await?;
-    let request = OperatorRequest::AddPeer {
-        region: first,
-        store: StoreId::new(4),
-    };
+    let request = OperatorRequest::AddPeer { region: first, store: StoreId::new(4) };
     page.act(Action::Operator { request }).await?;
     page.wait_for_frame("a fourth peer is added", |frame| {
         (frame.regions[0].region.peers.len() == 4).then_some(())
@@ -334,12 +290,7 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
     page.click(&by("dialog-close")).await?;
     let store = page.find(&by("store").with("store", "5")).await?;
     let driver = &page.session.driver;
-    driver
-        .action_chain()
-        .move_to_element_center(&store)
-        .context_click()
-        .perform()
-        .await?;
+    driver.action_chain().move_to_element_center(&store).context_click().perform().await?;
     page.find(&by("menu-add-peer")).await?;
     scene.capture("regions-store-menu").await?;
     page.click(&by("menu-inspect")).await?;
@@ -364,8 +315,7 @@ async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
     });
     let number = leader.await?.get().to_string();
     page.click(&by("store").with("store", &number)).await?;
-    page.wait_for_data(&by("inspector"), "store", &number)
-        .await?;
+    page.wait_for_data(&by("inspector"), "store", &number).await?;
     for tab in ["store", "raft", "log", "storage", "data"] {
         page.click(&by(&format!("tab-{tab}"))).await?;
         let is_loaded = "return document.querySelector('.in-wait') === null";
@@ -393,19 +343,12 @@ async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
         .perform()
         .await?;
     scene.capture("cutting").await?;
-    driver
-        .action_chain()
-        .send_keys("\u{e00c}")
-        .release()
-        .perform()
-        .await?;
+    driver.action_chain().send_keys("\u{e00c}").release().perform().await?;
     let ways = [1, 3, 4, 5].map(|to| (StoreId::new(2), StoreId::new(to)));
     let ways = ways.to_vec();
     page.act(Action::Block { ways }).await?;
-    page.wait_for_frame("the links are blocked", |frame| {
-        (!frame.blocked.is_empty()).then_some(())
-    })
-    .await?;
+    page.wait_for_frame("the links are blocked", |frame| (!frame.blocked.is_empty()).then_some(()))
+        .await?;
     scene.capture("one-way").await?;
     page.act(Action::Heal).await.map(drop)
 }
@@ -413,10 +356,7 @@ async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
 #[tokio::test]
 async fn capture_embed() -> Result<()> {
     run_exclusive(|fixture| async move {
-        ensure!(
-            fixture.kind == Kind::Chromium,
-            "screenshots require Chromium"
-        );
+        ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let session = fixture.browser(&Options::default()).await?;
         for size in [(720, 420), (390, 420)] {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {
@@ -448,10 +388,7 @@ async fn capture_embed() -> Result<()> {
 #[tokio::test]
 async fn capture_multiple_regions() -> Result<()> {
     run_exclusive(|fixture| async move {
-        ensure!(
-            fixture.kind == Kind::Chromium,
-            "screenshots require Chromium"
-        );
+        ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let session = fixture.browser(&Options::default()).await?;
         for size in WINDOW_SIZES {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {

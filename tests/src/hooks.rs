@@ -29,16 +29,10 @@ struct Port {
 pub fn install() {
     let window = js_sys::global();
     let page = get_property(&window, PORT_PROPERTY);
-    let port = Port {
-        page: page.unchecked_into(),
-        pending: Rc::default(),
-    };
+    let port = Port { page: page.unchecked_into(), pending: Rc::default() };
     let object = Object::new();
     port.define_request(&object, "act", |id, action| ToConductor::Act { id, action });
-    port.define_request(&object, "query", |id, query| ToConductor::Query {
-        id,
-        query,
-    });
+    port.define_request(&object, "query", |id, query| ToConductor::Query { id, query });
     port.define_request(&object, "replay", |id, job| ToConductor::Replay { id, job });
     port.define_notification(&object, "endReplay", |()| ToConductor::EndReplay);
     port.define_notification(&object, "run", ToConductor::Run);

@@ -17,10 +17,7 @@ use worker::{
 };
 
 fn data_key(key: &[u8]) -> RowKey {
-    RowKey::Data {
-        cf: ColumnFamily::Default,
-        key: Bytes::copy_from_slice(key),
-    }
+    RowKey::Data { cf: ColumnFamily::Default, key: Bytes::copy_from_slice(key) }
 }
 
 fn put_op(key: &[u8], value: &[u8]) -> RowOp {
@@ -30,10 +27,7 @@ fn put_op(key: &[u8], value: &[u8]) -> RowOp {
 
 fn build_disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
     let cycle = Cycle::new(cycle);
-    ops.push(RowOp::Put(rows::encode(
-        RowKey::LastCycle,
-        &rows::Content::LastCycle(cycle),
-    )));
+    ops.push(RowOp::Put(rows::encode(RowKey::LastCycle, &rows::Content::LastCycle(cycle))));
     DiskWrite { cycle, ops }
 }
 
@@ -46,33 +40,24 @@ async fn create_empty_disk(name: &str) -> Disk {
 
 async fn reopen_and_load(name: &str) -> DiskImage {
     let disk = Disk::open(name).await;
-    disk.expect("open database")
-        .load()
-        .await
-        .expect("load disk image")
+    disk.expect("open database").load().await.expect("load disk image")
 }
 
 /// Writes a raw record, bypassing the row encoding.
 async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue) {
     let database = Database::open(name).await.expect("open database");
-    let transaction = database
-        .begin_write(&[table.name()])
-        .expect("begin transaction");
+    let transaction = database.begin_write(&[table.name()]).expect("begin transaction");
     transaction
         .table(table.name())
         .expect("open table")
         .put(value, Some(key))
         .expect("queue put request");
-    transaction
-        .wait_for_commit()
-        .await
-        .expect("commit transaction");
+    transaction.wait_for_commit().await.expect("commit transaction");
 }
 
 fn row_values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
     let rows = image.rows.iter();
-    rows.map(|row| (&row.key, row.value.bytes.as_ref()))
-        .collect()
+    rows.map(|row| (&row.key, row.value.bytes.as_ref())).collect()
 }
 
 #[wasm_bindgen_test]
@@ -83,11 +68,7 @@ async fn writes_survive_reopen() {
         build_disk_write(1, vec![put_op(b"a", b"1"), put_op(b"b", b"\0\xff")]),
         build_disk_write(
             2,
-            vec![
-                put_op(b"a", b"2"),
-                RowOp::Delete(data_key(b"b")),
-                put_op(b"", b""),
-            ],
+            vec![put_op(b"a", b"2"), RowOp::Delete(data_key(b"b")), put_op(b"", b"")],
         ),
     ];
     for write in &writes {
@@ -103,28 +84,18 @@ async fn writes_survive_reopen() {
 async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
     let disk = create_empty_disk(name).await;
-    disk.write(&build_disk_write(1, vec![put_op(b"a", b"old")]))
-        .await
-        .expect("write rows");
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"old")])).await.expect("write rows");
     let before = disk.load().await;
     let database = Database::open(name).await.expect("open database");
     let tables = [Table::Data.name(), Table::Meta.name()];
     let transaction = database.begin_write(&tables).expect("begin transaction");
-    for (table, key) in [
-        (Table::Data, data_key(b"a")),
-        (Table::Meta, RowKey::LastCycle),
-    ] {
+    for (table, key) in [(Table::Data, data_key(b"a")), (Table::Meta, RowKey::LastCycle)] {
         let table = transaction.table(table.name()).expect("open table");
-        table
-            .put(&JsValue::from_str("torn"), Some(&key_to_js(&key)))
-            .expect("queue put request");
+        table.put(&JsValue::from_str("torn"), Some(&key_to_js(&key))).expect("queue put request");
     }
     transaction.abort();
     let result = transaction.wait_for_commit().await;
-    assert!(
-        matches!(result, Err(DiskError::Refused { .. })),
-        "{result:?}"
-    );
+    assert!(matches!(result, Err(DiskError::Refused { .. })), "{result:?}");
     assert_eq!(disk.load().await, before);
 }
 
@@ -134,14 +105,8 @@ async fn concurrent_reader_never_sees_partial_write() {
     let disk = create_empty_disk(name).await;
     let other = Disk::open(name).await.expect("open database");
     let keys: Vec<Vec<u8>> = (0..500_u32).map(|n| n.to_be_bytes().to_vec()).collect();
-    let put_all = |value: &[u8]| {
-        keys.iter()
-            .map(|key| put_op(key, value))
-            .collect::<Vec<_>>()
-    };
-    disk.write(&build_disk_write(1, put_all(b"one")))
-        .await
-        .expect("write rows");
+    let put_all = |value: &[u8]| keys.iter().map(|key| put_op(key, value)).collect::<Vec<_>>();
+    disk.write(&build_disk_write(1, put_all(b"one"))).await.expect("write rows");
     let second = build_disk_write(2, put_all(b"two"));
     let both = futures_util::future::join(disk.write(&second), other.load());
     let (written, seen) = both.await;
@@ -161,12 +126,8 @@ async fn write_succeeds_after_aborted_transaction() {
     let disk = create_empty_disk(name).await;
     let database = Database::open(name).await.expect("open database");
     // The key already exists, so `add` fails and aborts the transaction.
-    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
-        .await
-        .expect("write rows");
-    let transaction = database
-        .begin_write(&[Table::Data.name()])
-        .expect("begin transaction");
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")])).await.expect("write rows");
+    let transaction = database.begin_write(&[Table::Data.name()]).expect("begin transaction");
     let table = transaction.table(Table::Data.name()).expect("open table");
     let added = table.add(&JsValue::NULL, Some(&key_to_js(&data_key(b"a"))));
     added.expect("queue add request");
@@ -191,20 +152,11 @@ async fn newer_schema_version_is_rejected() {
             .await
             .expect("create database"),
     );
-    let expected = DiskError::Newer {
-        found: newer,
-        known: DISK_VERSION,
-    };
+    let expected = DiskError::Newer { found: newer, known: DISK_VERSION };
     let opened = Disk::open(name).await;
     assert_eq!(opened.err(), Some(expected.clone()));
-    assert_eq!(
-        Disk::open_or_create(name).await.err(),
-        Some(expected.clone())
-    );
-    let stop = Stop::NewerDisk {
-        found: newer,
-        known: DISK_VERSION,
-    };
+    assert_eq!(Disk::open_or_create(name).await.err(), Some(expected.clone()));
+    let stop = Stop::NewerDisk { found: newer, known: DISK_VERSION };
     assert_eq!(expected.into_stop(), Some(stop));
 }
 
@@ -242,49 +194,21 @@ async fn malformed_rows_return_errors() {
         (Table::Meta, JsValue::from_str("stranger"), valid.clone()),
         (Table::Meta, JsValue::from(7), valid.clone()),
         (Table::RaftState, JsValue::from_str("x"), valid.clone()),
-        (
-            Table::RaftState,
-            js_sys::Array::of1(&JsValue::from(-1)).into(),
-            valid.clone(),
-        ),
-        (
-            Table::RaftState,
-            js_sys::Array::of1(&JsValue::from(0.5)).into(),
-            valid.clone(),
-        ),
-        (
-            Table::RaftState,
-            js_sys::Array::of1(&JsValue::from(1e300)).into(),
-            valid.clone(),
-        ),
+        (Table::RaftState, js_sys::Array::of1(&JsValue::from(-1)).into(), valid.clone()),
+        (Table::RaftState, js_sys::Array::of1(&JsValue::from(0.5)).into(), valid.clone()),
+        (Table::RaftState, js_sys::Array::of1(&JsValue::from(1e300)).into(), valid.clone()),
         (Table::RaftLog, region, valid.clone()),
         (
             Table::Data,
             js_sys::Array::of2(&"nonsense".into(), &js_bytes(b"k")).into(),
             valid.clone(),
         ),
-        (
-            Table::Data,
-            js_sys::Array::of2(&"default".into(), &"text".into()).into(),
-            valid.clone(),
-        ),
-        (
-            Table::Meta,
-            JsValue::from_str("ident"),
-            JsValue::from_str("text"),
-        ),
+        (Table::Data, js_sys::Array::of2(&"default".into(), &"text".into()).into(), valid.clone()),
+        (Table::Meta, JsValue::from_str("ident"), JsValue::from_str("text")),
         (Table::Meta, JsValue::from_str("ident"), JsValue::NULL),
         (Table::Meta, JsValue::from_str("ident"), js_object(&[])),
-        (
-            Table::Meta,
-            JsValue::from_str("ident"),
-            js_object(&[("bytes", JsValue::from(1))]),
-        ),
-        (
-            Table::Meta,
-            JsValue::from_str("ident"),
-            js_object(&[("bytes", js_bytes(b"x"))]),
-        ),
+        (Table::Meta, JsValue::from_str("ident"), js_object(&[("bytes", JsValue::from(1))])),
+        (Table::Meta, JsValue::from_str("ident"), js_object(&[("bytes", js_bytes(b"x"))])),
         (
             Table::Meta,
             JsValue::from_str("ident"),
@@ -315,23 +239,16 @@ fn js_bytes(bytes: &[u8]) -> JsValue {
 async fn marker_row_is_excluded_from_disk_image() {
     let name = "rp/test/hook";
     let disk = create_empty_disk(name).await;
-    disk.write(&build_disk_write(1, Vec::new()))
-        .await
-        .expect("write rows");
+    disk.write(&build_disk_write(1, Vec::new())).await.expect("write rows");
     let before = disk.load().await;
     disk.write_marker(1).await.expect("write hook row");
     assert_eq!(disk.load().await, before);
     let database = Database::open(name).await.expect("open database");
-    let transaction = database
-        .begin_read(&[Table::Meta.name()])
-        .expect("begin transaction");
+    let transaction = database.begin_read(&[Table::Meta.name()]).expect("begin transaction");
     let table = transaction.table(Table::Meta.name()).expect("open table");
     let count = table.count(Some(idb::Query::Key(JsValue::from_str(MARKER_ROW_KEY))));
     let count = count.expect("queue count request");
-    transaction
-        .wait_for_commit()
-        .await
-        .expect("commit transaction");
+    transaction.wait_for_commit().await.expect("commit transaction");
     let count = idb::Request::result(&count).expect("read count result");
     assert_eq!(count.as_f64(), Some(1.0), "the hook row is missing");
 }
@@ -353,32 +270,19 @@ async fn delete_range_is_half_open() {
     };
     let keys = [(1, 1), (1, 5), (1, 9), (1, 300), (2, 1)];
     let mut ops: Vec<RowOp> = keys.iter().map(|&(r, first)| row(log(r, first))).collect();
-    ops.extend([
-        put_op(b"a", b""),
-        put_op(b"b", b""),
-        put_op(b"b\0", b""),
-        put_op(b"c", b""),
-    ]);
+    ops.extend([put_op(b"a", b""), put_op(b"b", b""), put_op(b"b\0", b""), put_op(b"c", b"")]);
     let range = |from: RowKey, to: RowKey| RowOp::DeleteRange { from, to };
     let writes = [
         build_disk_write(1, ops),
         build_disk_write(2, vec![range(log(1, 5), log(1, 300))]),
         build_disk_write(3, vec![range(data_key(b"b"), data_key(b"c"))]),
-        build_disk_write(
-            4,
-            vec![range(log(1, 300), log(1, 300)), range(log(2, 1), log(1, 1))],
-        ),
+        build_disk_write(4, vec![range(log(1, 300), log(1, 300)), range(log(2, 1), log(1, 1))]),
         build_disk_write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
     ];
     for write in &writes {
         disk.write(write).await.expect("write rows");
         model.apply(write);
-        assert_eq!(
-            disk.load().await,
-            Ok(model.image()),
-            "cycle {}",
-            write.cycle
-        );
+        assert_eq!(disk.load().await, Ok(model.image()), "cycle {}", write.cycle);
     }
 }
 
@@ -400,21 +304,8 @@ async fn rows_load_in_row_key_order() {
             keys.push(RowKey::RaftLog { region, first });
         }
     }
-    for cf in [
-        ColumnFamily::Default,
-        ColumnFamily::Lock,
-        ColumnFamily::Write,
-    ] {
-        for key in [
-            &b""[..],
-            b"\0",
-            b"a",
-            b"a\0",
-            b"a\xff",
-            b"b",
-            b"\x80",
-            b"\xff\xff",
-        ] {
+    for cf in [ColumnFamily::Default, ColumnFamily::Lock, ColumnFamily::Write] {
+        for key in [&b""[..], b"\0", b"a", b"a\0", b"a\xff", b"b", b"\x80", b"\xff\xff"] {
             let key = Bytes::copy_from_slice(key);
             keys.push(RowKey::Data { cf, key });
         }
@@ -427,9 +318,7 @@ async fn rows_load_in_row_key_order() {
     });
     let ops = puts.collect();
     let cycle = Cycle::new(1);
-    disk.write(&DiskWrite { cycle, ops })
-        .await
-        .expect("write rows");
+    disk.write(&DiskWrite { cycle, ops }).await.expect("write rows");
     keys.sort();
     let image = disk.load().await.expect("load disk image");
     let found: Vec<RowKey> = image.rows.into_iter().map(|row| row.key).collect();
@@ -447,10 +336,7 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
     let transaction = transaction.expect("begin transaction");
     let table = transaction.table(meta[0]).expect("open table");
     table.clear().expect("queue clear request");
-    transaction
-        .wait_for_commit()
-        .await
-        .expect("commit transaction");
+    transaction.wait_for_commit().await.expect("commit transaction");
     for disk in [Disk::open(name).await, Disk::open_or_create(name).await] {
         let loaded = disk.expect("open database").load().await;
         assert_eq!(loaded, Err(DiskError::Emptied));
@@ -463,9 +349,7 @@ async fn externally_cleared_disk_is_not_treated_as_new() {
 async fn deleted_database_is_recreated_empty() {
     let name = "rp/test/deleted";
     let disk = create_empty_disk(name).await;
-    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
-        .await
-        .expect("write rows");
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")])).await.expect("write rows");
     drop(disk);
     Database::delete(name).await.expect("delete database");
     assert_eq!(Disk::upgrade(name).await.err(), Some(DiskError::NoDatabase));
@@ -477,14 +361,10 @@ async fn deleted_database_is_recreated_empty() {
 async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
     let disk = create_empty_disk(name).await;
-    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")]))
-        .await
-        .expect("write rows");
+    disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")])).await.expect("write rows");
     disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
-    disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")]))
-        .await
-        .expect("write rows");
+    disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")])).await.expect("write rows");
     assert_eq!(reopen_and_load(name).await.rows.len(), 2);
 }
 
@@ -494,21 +374,12 @@ async fn lock_is_exclusive_and_released_on_drop() {
     let first = locks::acquire(name, LockMode::Wait, || {}).await;
     let first = first.expect("request lock").expect("lock should be free");
     let second = locks::acquire(name, LockMode::IfFree, || {}).await;
-    assert!(
-        second.expect("request lock").is_none(),
-        "lock was granted twice"
-    );
+    assert!(second.expect("request lock").is_none(), "lock was granted twice");
     let third = locks::acquire(name, LockMode::WaitFor(50), || {}).await;
-    assert!(
-        third.expect("request lock").is_none(),
-        "lock was granted twice"
-    );
+    assert!(third.expect("request lock").is_none(), "lock was granted twice");
     drop(first);
     let fourth = locks::acquire(name, LockMode::Wait, || {}).await;
-    assert!(
-        fourth.expect("request lock").is_some(),
-        "lock was not released"
-    );
+    assert!(fourth.expect("request lock").is_some(), "lock was not released");
 }
 
 #[wasm_bindgen_test]

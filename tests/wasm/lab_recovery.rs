@@ -30,10 +30,7 @@ const POLL_INTERVAL_MS: u32 = 10;
 const EMPTY_MODULE: &[u8] = b"\0asm\x01\0\0\0";
 
 fn sample_program() -> Program {
-    Program {
-        tests: vec!["TestInitialElection3A".to_owned()],
-        ..Program::default()
-    }
+    Program { tests: vec!["TestInitialElection3A".to_owned()], ..Program::default() }
 }
 
 /// Starts a runner that accepts any module, and crashes on its first run.
@@ -141,8 +138,7 @@ impl Lab {
             Effect::StartLabTimer(reply_count) => Some(Event::LabTimeout(*reply_count)),
             _ => None,
         });
-        self.state
-            .update(timeout.expect("a timer was started"), 0.0)
+        self.state.update(timeout.expect("a timer was started"), 0.0)
     }
 }
 

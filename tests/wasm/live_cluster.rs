@@ -36,10 +36,7 @@ const SPEED_PERMILLE: u32 = 4_000;
 
 /// The worker entry point, called by `worker.js`.
 #[wasm_bindgen]
-#[expect(
-    unreachable_pub,
-    reason = "`wasm_bindgen` exports only public functions"
-)]
+#[expect(unreachable_pub, reason = "`wasm_bindgen` exports only public functions")]
 pub fn start_worker() {
     match port::worker_role().as_str() {
         "replay" => worker::start_replay(),
@@ -74,10 +71,7 @@ impl Inbox {
             Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
             Ok(
                 FromConductor::Hello { .. }
-                | FromConductor::Opened {
-                    disks: DiskKind::IndexedDb,
-                    ..
-                },
+                | FromConductor::Opened { disks: DiskKind::IndexedDb, .. },
             ) => {}
             Ok(FromConductor::Notice(Notice::StoreStopped { store, stop }))
                 if self.panicked == Some(store) =>
@@ -115,11 +109,7 @@ impl LiveCluster {
             recording: None,
         });
         conductor.send(&ToConductor::Run(Run::Speed(SPEED_PERMILLE)));
-        let cluster = Self {
-            name,
-            conductor,
-            inbox,
-        };
+        let cluster = Self { name, conductor, inbox };
         cluster.wait_for_leader().await;
         cluster
     }
@@ -176,11 +166,7 @@ impl LiveCluster {
         let image = disk.expect("the database opens").load().await;
         let rows = image.expect("the database loads").rows.into_iter();
         let decode = |row| (rows::decode(&row).expect("the row is valid"), row);
-        Rows(
-            rows.map(decode)
-                .map(|(content, row)| (row.key, content))
-                .collect(),
-        )
+        Rows(rows.map(decode).map(|(content, row)| (row.key, content)).collect())
     }
 
     /// Executes an action and returns its outcome. Discards the cached frame, so that later waits
@@ -210,23 +196,18 @@ impl LiveCluster {
     ) -> Frame {
         self.conductor.send(&ToConductor::Run(run));
         let find = |frame: &Frame| is_done(frame).then(|| frame.clone());
-        self.wait_for_frame(&format!("effect of {run:?}"), find)
-            .await
+        self.wait_for_frame(&format!("effect of {run:?}"), find).await
     }
 
     pub(crate) async fn play(&self) {
-        self.control_playback(Run::Play, |frame| frame.pace.running)
-            .await;
+        self.control_playback(Run::Play, |frame| frame.pace.running).await;
     }
 
     /// Pauses when all stores have flushed the leader's log, and returns the paused frame.
     pub(crate) async fn pause_when_converged(&self) -> Frame {
         loop {
-            self.wait_for_frame("convergence", |frame| is_converged(frame).then_some(()))
-                .await;
-            let frame = self
-                .control_playback(Run::Pause, |frame| !frame.pace.running)
-                .await;
+            self.wait_for_frame("convergence", |frame| is_converged(frame).then_some(())).await;
+            let frame = self.control_playback(Run::Pause, |frame| !frame.pace.running).await;
             // The cluster was ahead of the first frame, so check the paused state too.
             if is_converged(&frame) {
                 return frame;
@@ -239,8 +220,7 @@ impl LiveCluster {
     pub(crate) async fn run_admin_command(&self, store: StoreId, command: AdminCommand) {
         let region = FIRST_REGION;
         let request = AdminRequest { region, command };
-        self.run_admin_action(Action::Admin { store, request })
-            .await;
+        self.run_admin_action(Action::Admin { store, request }).await;
     }
 
     /// Executes an administrative action, and waits until it has succeeded.
@@ -250,10 +230,7 @@ impl LiveCluster {
             let state = frame.admin.last()?.state;
             (state != AdminState::Pending).then_some(state)
         };
-        assert_eq!(
-            self.wait_for_frame("outcome", outcome).await,
-            AdminState::Done
-        );
+        assert_eq!(self.wait_for_frame("outcome", outcome).await, AdminState::Done);
     }
 
     async fn execute_command(&self, command: Command) -> CommandResult {
@@ -280,10 +257,7 @@ impl LiveCluster {
     /// store.
     pub(crate) async fn wait_for_leader(&self) -> StoreId {
         let leader = |frame: &Frame| {
-            let running = frame
-                .stores
-                .iter()
-                .filter(|store| store.life == ProcessStatus::Up);
+            let running = frame.stores.iter().filter(|store| store.life == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)

@@ -166,10 +166,7 @@ async fn compaction_deletes_log_rows_and_keeps_data() {
 
 #[wasm_bindgen_test]
 async fn lagging_follower_installs_snapshot() {
-    let settings = Settings {
-        snapshot_chunk_bytes: 16,
-        ..three_replica_settings(3)
-    };
+    let settings = Settings { snapshot_chunk_bytes: 16, ..three_replica_settings(3) };
     let cluster = LiveCluster::start("snapshot", settings).await;
     let leader = cluster.wait_for_leader().await;
     let [follower, other] = other_stores(leader)[..] else {
@@ -209,9 +206,7 @@ async fn membership_change_moves_replica_and_leaves_tombstone() {
     let mut voters = other_stores(removed);
     voters.push(StoreId::new(4));
 
-    let change = AdminCommand::ChangeVoters {
-        voters: voters.clone(),
-    };
+    let change = AdminCommand::ChangeVoters { voters: voters.clone() };
     cluster.run_admin_command(leader, change).await;
     let is_member = |rows: &Rows| {
         let is_changed = rows.regions().first().is_some_and(|state| {
@@ -233,22 +228,14 @@ async fn membership_change_moves_replica_and_leaves_tombstone() {
 
 #[wasm_bindgen_test]
 async fn split_persists_both_regions_on_every_store() {
-    let settings = Settings {
-        scheduler: true,
-        ..three_replica_settings(3)
-    };
+    let settings = Settings { scheduler: true, ..three_replica_settings(3) };
     let cluster = LiveCluster::start("split", settings).await;
     cluster.put("a", "left").await;
     cluster.put("z", "right").await;
     // The scheduler learns the region's size from its first heartbeat.
-    cluster
-        .wait_for_frame("heartbeat", |frame| frame.regions[0].size)
-        .await;
+    cluster.wait_for_frame("heartbeat", |frame| frame.regions[0].size).await;
 
-    let request = OperatorRequest::Split {
-        region: FIRST_REGION,
-        key: Some("m".into()),
-    };
+    let request = OperatorRequest::Split { region: FIRST_REGION, key: Some("m".into()) };
     cluster.run_admin_action(Action::Operator { request }).await;
     let is_split = |rows: &Rows| {
         let regions = rows.regions().into_iter().map(|state| &state.region);
@@ -264,10 +251,7 @@ async fn split_persists_both_regions_on_every_store() {
 
 #[wasm_bindgen_test]
 async fn restarted_scheduler_persists_new_region() {
-    let settings = Settings {
-        scheduler: true,
-        ..three_replica_settings(3)
-    };
+    let settings = Settings { scheduler: true, ..three_replica_settings(3) };
     let cluster = LiveCluster::start("scheduler", settings).await;
     let store = StoreId::SCHEDULER;
     let has_first_region = |rows: &Rows| rows.scheduler_region(FIRST_REGION).is_some();
@@ -303,9 +287,7 @@ async fn workload_stays_linearizable_across_leader_restart() {
         };
         cluster.wait_for_frame("checked operations", history).await
     };
-    cluster
-        .act(Action::Workload(Some(Workload::default())))
-        .await;
+    cluster.act(Action::Workload(Some(Workload::default()))).await;
     let before = wait_for_checks(20).await;
     cluster.restart(&[cluster.wait_for_leader().await]).await;
     let after = wait_for_checks(before.checked + 100).await;

@@ -19,8 +19,7 @@ const STORE_DELAY_MS: u32 = 150;
 
 /// Processes one event of a paused cluster whose latest frame is `before`.
 async fn step(live: &LiveCluster, before: &Frame) -> Frame {
-    live.control_playback(Run::Step, |frame| frame.event > before.event)
-        .await
+    live.control_playback(Run::Step, |frame| frame.event > before.event).await
 }
 
 /// Pauses with a message and a disk write in flight, and returns that frame.
@@ -65,8 +64,7 @@ async fn paused_stores_process_nothing() {
     let before = wait_for_all_hashes(&live).await;
     TimeoutFuture::new(OBSERVATION_MS).await;
     assert_eq!(wait_for_all_hashes(&live).await, before);
-    live.control_playback(Run::Play, |frame| frame.event > before.event)
-        .await;
+    live.control_playback(Run::Play, |frame| frame.event > before.event).await;
 }
 
 #[wasm_bindgen_test]

@@ -26,9 +26,7 @@ fn collect_source_paths(dir: &Path, paths: &mut Vec<PathBuf>) -> std::io::Result
         let path = entry?.path();
         if path.is_dir() {
             collect_source_paths(&path, paths)?;
-        } else if path
-            .extension()
-            .is_some_and(|extension| extension == "rs" || extension == "toml")
+        } else if path.extension().is_some_and(|extension| extension == "rs" || extension == "toml")
         {
             paths.push(path);
         }

@@ -27,41 +27,11 @@ pub enum Work {
 
 /// All benchmark cases.
 pub const CASES: [Case; 5] = [
-    Case {
-        name: "singles3",
-        groups: 1,
-        voters: 3,
-        work: Work::Propose(1),
-        passes: 64_000,
-    },
-    Case {
-        name: "batch3",
-        groups: 1,
-        voters: 3,
-        work: Work::Propose(64),
-        passes: 1_500,
-    },
-    Case {
-        name: "batch5",
-        groups: 1,
-        voters: 5,
-        work: Work::Propose(64),
-        passes: 1_000,
-    },
-    Case {
-        name: "groups1000",
-        groups: 1_000,
-        voters: 3,
-        work: Work::Propose(1),
-        passes: 40,
-    },
-    Case {
-        name: "idle1000",
-        groups: 1_000,
-        voters: 3,
-        work: Work::Tick,
-        passes: 200,
-    },
+    Case { name: "singles3", groups: 1, voters: 3, work: Work::Propose(1), passes: 64_000 },
+    Case { name: "batch3", groups: 1, voters: 3, work: Work::Propose(64), passes: 1_500 },
+    Case { name: "batch5", groups: 1, voters: 5, work: Work::Propose(64), passes: 1_000 },
+    Case { name: "groups1000", groups: 1_000, voters: 3, work: Work::Propose(1), passes: 40 },
+    Case { name: "idle1000", groups: 1_000, voters: 3, work: Work::Tick, passes: 200 },
 ];
 
 impl Case {

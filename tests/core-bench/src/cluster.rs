@@ -57,9 +57,7 @@ impl<C: Core> Cluster<C> {
             cluster.schedule_peer(leader);
         }
         cluster.run_until_idle();
-        let elected = cluster
-            .leader_indexes()
-            .all(|leader| cluster.peers[leader].is_leader());
+        let elected = cluster.leader_indexes().all(|leader| cluster.peers[leader].is_leader());
         assert!(elected, "the first peer of each group should be the leader");
         cluster
     }
@@ -75,10 +73,7 @@ impl<C: Core> Cluster<C> {
                 for leader in self.leader_indexes() {
                     let first = self.proposed;
                     self.proposed += batch as u64;
-                    self.peers[leader].propose(Commands {
-                        next: first,
-                        remaining: batch,
-                    });
+                    self.peers[leader].propose(Commands { next: first, remaining: batch });
                     self.schedule_peer(leader);
                 }
                 self.uncompacted += batch;

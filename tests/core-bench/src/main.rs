@@ -26,9 +26,8 @@ fn main() -> ExitCode {
 }
 
 fn run_benchmark(name: &str, reference: &str, rounds: &str) -> Result<String, String> {
-    let rounds = rounds
-        .parse()
-        .map_err(|error| format!("invalid round count `{rounds}`: {error}"))?;
+    let rounds =
+        rounds.parse().map_err(|error| format!("invalid round count `{rounds}`: {error}"))?;
     let now = || START.elapsed().as_secs_f64();
     let samples = core_bench::sample::run(name, reference, rounds, now)?;
     serde_json::to_string(&samples).map_err(|error| error.to_string())

@@ -27,9 +27,7 @@ impl Disk {
     /// Appends a batch, first truncating any entries at or after its first index.
     fn write(&mut self, batch: Entries) {
         let first = batch[0].index;
-        while let Some(last) = self
-            .batches
-            .pop_back_if(|last| last[last.len() - 1].index >= first)
+        while let Some(last) = self.batches.pop_back_if(|last| last[last.len() - 1].index >= first)
         {
             self.count -= last.len();
             let kept = last.iter().take_while(|entry| entry.index < first).count();
@@ -89,10 +87,7 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
         };
         let node = RawNode::with_instrumentation(config, Restored::default(), O::default())
             .expect("config should be valid");
-        Self {
-            node,
-            disk: Disk::default(),
-        }
+        Self { node, disk: Disk::default() }
     }
 
     fn campaign(&mut self) {
@@ -105,9 +100,7 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
 
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         for data in batch {
-            self.node
-                .propose(Bytes::from(data))
-                .expect("the leader should accept proposals");
+            self.node.propose(Bytes::from(data)).expect("the leader should accept proposals");
         }
     }
 
@@ -148,8 +141,6 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
     fn compact(&mut self, keep: u64) {
         self.disk.compact(keep);
         let to = LogIndex::new(self.disk.truncated);
-        self.node
-            .compact(to)
-            .expect("compacted entries should be applied");
+        self.node.compact(to).expect("compacted entries should be applied");
     }
 }

@@ -79,10 +79,7 @@ pub fn run(
 ) -> Result<Vec<Sample>, String> {
     let case = Case::by_name(name).ok_or_else(|| {
         let names: Vec<&str> = CASES.iter().map(|case| case.name).collect();
-        format!(
-            "unknown case `{name}`, expected one of: {}",
-            names.join(", ")
-        )
+        format!("unknown case `{name}`, expected one of: {}", names.join(", "))
     })?;
     let reference = Setup::parse_reference(reference)?;
     let round = [Setup::Ours, reference, reference, Setup::Ours];
@@ -107,9 +104,7 @@ fn measure_case<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) ->
         cluster.run_pass();
     }
     let seconds = now() - started;
-    let allocations = allocation_count()
-        .zip(allocated)
-        .map(|(now, then)| now - then);
+    let allocations = allocation_count().zip(allocated).map(|(now, then)| now - then);
     let applied = cluster.applied();
     Sample {
         setup,
@@ -168,10 +163,7 @@ mod tests {
     #[test]
     fn unknown_reference_error_lists_valid_names() {
         let error = run("singles3", "etcd", 1, || 0.0).expect_err("the name should be rejected");
-        assert!(
-            error.ends_with("one of: instrumented, raft_rs, raft_rs_lean"),
-            "{error}"
-        );
+        assert!(error.ends_with("one of: instrumented, raft_rs, raft_rs_lean"), "{error}");
     }
 
     #[test]

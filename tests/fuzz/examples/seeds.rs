@@ -42,11 +42,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     for lesson in fs::read_dir(root.join("../../www/scenarios/lessons"))? {
         let lesson = lesson?;
         let name = lesson.file_name();
-        write(
-            "scenario",
-            &name.to_string_lossy(),
-            &fs::read(lesson.path())?,
-        )?;
+        write("scenario", &name.to_string_lossy(), &fs::read(lesson.path())?)?;
     }
     for path in TRACES {
         let bytes = fs::read(root.join("../../crates/lab").join(path))?;

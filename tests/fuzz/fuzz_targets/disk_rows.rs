@@ -21,10 +21,7 @@ const EVENT: EventId = EventId { segment: 1, seq: 1 };
 const MAX_INPUTS: usize = 50;
 
 fn boot_config(store: StoreId) -> BootConfig {
-    let peer = |id| PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(id),
-    };
+    let peer = |id| PeerMeta { id: PeerId::new(id), store: StoreId::new(id) };
     BootConfig {
         store,
         incarnation: Incarnation::new(2),
@@ -70,10 +67,7 @@ fuzz_target!(|bytes: &[u8]| {
             }
             (None, None) => return,
         };
-        let inputs = vec![Delivered {
-            event: EVENT,
-            input,
-        }];
+        let inputs = vec![Delivered { event: EVENT, input }];
         server.handle(&Envelope { now, inputs }, &mut output);
     }
 });

@@ -14,9 +14,7 @@ impl sequence::RandomSource for FromBytes<'_> {
         let width = if bound > 256 { 8 } else { 1 };
         let (head, rest) = self.0.split_at(width.min(self.0.len()));
         self.0 = rest;
-        let number = head
-            .iter()
-            .fold(0_u64, |sum, &byte| sum << 8 | u64::from(byte));
+        let number = head.iter().fold(0_u64, |sum, &byte| sum << 8 | u64::from(byte));
         number % bound
     }
 }

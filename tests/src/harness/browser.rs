@@ -149,20 +149,14 @@ impl Kind {
 fn find_executable(variable: &str, names: &[&str]) -> Result<PathBuf> {
     if let Some(path) = std::env::var_os(variable) {
         let path = PathBuf::from(path);
-        ensure!(
-            path.exists(),
-            "{variable} is set to {}, which does not exist",
-            path.display()
-        );
+        ensure!(path.exists(), "{variable} is set to {}, which does not exist", path.display());
         return Ok(path);
     }
     let paths = std::env::var_os("PATH").unwrap_or_default();
     let dirs: Vec<PathBuf> = std::env::split_paths(&paths).collect();
-    let found = names.iter().find_map(|name| {
-        dirs.iter()
-            .map(|dir| dir.join(name))
-            .find(|path| path.is_file())
-    });
+    let found = names
+        .iter()
+        .find_map(|name| dirs.iter().map(|dir| dir.join(name)).find(|path| path.is_file()));
     found.ok_or_else(|| {
         anyhow!(
             "no {} on PATH; `cargo xtask test` installs it, or set {variable}",
@@ -257,8 +251,7 @@ impl Session {
         if self.kind == Kind::Chromium {
             let behavior = json!({ "behavior": "allow", "downloadPath": dir });
             let cdp = self.driver.cdp();
-            cdp.send_raw("Browser.setDownloadBehavior", behavior)
-                .await?;
+            cdp.send_raw("Browser.setDownloadBehavior", behavior).await?;
         }
         Ok(())
     }
@@ -289,8 +282,7 @@ impl Session {
     /// Returns an action chain with instant pointer moves. By default, each move takes 250 ms.
     #[must_use]
     pub fn action_chain(&self) -> ActionChain {
-        self.driver
-            .action_chain_with_delay(None, Some(Duration::ZERO))
+        self.driver.action_chain_with_delay(None, Some(Duration::ZERO))
     }
 
     /// Kills all browser processes immediately.
@@ -346,10 +338,8 @@ impl Session {
     /// Fails if the browser is not Chromium or does not respond.
     pub async fn collect_garbage(&self) -> Result<()> {
         let (cdp, level) = (self.driver.cdp(), json!({ "level": "critical" }));
-        cdp.send_raw("Memory.simulatePressureNotification", level)
-            .await?;
-        cdp.send_raw("HeapProfiler.collectGarbage", json!({}))
-            .await?;
+        cdp.send_raw("Memory.simulatePressureNotification", level).await?;
+        cdp.send_raw("HeapProfiler.collectGarbage", json!({})).await?;
         Ok(())
     }
 
@@ -428,30 +418,16 @@ async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
     let mut command = Command::new(kind.driver_path()?);
     let (arguments, prefix): (&[&str], &str) = match kind {
         Kind::Chromium => (&["--port=0"], "started successfully on port "),
-        Kind::Firefox => (
-            &["--port", "0", "--websocket-port", "0"],
-            "Listening on 127.0.0.1:",
-        ),
+        Kind::Firefox => (&["--port", "0", "--websocket-port", "0"], "Listening on 127.0.0.1:"),
     };
     let file =
         std::fs::File::create(log).with_context(|| format!("cannot create {}", log.display()))?;
-    let stderr = file
-        .try_clone()
-        .context("cannot clone the log file handle")?;
-    command
-        .args(arguments)
-        .stdin(Stdio::null())
-        .stdout(file)
-        .stderr(stderr)
-        .kill_on_drop(true);
+    let stderr = file.try_clone().context("cannot clone the log file handle")?;
+    command.args(arguments).stdin(Stdio::null()).stdout(file).stderr(stderr).kill_on_drop(true);
     let mut child = command
         .spawn()
         .with_context(|| format!("failed to start the driver for {}", browser.display()))?;
-    let description = format!(
-        "the {} driver reports its port ({})",
-        kind.name(),
-        log.display()
-    );
+    let description = format!("the {} driver reports its port ({})", kind.name(), log.display());
     let port = until(description, STARTUP_TIMEOUT, || {
         let exit_status = child.try_wait();
         let text = std::fs::read_to_string(log);
@@ -477,11 +453,7 @@ fn parse_port(text: &str, prefix: &str) -> Option<u16> {
 fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabilities> {
     let mut arguments: Vec<String> = CHROMIUM_FLAGS.iter().map(|flag| (*flag).into()).collect();
     if !options.throttle_background {
-        arguments.extend(
-            CHROMIUM_NO_THROTTLING_FLAGS
-                .iter()
-                .map(|flag| (*flag).into()),
-        );
+        arguments.extend(CHROMIUM_NO_THROTTLING_FLAGS.iter().map(|flag| (*flag).into()));
     }
     arguments.push(format!("--user-data-dir={}", profile.display()));
     if options.dark {
@@ -492,10 +464,7 @@ fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabiliti
     }
     let mut preferences = serde_json::Map::new();
     if options.no_site_data {
-        preferences.insert(
-            "profile.default_content_setting_values.cookies".into(),
-            json!(2),
-        );
+        preferences.insert("profile.default_content_setting_values.cookies".into(), json!(2));
     }
     // The headless shell uses the same engine without the browser UI, but it supports neither
     // preferences nor background tabs.
@@ -522,10 +491,7 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
         ("app.normandy.enabled", json!(false)),
         ("app.update.enabled", json!(false)),
         ("browser.region.network.url", json!("")),
-        (
-            "browser.safebrowsing.downloads.remote.enabled",
-            json!(false),
-        ),
+        ("browser.safebrowsing.downloads.remote.enabled", json!(false)),
         ("captivedetect.canonicalURL", json!("")),
         ("network.captive-portal-service.enabled", json!(false)),
         ("network.connectivity-service.enabled", json!(false)),
@@ -552,20 +518,10 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
     }
     // Firefox ignores preferences from the driver if a profile is given, so they are written into
     // the profile.
-    let lines = preferences
-        .iter()
-        .map(|(name, value)| format!("user_pref({name:?}, {value});\n"));
+    let lines = preferences.iter().map(|(name, value)| format!("user_pref({name:?}, {value});\n"));
     std::fs::write(profile.join("user.js"), lines.collect::<String>())
         .context("cannot write the profile's preferences")?;
-    let arguments = json!([
-        "-headless",
-        "-width",
-        "1440",
-        "-height",
-        "900",
-        "-profile",
-        profile
-    ]);
+    let arguments = json!(["-headless", "-width", "1440", "-height", "900", "-profile", profile]);
     let mut capabilities = Capabilities::new();
     capabilities.set("browserName", "firefox")?;
     capabilities.set(
@@ -579,10 +535,7 @@ fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilitie
 pub(crate) fn from_json<T: serde::de::DeserializeOwned>(value: &Value) -> Result<T> {
     let text = value.to_string();
     serde_json::from_value(value.clone()).with_context(|| {
-        let end = text
-            .char_indices()
-            .nth(400)
-            .map_or(text.len(), |(at, _)| at);
+        let end = text.char_indices().nth(400).map_or(text.len(), |(at, _)| at);
         format!("unexpected script result: {}", &text[..end])
     })
 }

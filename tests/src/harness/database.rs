@@ -77,9 +77,7 @@ impl Database {
     /// Returns a handle to the database of `store` in `cluster`.
     #[must_use]
     pub fn new(cluster: &str, store: StoreId) -> Self {
-        Self {
-            name: format!("{}/{}", storage_name(cluster), store.get()),
-        }
+        Self { name: format!("{}/{}", storage_name(cluster), store.get()) }
     }
 
     /// Returns the database name.
@@ -104,9 +102,7 @@ impl Database {
     /// Fails if the database cannot be read.
     pub async fn has_marker_row(&self, page: &Page) -> Result<bool> {
         let rows = self.rows(page).await?;
-        Ok(rows
-            .iter()
-            .any(|row| row.table == "meta" && row.key == json!("hook")))
+        Ok(rows.iter().any(|row| row.table == "meta" && row.key == json!("hook")))
     }
 }
 

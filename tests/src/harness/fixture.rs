@@ -53,11 +53,7 @@ where
     F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run_with_locks(
-        false,
-        Box::new(|fixture| async { body(fixture).await }.boxed_local()),
-    )
-    .await
+    run_with_locks(false, Box::new(|fixture| async { body(fixture).await }.boxed_local())).await
 }
 
 /// Runs a timing-sensitive test with exclusive use of the machine.
@@ -70,11 +66,7 @@ where
     F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    run_with_locks(
-        true,
-        Box::new(|fixture| async { body(fixture).await }.boxed_local()),
-    )
-    .await
+    run_with_locks(true, Box::new(|fixture| async { body(fixture).await }.boxed_local())).await
 }
 
 /// A type-erased test body, so that the setup and teardown code is not monomorphized per test.
@@ -90,10 +82,7 @@ async fn run_with_locks(exclusive: bool, body: Body<'_>) -> Result<()> {
     } else {
         (Some(MACHINE_LOCK.read().await), None)
     };
-    let _permit = TEST_SLOTS
-        .acquire()
-        .await
-        .context("the semaphore is closed")?;
+    let _permit = TEST_SLOTS.acquire().await.context("the semaphore is closed")?;
     drop(waiting);
     in_shared_runtime(run_with_fixture(exclusive, body)).await
 }
@@ -109,18 +98,12 @@ async fn run_with_fixture(exclusive: bool, body: Body<'_>) -> Result<()> {
     }
     let started = Instant::now();
     let fixture = Arc::new(Fixture::new(exclusive).await?);
-    let outcome = AssertUnwindSafe(body(Arc::clone(&fixture)))
-        .catch_unwind()
-        .await;
+    let outcome = AssertUnwindSafe(body(Arc::clone(&fixture))).catch_unwind().await;
     let outcome = outcome.unwrap_or_else(|panic| Err(anyhow!("{}", panic_message(&*panic))));
     fixture.tear_down(outcome.is_err()).await;
     pool::shut_down_if_unused().await;
     let seconds = started.elapsed().as_secs_f32();
-    log_line(&format!(
-        "{} in {}: {seconds:.1} s",
-        fixture.name,
-        fixture.kind.name()
-    ));
+    log_line(&format!("{} in {}: {seconds:.1} s", fixture.name, fixture.kind.name()));
     outcome
 }
 
@@ -158,10 +141,7 @@ impl Fixture {
         for entry in std::fs::read_dir(target_dir("e2e")?)? {
             let entry = entry?;
             let name = entry.file_name().to_string_lossy().into_owned();
-            if name
-                .strip_prefix(&stem)
-                .is_some_and(|rest| rest.starts_with(['-', '.']))
-            {
+            if name.strip_prefix(&stem).is_some_and(|rest| rest.starts_with(['-', '.'])) {
                 std::fs::remove_file(entry.path())?;
             }
         }
@@ -180,11 +160,7 @@ impl Fixture {
     /// Builds a cluster name from `purpose` and the test's name, truncated to 60 bytes.
     #[must_use]
     pub fn cluster_name(&self, purpose: &str) -> String {
-        let name: String = self
-            .name
-            .chars()
-            .map(|c| if c == '_' { '-' } else { c })
-            .collect();
+        let name: String = self.name.chars().map(|c| if c == '_' { '-' } else { c }).collect();
         let mut name = format!("{purpose}-{name}");
         name.truncate(60);
         name.trim_end_matches('-').to_owned()
@@ -197,19 +173,14 @@ impl Fixture {
     /// Fails if the browser or its driver is missing or does not start.
     pub async fn browser(&self, options: &Options) -> Result<Arc<Session>> {
         let pool_options = match self.kind {
-            Kind::Chromium => Options {
-                downloads: options.downloads.clone(),
-                ..Options::default()
-            },
+            Kind::Chromium => {
+                Options { downloads: options.downloads.clone(), ..Options::default() }
+            }
             Kind::Firefox => Options::default(),
         };
         // Tests with custom options get a dedicated browser.
         let is_shared = *options == pool_options;
-        let idle = if is_shared {
-            pool::take(!self.is_exclusive)
-        } else {
-            None
-        };
+        let idle = if is_shared { pool::take(!self.is_exclusive) } else { None };
         let session = match idle {
             Some(session) => session,
             None => self.start_browser(options, is_shared).await?,
@@ -224,10 +195,7 @@ impl Fixture {
     async fn start_browser(&self, options: &Options, is_shared: bool) -> Result<Arc<Session>> {
         let number = self.sessions().len();
         let log = target_dir("e2e")?.join(format!("{}-driver-{number}.log", self.file_stem()));
-        let options = Options {
-            low_cpu: !self.is_exclusive,
-            ..options.clone()
-        };
+        let options = Options { low_cpu: !self.is_exclusive, ..options.clone() };
         let session = Session::start(self.kind, &options, &log, is_shared).await?;
         Ok(Arc::new(session))
     }
@@ -259,10 +227,8 @@ impl Fixture {
     /// every store, unless the query parameters in `params` override that.
     #[must_use]
     pub fn page_url(&self, params: &str) -> String {
-        self.server.url(&format!(
-            "/?hooks=1&cluster={}{ONE_REGION}{params}",
-            self.cluster_name("c")
-        ))
+        self.server
+            .url(&format!("/?hooks=1&cluster={}{ONE_REGION}{params}", self.cluster_name("c")))
     }
 
     /// Returns the file name prefix for this test's artifacts, which includes the browser name.
@@ -279,9 +245,7 @@ impl Fixture {
         let sessions: Vec<Arc<Session>> = self.sessions().drain(..).collect();
         for (number, session) in sessions.iter().enumerate() {
             if failed && let Err(error) = self.save_artifacts(session, number).await {
-                log_line(&format!(
-                    "failed to save artifacts of browser {number}: {error:#}"
-                ));
+                log_line(&format!("failed to save artifacts of browser {number}: {error:#}"));
             }
             if failed || !session.is_shared || pool::release(session).await.is_err() {
                 session.shut_down().await;
@@ -298,18 +262,12 @@ impl Fixture {
         let file = |suffix: &str| dir.join(format!("{}-{number}{suffix}", self.file_stem()));
         let reports = [
             save_artifact(&file(".png"), session.screenshot().await),
-            save_artifact(
-                &file(".html"),
-                session.page_source().await.map(String::into_bytes),
-            ),
+            save_artifact(&file(".html"), session.page_source().await.map(String::into_bytes)),
             save_artifact(
                 &file("-console.log"),
                 session.console_log().await.map(String::into_bytes),
             ),
-            save_artifact(
-                &file("-frame.json"),
-                session.last_frame().await.map(String::into_bytes),
-            ),
+            save_artifact(&file("-frame.json"), session.last_frame().await.map(String::into_bytes)),
         ];
         for line in reports {
             log_line(&line);

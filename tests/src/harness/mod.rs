@@ -36,10 +36,7 @@ use anyhow::{Context, Result};
 #[must_use]
 pub fn repo_root() -> PathBuf {
     let package = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    package
-        .parent()
-        .expect("the `tests` package should have a parent directory")
-        .to_owned()
+    package.parent().expect("the `tests` package should have a parent directory").to_owned()
 }
 
 /// Returns a subdirectory of `target/`, creating it if needed. Set `E2E_TARGET` to use a different

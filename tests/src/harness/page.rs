@@ -36,10 +36,7 @@ impl Page {
     /// Creates a handle without navigating to `url` yet.
     #[must_use]
     pub fn new(session: Arc<Session>, url: &str) -> Self {
-        Self {
-            session,
-            url: url.to_owned(),
-        }
+        Self { session, url: url.to_owned() }
     }
 
     /// Navigates to the page and waits until the cluster is open and rendered.
@@ -88,11 +85,7 @@ impl Page {
     pub async fn eval<T: DeserializeOwned>(&self, script: &str, args: &[Value]) -> Result<T> {
         let driver = &self.session.driver;
         let returned = driver.execute(script, args.to_vec()).await;
-        from_json(
-            returned
-                .with_context(|| format!("script: {script}"))?
-                .json(),
-        )
+        from_json(returned.with_context(|| format!("script: {script}"))?.json())
     }
 
     /// Runs `body` as an async function and returns its result. The arguments are in the array `a`.
@@ -108,11 +101,7 @@ impl Page {
                  (ok) => done({{ ok: ok ?? null }}),
                  (error) => done({{ error: String(error) + '\\n' + (error?.stack ?? '') }}));"
         );
-        let returned = self
-            .session
-            .driver
-            .execute_async(script, args.to_vec())
-            .await;
+        let returned = self.session.driver.execute_async(script, args.to_vec()).await;
         let returned = returned.with_context(|| format!("task: {body}"))?;
         let value = returned.json();
         if let Some(error) = value.get("error") {
@@ -177,11 +166,7 @@ impl Page {
     ///
     /// Fails unless the groups contain every store exactly once.
     pub async fn partition(&self, groups: &[Vec<StoreId>]) -> Result<()> {
-        self.act(Action::Partition {
-            groups: groups.to_vec(),
-        })
-        .await
-        .map(drop)
+        self.act(Action::Partition { groups: groups.to_vec() }).await.map(drop)
     }
 
     /// Submits a key-value command through the simulated client, without waiting for its result.
@@ -238,13 +223,8 @@ impl Page {
     ///
     /// Fails if the write is not acknowledged.
     pub async fn put(&self, key: &str, value: &str) -> Result<()> {
-        let result = self
-            .execute(Command::put(key.to_owned(), value.to_owned()))
-            .await?;
-        anyhow::ensure!(
-            result == CommandResult::Put,
-            "unexpected result: {result:?}"
-        );
+        let result = self.execute(Command::put(key.to_owned(), value.to_owned())).await?;
+        anyhow::ensure!(result == CommandResult::Put, "unexpected result: {result:?}");
         Ok(())
     }
 
@@ -255,13 +235,9 @@ impl Page {
     ///
     /// Fails if the write is not acknowledged.
     pub async fn put_via(&self, key: &str, value: &str, via: StoreId) -> Result<()> {
-        let result = self
-            .execute_via(Command::put(key.to_owned(), value.to_owned()), Some(via))
-            .await?;
-        anyhow::ensure!(
-            result == CommandResult::Put,
-            "unexpected result: {result:?}"
-        );
+        let result =
+            self.execute_via(Command::put(key.to_owned(), value.to_owned()), Some(via)).await?;
+        anyhow::ensure!(result == CommandResult::Put, "unexpected result: {result:?}");
         Ok(())
     }
 
@@ -308,10 +284,8 @@ impl Page {
     /// Fails on timeout.
     pub async fn play(&self) -> Result<()> {
         self.control_playback(Run::Play).await?;
-        self.wait_for_frame("the cluster is running", |frame| {
-            frame.pace.running.then_some(())
-        })
-        .await
+        self.wait_for_frame("the cluster is running", |frame| frame.pace.running.then_some(()))
+            .await
     }
 
     /// Pauses a running cluster in a state for which `find` returns `Some`, and returns that value.
@@ -346,8 +320,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn pause_when_converged(&self) -> Result<Frame> {
-        self.pause_when("all stores have flushed the same log", converged_frame)
-            .await
+        self.pause_when("all stores have flushed the same log", converged_frame).await
     }
 
     /// Processes one event of a paused cluster, and returns the resulting frame.
@@ -431,9 +404,8 @@ impl Page {
         &self,
         handle: &str,
     ) -> Result<Result<ReplayResult, ReplayError>> {
-        let answer: String = self
-            .eval_async("return await window[a[0]];", &[json!(handle)])
-            .await?;
+        let answer: String =
+            self.eval_async("return await window[a[0]];", &[json!(handle)]).await?;
         serde_json::from_str(&answer)
             .with_context(|| format!("the replay worker returned {answer}"))
     }
@@ -579,8 +551,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn wait_for_leader(&self) -> Result<StoreFrame> {
-        self.wait_for_frame("a majority follows one leader", majority_leader)
-            .await
+        self.wait_for_frame("a majority follows one leader", majority_leader).await
     }
 
     /// Waits until a store's process is in the state `expected`.
@@ -595,10 +566,7 @@ impl Page {
     ) -> Result<StoreFrame> {
         let description = format!("{store} is {expected:?}");
         self.wait_for_frame(&description, |frame| {
-            let found = frame
-                .stores
-                .iter()
-                .find(|candidate| candidate.id == store)?;
+            let found = frame.stores.iter().find(|candidate| candidate.id == store)?;
             (found.life == *expected).then(|| found.clone())
         })
         .await
@@ -610,8 +578,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn wait_for_convergence(&self) -> Result<Frame> {
-        self.wait_for_frame("all stores have flushed the same log", converged_frame)
-            .await
+        self.wait_for_frame("all stores have flushed the same log", converged_frame).await
     }
 }
 
@@ -633,20 +600,12 @@ fn converged_frame(frame: &Frame) -> Option<Frame> {
 fn majority_leader(frame: &Frame) -> Option<StoreFrame> {
     let is_leader =
         |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
-    let newest = frame
-        .stores
-        .iter()
-        .filter(is_leader)
-        .max_by_key(|store| store.term)?;
+    let newest = frame.stores.iter().filter(is_leader).max_by_key(|store| store.term)?;
     let is_follower = |store: &&StoreFrame| {
         store.life == ProcessStatus::Up
             && store.term == newest.term
             && store.leader == Some(newest.id)
     };
-    let followers = frame
-        .stores
-        .iter()
-        .filter(is_follower)
-        .filter(|store| store.id != newest.id);
+    let followers = frame.stores.iter().filter(is_follower).filter(|store| store.id != newest.id);
     (2 * (followers.count() + 1) > frame.stores.len()).then(|| newest.clone())
 }

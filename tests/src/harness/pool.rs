@@ -51,9 +51,7 @@ pub(crate) async fn in_shared_runtime<F: Future>(future: F) -> F::Output {
 /// Takes an idle browser with a blank tab from the pool.
 pub(crate) fn take(is_low_cpu: bool) -> Option<Arc<Session>> {
     let mut idle = idle_sessions();
-    let found = idle
-        .iter()
-        .position(|session| session.is_low_cpu == is_low_cpu)?;
+    let found = idle.iter().position(|session| session.is_low_cpu == is_low_cpu)?;
     Some(idle.swap_remove(found))
 }
 
@@ -73,9 +71,8 @@ pub(crate) async fn shut_down_if_unused() {
 
 /// Shuts down the idle browsers that match `predicate`.
 pub(crate) async fn shut_down_idle(predicate: impl Fn(&Session) -> bool) {
-    let sessions: Vec<Arc<Session>> = idle_sessions()
-        .extract_if(.., |session| predicate(session))
-        .collect();
+    let sessions: Vec<Arc<Session>> =
+        idle_sessions().extract_if(.., |session| predicate(session)).collect();
     for session in sessions {
         session.shut_down().await;
     }

@@ -7,10 +7,7 @@ use sysinfo::{Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System};
 
 /// Kills all descendants of `ancestor` and returns how many were killed.
 pub(crate) fn kill_descendants(ancestor: u32) -> usize {
-    map_descendants(ancestor, Process::kill)
-        .into_values()
-        .filter(|killed| *killed)
-        .count()
+    map_descendants(ancestor, Process::kill).into_values().filter(|killed| *killed).count()
 }
 
 /// Measures the CPU usage of the descendants of `ancestor` over `duration`, in percent of one core.
@@ -58,6 +55,5 @@ fn map_descendants<T>(ancestor: u32, f: impl Fn(&Process) -> T) -> BTreeMap<Pid,
         next += 1;
     }
     let pids = pids.into_iter().skip(1);
-    pids.filter_map(|pid| Some((pid, f(system.process(pid)?))))
-        .collect()
+    pids.filter_map(|pid| Some((pid, f(system.process(pid)?)))).collect()
 }

@@ -90,11 +90,7 @@ impl Server {
                 tokio::spawn(Arc::clone(&shared).serve(stream));
             }
         });
-        Ok(Self {
-            address,
-            site,
-            task,
-        })
+        Ok(Self { address, site, task })
     }
 
     /// Replaces the configuration for subsequent requests.
@@ -126,12 +122,8 @@ impl Server {
 async fn bind_unused_port() -> Result<(TcpListener, SocketAddr)> {
     static USED_PORTS: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
     loop {
-        let listener = TcpListener::bind("127.0.0.1:0")
-            .await
-            .context("no free port")?;
-        let address = listener
-            .local_addr()
-            .context("cannot get the local address")?;
+        let listener = TcpListener::bind("127.0.0.1:0").await.context("no free port")?;
+        let address = listener.local_addr().context("cannot get the local address")?;
         if lock_ignoring_poison(&USED_PORTS).insert(address.port()) {
             return Ok((listener, address));
         }
@@ -173,10 +165,8 @@ impl Site {
             Ok(body) => (StatusCode::OK, content_type(path), body),
             Err(status) => (status, "text/plain".to_owned(), status.to_string().into()),
         };
-        lock_ignoring_poison(&self.requests).push(Request {
-            path: path.to_owned(),
-            status: status.as_u16(),
-        });
+        lock_ignoring_poison(&self.requests)
+            .push(Request { path: path.to_owned(), status: status.as_u16() });
         let caching = match (hosting.no_cache, hosting.cacheable) {
             (true, _) => "no-cache",
             (false, true) => "max-age=600",
@@ -204,11 +194,7 @@ impl Site {
         if file.split('/').any(|part| part == "..") {
             return None;
         }
-        let index = if path.ends_with('/') {
-            "index.html"
-        } else {
-            ""
-        };
+        let index = if path.ends_with('/') { "index.html" } else { "" };
         let file = format!("{file}{index}");
         let path = match file.rsplit('/').next() {
             // The page loads this test-only module when its URL has `?hooks=1`. A build of

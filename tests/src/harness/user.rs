@@ -119,15 +119,9 @@ impl Page {
                 element.scroll_into_view().await.ok();
             }
             // Retry on any error, because the page may re-render the element before the click.
-            Ok(element
-                .click()
-                .await
-                .map_err(|error| last_error.replace(error.to_string()))
-                .ok())
+            Ok(element.click().await.map_err(|error| last_error.replace(error.to_string())).ok())
         });
-        clicked
-            .await
-            .with_context(|| format!("last error: {}", last_error.borrow()))
+        clicked.await.with_context(|| format!("last error: {}", last_error.borrow()))
     }
 
     /// Clicks the center of an element on the stage once it has stopped moving. Firefox's driver
@@ -194,17 +188,13 @@ impl Page {
     pub async fn open_menu(&self, selector: &Selector, name: &str) -> Result<()> {
         let opened = format!("[data-testid=\"menu\"][aria-label=\"{name}\"]");
         let driver = &self.session.driver;
-        let open = until(
-            format!("the menu of {selector} is open"),
-            TIMEOUT,
-            || async {
-                let element = self.find(selector).await?;
-                let chain = self.session.action_chain().move_to_element_center(&element);
-                chain.context_click().perform().await?;
-                let menus = driver.find_all(By::Css(opened.as_str())).await?;
-                Ok((!menus.is_empty()).then_some(()))
-            },
-        );
+        let open = until(format!("the menu of {selector} is open"), TIMEOUT, || async {
+            let element = self.find(selector).await?;
+            let chain = self.session.action_chain().move_to_element_center(&element);
+            chain.context_click().perform().await?;
+            let menus = driver.find_all(By::Css(opened.as_str())).await?;
+            Ok((!menus.is_empty()).then_some(()))
+        });
         open.await
     }
 
@@ -273,9 +263,7 @@ impl Page {
             last_seen.replace(value);
             Ok(matches.then_some(()))
         });
-        found
-            .await
-            .with_context(|| format!("last seen: {:?}", last_seen.borrow()))
+        found.await.with_context(|| format!("last seen: {:?}", last_seen.borrow()))
     }
 
     /// Returns whether an element is visible.
@@ -284,13 +272,7 @@ impl Page {
     ///
     /// Fails if the browser does not respond.
     pub async fn is_visible(&self, selector: &Selector) -> Result<bool> {
-        match self
-            .session
-            .driver
-            .find_all(By::Css(selector.0.as_str()))
-            .await?
-            .first()
-        {
+        match self.session.driver.find_all(By::Css(selector.0.as_str())).await?.first() {
             Some(element) => Ok(element.is_displayed().await.unwrap_or(false)),
             None => Ok(false),
         }

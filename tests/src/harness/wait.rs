@@ -32,9 +32,7 @@ where
     let started = Instant::now();
     let (mut interval, max_interval) = POLL_INTERVALS;
     loop {
-        let found = probe()
-            .await
-            .with_context(|| format!("while waiting until {description}"))?;
+        let found = probe().await.with_context(|| format!("while waiting until {description}"))?;
         if let Some(found) = found {
             return Ok(found);
         }

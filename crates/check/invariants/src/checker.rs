@@ -66,10 +66,7 @@ impl Checker {
     /// Sets the initial membership of a group. Call this before reporting any observation for the
     /// group. Otherwise the first reported membership is accepted unchecked.
     pub fn bootstrap(&mut self, region: RegionId, membership: &ConfState) {
-        self.groups
-            .entry((region, 0))
-            .or_default()
-            .bootstrap(membership);
+        self.groups.entry((region, 0)).or_default().bootstrap(membership);
     }
 
     /// Checks and records one observation.
@@ -101,10 +98,7 @@ impl Checker {
                 return self.observe_for_region_checks(moment, store, observation);
             }
         };
-        let key = (
-            region,
-            self.generations.attribute(store, region, observation),
-        );
+        let key = (region, self.generations.attribute(store, region, observation));
         self.prepare_groups(store, key, observation);
         let group = self.groups.entry(key).or_default();
         let check_result = self.regions.observe(moment.event, store, observation);
@@ -139,20 +133,16 @@ impl Checker {
             // A new region inherits its membership from the split. This is reliable only if the
             // checker has observed the whole run. Otherwise, other stores may have applied the
             // split and later membership changes before the checker started.
-            FactBody::RegionChanged {
-                members,
-                by: RegionChange::Split,
-                ..
-            } if self.has_full_history && !self.groups.contains_key(&key) => {
+            FactBody::RegionChanged { members, by: RegionChange::Split, .. }
+                if self.has_full_history && !self.groups.contains_key(&key) =>
+            {
                 self.groups.entry(key).or_default().bootstrap(members);
             }
             FactBody::Recovering(state) => {
                 for region in &state.plan.regions {
                     let voters = region.peers.iter().map(|peer| peer.id).collect();
                     let group = self.groups.entry((region.id, region.epoch.generation()));
-                    group
-                        .or_default()
-                        .bootstrap(&ConfState::from_voters(voters));
+                    group.or_default().bootstrap(&ConfState::from_voters(voters));
                 }
             }
             FactBody::PeerRemoved { .. } if self.generations.is_superseded(store, fact.region) => {
@@ -164,8 +154,7 @@ impl Checker {
 
     /// The group of the last peer of `region` that started on `store`.
     fn group_on(&self, store: StoreId, region: RegionId) -> Option<&Group> {
-        self.groups
-            .get(&(region, self.generations.of(store, region)))
+        self.groups.get(&(region, self.generations.of(store, region)))
     }
 
     /// Discards the recorded state of a store whose disk changed without being reported to the
@@ -267,9 +256,7 @@ impl Checker {
         input: &ConvergenceInput<'_>,
     ) -> Result<(), Box<Violation>> {
         let stores = input.stores.iter().copied();
-        let newest = stores
-            .rev()
-            .max_by_key(|store| self.generations.of(*store, input.region));
+        let newest = stores.rev().max_by_key(|store| self.generations.of(*store, input.region));
         let store = newest.unwrap_or_default();
         let Some(group) = self.group_on(store, input.region) else {
             return Ok(());
@@ -356,48 +343,30 @@ mod tests {
         let violation = cluster
             .observe(2, Observation::Fact(&here))
             .expect_err("peer 1 already leads this term");
-        assert_eq!(
-            (violation.region, violation.store),
-            (REGION, StoreId::new(2))
-        );
+        assert_eq!((violation.region, violation.store), (REGION, StoreId::new(2)));
     }
 
     #[test]
     fn violation_includes_trace_and_time() {
         let mut cluster = TestCluster::settled();
         let invalid = RaftFact::ConflictsDeleted { from: index(2) };
-        let violation = cluster
-            .report_raft_fact(2, invalid)
-            .expect_err("the entry is committed");
+        let violation = cluster.report_raft_fact(2, invalid).expect_err("the entry is committed");
         assert_eq!(violation.moment, cluster.moment());
-        let last = violation
-            .trace
-            .last()
-            .expect("the trace should not be empty");
+        let last = violation.trace.last().expect("the trace should not be empty");
         assert_eq!(
             (last.store, last.seen),
             (StoreId::new(2), TraceEvent::ConflictsDeleted(index(2)))
         );
         let led = TraceEvent::Appended(log_position(3, 1));
-        assert_eq!(
-            violation
-                .trace
-                .iter()
-                .filter(|step| step.seen == led)
-                .count(),
-            3
-        );
+        assert_eq!(violation.trace.iter().filter(|step| step.seen == led).count(), 3);
         assert_eq!(violation.to_string().lines().count(), 1);
     }
 
     fn report_transfer_start_or_end(cluster: &mut TestCluster, end: Option<TransferEnd>) {
         let to = peer(2);
-        let fact = end.map_or(RaftFact::TransferStarted { to }, |end| {
-            RaftFact::TransferEnded { to, end }
-        });
-        cluster
-            .report_raft_fact(1, fact)
-            .expect("a transfer should pass");
+        let fact =
+            end.map_or(RaftFact::TransferStarted { to }, |end| RaftFact::TransferEnded { to, end });
+        cluster.report_raft_fact(1, fact).expect("a transfer should pass");
     }
 
     #[test]
@@ -416,10 +385,7 @@ mod tests {
         );
         cluster.elect(2, 2, &[1, 3]);
         let counts = cluster.checker.counts();
-        assert_eq!(
-            (counts.transfers_aborted, counts.transfers_cancelled),
-            (1, 1)
-        );
+        assert_eq!((counts.transfers_aborted, counts.transfers_cancelled), (1, 1));
         assert_eq!(counts.transfers_completed, 1);
     }
 
@@ -457,10 +423,7 @@ mod tests {
             }
         }
         let counts = cluster.checker.counts();
-        assert!(
-            counts.observations > 30_000 && counts.truncations > 150,
-            "{counts:?}"
-        );
+        assert!(counts.observations > 30_000 && counts.truncations > 150, "{counts:?}");
         assert_eq!((counts.leader_changes, counts.compactions), (200, 120));
         let input = ConvergenceInput {
             region: REGION,
@@ -494,12 +457,8 @@ mod tests {
             let result = checker.observe(Moment { at, event }, store, observation);
             result.expect("unexpected violation");
         };
-        let fact = |body| Fact {
-            cause: EventId::default(),
-            waited_for: None,
-            region: REGION,
-            body,
-        };
+        let fact =
+            |body| Fact { cause: EventId::default(), waited_for: None, region: REGION, body };
         let started = |id, term| {
             fact(FactBody::Started {
                 incarnation: types::id::Incarnation::new(1),
@@ -521,10 +480,7 @@ mod tests {
             })
         };
         observe(1, Observation::Fact(&started(3, 0)));
-        observe(
-            1,
-            Observation::Fact(&fact(FactBody::PeerRemoved { peer: peer(3) })),
-        );
+        observe(1, Observation::Fact(&fact(FactBody::PeerRemoved { peer: peer(3) })));
         observe(1, Observation::Fact(&started(4, 9)));
         observe(2, Observation::Down);
         observe(3, Observation::Fact(&started(4, 0)));

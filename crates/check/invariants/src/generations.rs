@@ -30,8 +30,7 @@ impl Generations {
             }
             Observation::Fact(fact) => match &fact.body {
                 FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
-                    self.peers
-                        .insert((store, id), (region.epoch, region.start.clone()));
+                    self.peers.insert((store, id), (region.epoch, region.start.clone()));
                 }
                 FactBody::Recovering(state) => {
                     self.recovered.extend_from_slice(&state.plan.regions);
@@ -44,22 +43,18 @@ impl Generations {
     }
 
     pub(crate) fn of(&self, store: StoreId, region: RegionId) -> u64 {
-        self.peers
-            .get(&(store, region))
-            .map_or(0, |(epoch, _)| epoch.generation())
+        self.peers.get(&(store, region)).map_or(0, |(epoch, _)| epoch.generation())
     }
 
     /// Whether a recovery has replaced the peer's group, so that it can be destroyed without a
     /// membership change.
     pub(crate) fn is_superseded(&self, store: StoreId, region: RegionId) -> bool {
-        self.peers
-            .get(&(store, region))
-            .is_some_and(|(epoch, start)| {
-                // After a merge and a split, the region may no longer contain the peer's start key.
-                let replaces = |it: &Region| {
-                    it.supersedes(*epoch, if it.id == region { &it.start } else { start })
-                };
-                self.recovered.iter().any(replaces)
-            })
+        self.peers.get(&(store, region)).is_some_and(|(epoch, start)| {
+            // After a merge and a split, the region may no longer contain the peer's start key.
+            let replaces = |it: &Region| {
+                it.supersedes(*epoch, if it.id == region { &it.start } else { start })
+            };
+            self.recovered.iter().any(replaces)
+        })
     }
 }

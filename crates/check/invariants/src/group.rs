@@ -90,11 +90,7 @@ impl Group {
         self.counts.observations += 1;
         self.now = moment.at;
         if let Some(seen) = summarize(&observation) {
-            self.trace.push(TraceStep {
-                moment,
-                store,
-                seen,
-            });
+            self.trace.push(TraceStep { moment, store, seen });
         }
         match observation {
             Observation::Fact(fact) => self.on_fact(store, &fact.body),
@@ -364,9 +360,9 @@ impl Group {
                 replica.term = *to;
                 replica.vote = None;
             }
-            RaftFact::RoleChanged {
-                role, leader, term, ..
-            } => self.on_role_change(store, *role, *leader, *term)?,
+            RaftFact::RoleChanged { role, leader, term, .. } => {
+                self.on_role_change(store, *role, *leader, *term)?
+            }
             RaftFact::VoteDecided {
                 candidate,
                 verdict: VoteVerdict::Granted,
@@ -376,12 +372,7 @@ impl Group {
                 one_vote::check_vote(replica, *candidate)?;
                 replica.vote = Some(*candidate);
             }
-            RaftFact::VoteCounted {
-                voter,
-                granted,
-                pre_vote: false,
-                ..
-            } => {
+            RaftFact::VoteCounted { voter, granted, pre_vote: false, .. } => {
                 if *granted && *voter == replica.peer {
                     persist_first::check_own_vote(replica)?;
                 }
@@ -396,17 +387,12 @@ impl Group {
             RaftFact::TransferStarted { .. } | RaftFact::TransferEnded { .. } => {
                 self.on_transfer_fact(store, fact);
             }
-            RaftFact::Committed {
-                to,
-                prefix_hash,
-                evidence,
-            } => self.on_commit(store, *to, *prefix_hash, evidence)?,
-            RaftFact::Progressed {
-                peer,
-                matched,
-                next,
-                ..
-            } => progress::on_progress(replica, *peer, *matched, *next)?,
+            RaftFact::Committed { to, prefix_hash, evidence } => {
+                self.on_commit(store, *to, *prefix_hash, evidence)?
+            }
+            RaftFact::Progressed { peer, matched, next, .. } => {
+                progress::on_progress(replica, *peer, *matched, *next)?
+            }
             RaftFact::ConfChanged { conf_state } => self.on_conf_change(store, conf_state)?,
             RaftFact::Appended { .. }
             | RaftFact::ConflictsDeleted { .. }
@@ -471,10 +457,7 @@ impl Group {
 
     fn on_elected(&mut self, peer: PeerId, term: Term) {
         self.counts.leaders += 1;
-        let is_joint = self
-            .memberships
-            .newest_membership()
-            .is_some_and(ConfState::is_joint);
+        let is_joint = self.memberships.newest_membership().is_some_and(ConfState::is_joint);
         if is_joint && !self.has_elected_jointly {
             self.has_elected_jointly = true;
             self.counts.joint_leader_changes += 1;
@@ -492,9 +475,7 @@ impl Group {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        let change = self
-            .memberships
-            .check_reported_membership(replica, conf_state)?;
+        let change = self.memberships.check_reported_membership(replica, conf_state)?;
         self.counts.conf_changes += u64::from(change.is_new);
         if change.enters_joint {
             self.counts.joint_phases += 1;
@@ -510,10 +491,7 @@ impl Group {
             return Ok(());
         };
         match fact {
-            RaftFact::Appended {
-                entries,
-                prefix_hash,
-            } if !entries.is_empty() => {
+            RaftFact::Appended { entries, prefix_hash } if !entries.is_empty() => {
                 append_only::check_append(replica, entries[0].index)?;
                 membership::check_append(replica, entries)?;
                 log_matching::check_append(replica, entries, &mut self.ledger)?;
@@ -543,9 +521,7 @@ impl Group {
                 replica.log = LogMirror::new(*last);
                 replica.commit = last.index;
                 replica.restored = last.index;
-                replica
-                    .applied_config
-                    .on_restore(last.index, &self.memberships);
+                replica.applied_config.on_restore(last.index, &self.memberships);
                 self.counts.snapshots += 1;
             }
             RaftFact::Compacted { to } => {
@@ -611,16 +587,10 @@ impl Group {
     fn on_read_fact(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         match fact {
             RaftFact::ReadAsked { from, id, .. } => {
-                self.reads
-                    .on_request(*from, *id, self.ledger.commit_index());
+                self.reads.on_request(*from, *id, self.ledger.commit_index());
                 Ok(())
             }
-            RaftFact::ReadConfirmed {
-                from,
-                id,
-                index,
-                evidence,
-            } => {
+            RaftFact::ReadConfirmed { from, id, index, evidence } => {
                 let leader = &self.replicas[&store];
                 self.reads.check_read_index(leader, (*from, *id), *index)?;
                 reads::check_read_evidence(leader, *index, evidence, self.leaders.newest_leader())?;

@@ -160,11 +160,7 @@ impl Ledger {
         let known = &mut self.slots.entry(position.index).or_default().known;
         let found = known.iter().position(|known| known.term == position.term);
         let at = found.unwrap_or_else(|| {
-            known.push(KnownEntry {
-                term: position.term,
-                summary: None,
-                prefix_hash: 0,
-            });
+            known.push(KnownEntry { term: position.term, summary: None, prefix_hash: 0 });
             known.len() - 1
         });
         known.get_mut(at)
@@ -176,28 +172,16 @@ mod tests {
     use super::*;
 
     fn log_position(index: u64, term: u64) -> LogPosition {
-        LogPosition {
-            index: LogIndex::new(index),
-            term: Term::new(term),
-        }
+        LogPosition { index: LogIndex::new(index), term: Term::new(term) }
     }
 
     #[test]
     fn entry_recorded_twice_must_be_identical() {
         let mut ledger = Ledger::default();
         let one = Term::new(1);
-        assert_eq!(
-            ledger.record_entry(log_position(3, 2), one, EntryKind::Normal),
-            Ok(true)
-        );
-        assert_eq!(
-            ledger.record_entry(log_position(3, 2), one, EntryKind::Normal),
-            Ok(false)
-        );
-        assert_eq!(
-            ledger.record_entry(log_position(3, 1), one, EntryKind::NoOp),
-            Ok(true)
-        );
+        assert_eq!(ledger.record_entry(log_position(3, 2), one, EntryKind::Normal), Ok(true));
+        assert_eq!(ledger.record_entry(log_position(3, 2), one, EntryKind::Normal), Ok(false));
+        assert_eq!(ledger.record_entry(log_position(3, 1), one, EntryKind::NoOp), Ok(true));
         let other = ledger.record_entry(log_position(3, 2), Term::new(2), EntryKind::Normal);
         let known = (one, EntryKind::Normal);
         assert_eq!(other, Err(known));
@@ -222,22 +206,15 @@ mod tests {
         ledger.record_leader_commit(Term::new(2), log_position(2, 1));
         ledger.record_leader_commit(Term::new(4), log_position(9, 4));
         assert_eq!(ledger.commit_index(), LogIndex::new(2));
-        assert_eq!(
-            ledger.last_commit_before(Term::new(4)),
-            Some(log_position(2, 1))
-        );
+        assert_eq!(ledger.last_commit_before(Term::new(4)), Some(log_position(2, 1)));
         assert_eq!(ledger.last_commit_before(Term::new(2)), None);
     }
 
     #[test]
     fn discarded_entries_are_not_checked() {
         let mut ledger = Ledger::default();
-        ledger
-            .record_hash(log_position(1, 1), 5)
-            .expect("the first hash is accepted");
-        ledger
-            .record_hash(log_position(2, 1), 6)
-            .expect("the first hash is accepted");
+        ledger.record_hash(log_position(1, 1), 5).expect("the first hash is accepted");
+        ledger.record_hash(log_position(2, 1), 6).expect("the first hash is accepted");
         ledger.discard_below(LogIndex::new(2));
         assert_eq!(ledger.record_hash(log_position(1, 1), 9), Ok(()));
         assert_eq!(ledger.record_hash(log_position(2, 1), 9), Err(6));

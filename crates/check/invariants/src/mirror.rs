@@ -13,10 +13,7 @@ pub(crate) struct LogMirror {
 
 impl LogMirror {
     pub(crate) fn new(truncated: LogPosition) -> Self {
-        Self {
-            truncated,
-            entries: VecDeque::new(),
-        }
+        Self { truncated, entries: VecDeque::new() }
     }
 
     pub(crate) fn truncated(&self) -> LogPosition {
@@ -25,10 +22,7 @@ impl LogMirror {
 
     pub(crate) fn last(&self) -> LogPosition {
         match self.entries.back() {
-            Some((term, _)) => LogPosition {
-                index: self.last_index(),
-                term: *term,
-            },
+            Some((term, _)) => LogPosition { index: self.last_index(), term: *term },
             None => self.truncated,
         }
     }
@@ -43,9 +37,7 @@ impl LogMirror {
         if index == self.truncated.index {
             return Some(self.truncated.term);
         }
-        self.entry_offset(index)
-            .and_then(|offset| self.entries.get(offset))
-            .map(|(term, _)| *term)
+        self.entry_offset(index).and_then(|offset| self.entries.get(offset)).map(|(term, _)| *term)
     }
 
     /// Like [`Self::term`], but returns the entry's position.
@@ -90,13 +82,11 @@ impl LogMirror {
 
     pub(crate) fn entries(&self) -> impl Iterator<Item = EntryBrief> {
         let first = self.truncated.index.next().get();
-        (first..)
-            .zip(&self.entries)
-            .map(|(index, &(term, kind))| EntryBrief {
-                index: LogIndex::new(index),
-                term,
-                kind,
-            })
+        (first..).zip(&self.entries).map(|(index, &(term, kind))| EntryBrief {
+            index: LogIndex::new(index),
+            term,
+            kind,
+        })
     }
 
     fn entry_offset(&self, index: LogIndex) -> Option<usize> {
@@ -110,10 +100,7 @@ mod tests {
     use super::*;
 
     fn log_position(index: u64, term: u64) -> LogPosition {
-        LogPosition {
-            index: LogIndex::new(index),
-            term: Term::new(term),
-        }
+        LogPosition { index: LogIndex::new(index), term: Term::new(term) }
     }
 
     fn log_with_terms(truncated: LogPosition, terms: &[u64]) -> LogMirror {
@@ -149,11 +136,8 @@ mod tests {
     #[test]
     fn push_rejects_gap() {
         let mut log = log_with_terms(log_position(0, 0), &[1]);
-        let entry = EntryBrief {
-            index: LogIndex::new(3),
-            term: Term::new(1),
-            kind: EntryKind::Normal,
-        };
+        let entry =
+            EntryBrief { index: LogIndex::new(3), term: Term::new(1), kind: EntryKind::Normal };
         assert!(!log.push(entry));
         assert_eq!(log.last(), log_position(1, 1));
     }
@@ -162,10 +146,7 @@ mod tests {
     fn compact_to_keeps_suffix_only_if_position_matches() {
         let mut kept = log_with_terms(log_position(0, 0), &[1, 1, 2, 2]);
         kept.compact_to(log_position(2, 1));
-        assert_eq!(
-            (kept.truncated(), kept.last()),
-            (log_position(2, 1), log_position(4, 2))
-        );
+        assert_eq!((kept.truncated(), kept.last()), (log_position(2, 1), log_position(4, 2)));
         let mut replaced = log_with_terms(log_position(0, 0), &[1, 1, 2, 2]);
         replaced.compact_to(log_position(3, 3));
         assert_eq!(replaced.last(), log_position(3, 3));

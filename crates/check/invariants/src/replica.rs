@@ -113,11 +113,7 @@ impl Replica {
             role: Role::Follower,
             leader: None,
             votes: Vec::new(),
-            disk: Disk {
-                hard_state: start.hard_state,
-                log: log.clone(),
-                applied: start.applied,
-            },
+            disk: Disk { hard_state: start.hard_state, log: log.clone(), applied: start.applied },
             log,
             cut: None,
             commit: start.hard_state.commit,
@@ -189,8 +185,5 @@ impl Replica {
 }
 
 pub(crate) fn entry_position(entry: &EntryBrief) -> LogPosition {
-    LogPosition {
-        index: entry.index,
-        term: entry.term,
-    }
+    LogPosition { index: entry.index, term: entry.term }
 }

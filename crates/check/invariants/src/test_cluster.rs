@@ -58,10 +58,7 @@ pub(crate) fn peer(peer: u64) -> PeerId {
 }
 
 pub(crate) fn log_position(index: u64, term: u64) -> LogPosition {
-    LogPosition {
-        index: LogIndex::new(index),
-        term: Term::new(term),
-    }
+    LogPosition { index: LogIndex::new(index), term: Term::new(term) }
 }
 
 pub(crate) fn conf_with_voters(ids: &[u64]) -> ConfState {
@@ -69,11 +66,7 @@ pub(crate) fn conf_with_voters(ids: &[u64]) -> ConfState {
 }
 
 pub(crate) fn entry_brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
-    EntryBrief {
-        index: LogIndex::new(index),
-        term: Term::new(term),
-        kind,
-    }
+    EntryBrief { index: LogIndex::new(index), term: Term::new(term), kind }
 }
 
 /// Returns the violated invariant. Panics if there was no violation.
@@ -110,27 +103,15 @@ impl TestCluster {
 
     pub(crate) fn observe(&mut self, store: u64, observation: Observation<'_>) -> Outcome {
         self.seq += 1;
-        self.checker
-            .observe(self.moment(), StoreId::new(store), observation)
+        self.checker.observe(self.moment(), StoreId::new(store), observation)
     }
 
     pub(crate) fn moment(&self) -> Moment {
-        Moment {
-            at: VirtualTime::new(self.seq * 10),
-            event: EventId {
-                segment: 1,
-                seq: self.seq,
-            },
-        }
+        Moment { at: VirtualTime::new(self.seq * 10), event: EventId { segment: 1, seq: self.seq } }
     }
 
     pub(crate) fn report_fact(&mut self, store: u64, body: FactBody) -> Outcome {
-        let fact = Fact {
-            cause: EventId::default(),
-            waited_for: None,
-            region: REGION,
-            body,
-        };
+        let fact = Fact { cause: EventId::default(), waited_for: None, region: REGION, body };
         self.observe(store, Observation::Fact(&fact))
     }
 
@@ -139,18 +120,12 @@ impl TestCluster {
     }
 
     pub(crate) fn report_disk_write(&mut self, store: u64, change: DiskChange) -> Outcome {
-        let change = DiskChange {
-            region: REGION,
-            ..change
-        };
+        let change = DiskChange { region: REGION, ..change };
         self.observe(store, Observation::Disk(&change))
     }
 
     pub(crate) fn send(&mut self, from: u64, to: u64, in_term: u64, body: MessageBody) -> Outcome {
-        let address = |id| PeerMeta {
-            id: peer(id),
-            store: StoreId::new(id),
-        };
+        let address = |id| PeerMeta { id: peer(id), store: StoreId::new(id) };
         let message = StoreMessage {
             region: REGION,
             epoch: RegionEpoch::default(),
@@ -187,10 +162,7 @@ impl TestCluster {
     ) -> Outcome {
         self.report_raft_fact(
             store,
-            RaftFact::Appended {
-                entries: entries.to_vec(),
-                prefix_hash: hash,
-            },
+            RaftFact::Appended { entries: entries.to_vec(), prefix_hash: hash },
         )
     }
 
@@ -206,10 +178,8 @@ impl TestCluster {
     }
 
     pub(crate) fn send_vote(&mut self, from: u64, to: u64, in_term: u64) -> Outcome {
-        let body = MessageBody::RequestVoteResponse {
-            granted: true,
-            commit: LogPosition::default(),
-        };
+        let body =
+            MessageBody::RequestVoteResponse { granted: true, commit: LogPosition::default() };
         self.send(from, to, in_term, body)
     }
 }
@@ -222,10 +192,7 @@ impl TestCluster {
     }
 
     pub(crate) fn last_index(&self, id: u64) -> u64 {
-        self.peers[&id]
-            .log
-            .last()
-            .map_or(0, |entry| entry.index.get())
+        self.peers[&id].log.last().map_or(0, |entry| entry.index.get())
     }
 
     pub(crate) fn commit_index(&self, id: u64) -> u64 {
@@ -269,15 +236,13 @@ impl TestCluster {
     }
 
     pub(crate) fn restart(&mut self, id: u64) {
-        self.observe(id, Observation::Down)
-            .expect("unexpected violation");
+        self.observe(id, Observation::Down).expect("unexpected violation");
         self.start(id).expect("unexpected violation");
     }
 
     /// Restarts a peer with its entire in-memory log, including unpersisted entries.
     pub(crate) fn restart_with_unpersisted_log(&mut self, id: u64) -> Outcome {
-        self.observe(id, Observation::Down)
-            .expect("unexpected violation");
+        self.observe(id, Observation::Down).expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         peer_state.durable_log = peer_state.log.clone();
         self.start(id)
@@ -311,47 +276,31 @@ impl TestCluster {
             ..DiskChange::default()
         };
         let to = index(self.last_index(id));
-        self.report_disk_write(id, change)
-            .expect("unexpected violation");
-        self.report_raft_fact(id, RaftFact::Durable { to })
-            .expect("unexpected violation");
+        self.report_disk_write(id, change).expect("unexpected violation");
+        self.report_raft_fact(id, RaftFact::Durable { to }).expect("unexpected violation");
     }
 
     /// Starts an election and persists the candidate's own vote.
     pub(crate) fn campaign(&mut self, id: u64, in_term: u64) {
         self.enter_term(id, in_term);
         self.peer_mut(id).hard_state.vote = Some(peer(id));
-        self.report_role(id, Role::Candidate, in_term)
-            .expect("unexpected violation");
+        self.report_role(id, Role::Candidate, in_term).expect("unexpected violation");
         self.persist(id);
-        self.report_vote_counted(id, id)
-            .expect("unexpected violation");
+        self.report_vote_counted(id, id).expect("unexpected violation");
         let last = self.last_position(id);
-        let others: Vec<u64> = self
-            .peers
-            .keys()
-            .copied()
-            .filter(|other| *other != id)
-            .collect();
+        let others: Vec<u64> = self.peers.keys().copied().filter(|other| *other != id).collect();
         for other in others {
-            let body = MessageBody::RequestVote {
-                last,
-                transfer: false,
-                commit: LogPosition::default(),
-            };
-            self.send(id, other, in_term, body)
-                .expect("unexpected violation");
+            let body =
+                MessageBody::RequestVote { last, transfer: false, commit: LogPosition::default() };
+            self.send(id, other, in_term, body).expect("unexpected violation");
         }
     }
 
     pub(crate) fn last_position(&self, id: u64) -> LogPosition {
-        self.peers[&id]
-            .log
-            .last()
-            .map_or(LogPosition::default(), |entry| LogPosition {
-                index: entry.index,
-                term: entry.term,
-            })
+        self.peers[&id].log.last().map_or(LogPosition::default(), |entry| LogPosition {
+            index: entry.index,
+            term: entry.term,
+        })
     }
 
     pub(crate) fn report_vote_counted(&mut self, candidate: u64, voter: u64) -> Outcome {
@@ -386,19 +335,15 @@ impl TestCluster {
     /// Persists and sends a vote, which the candidate then counts.
     pub(crate) fn grant_vote(&mut self, id: u64, candidate: u64, in_term: u64) {
         self.enter_term(id, in_term);
-        self.report_vote(id, candidate, in_term)
-            .expect("unexpected violation");
+        self.report_vote(id, candidate, in_term).expect("unexpected violation");
         self.peer_mut(id).hard_state.vote = Some(peer(candidate));
         self.persist(id);
-        self.send_vote(id, candidate, in_term)
-            .expect("unexpected violation");
-        self.report_vote_counted(candidate, id)
-            .expect("unexpected violation");
+        self.send_vote(id, candidate, in_term).expect("unexpected violation");
+        self.report_vote_counted(candidate, id).expect("unexpected violation");
     }
 
     pub(crate) fn become_leader(&mut self, id: u64, in_term: u64) {
-        self.report_role(id, Role::Leader, in_term)
-            .expect("unexpected violation");
+        self.report_role(id, Role::Leader, in_term).expect("unexpected violation");
     }
 
     pub(crate) fn follow_leader(&mut self, id: u64, leader: u64, in_term: u64) {
@@ -409,8 +354,7 @@ impl TestCluster {
             term: term(in_term),
             reason: RoleReason::LeaderContact,
         };
-        self.report_raft_fact(id, fact)
-            .expect("unexpected violation");
+        self.report_raft_fact(id, fact).expect("unexpected violation");
     }
 
     /// Elects peer `id` as the leader of `in_term` with the votes of `others`.
@@ -427,15 +371,11 @@ impl TestCluster {
 
     /// Appends an entry to a leader's in-memory log and returns its index.
     pub(crate) fn append(&mut self, id: u64, kind: EntryKind) -> u64 {
-        let entry = entry_brief(
-            self.last_index(id) + 1,
-            self.peers[&id].hard_state.term.get(),
-            kind,
-        );
+        let entry =
+            entry_brief(self.last_index(id) + 1, self.peers[&id].hard_state.term.get(), kind);
         self.peer_mut(id).log.push(entry);
         let hash = self.prefix_hash(id, entry.index.get());
-        self.report_append(id, &[entry], hash)
-            .expect("unexpected violation");
+        self.report_append(id, &[entry], hash).expect("unexpected violation");
         entry.index.get()
     }
 
@@ -443,11 +383,7 @@ impl TestCluster {
     pub(crate) fn copy_log(&mut self, leader: u64, id: u64) {
         let leader_log = self.peers[&leader].log.clone();
         let own = &self.peers[&id].log;
-        let same = own
-            .iter()
-            .zip(&leader_log)
-            .take_while(|(a, other)| a == other)
-            .count();
+        let same = own.iter().zip(&leader_log).take_while(|(a, other)| a == other).count();
         if same < own.len() {
             let from = index(same as u64 + 1);
             self.report_raft_fact(id, RaftFact::ConflictsDeleted { from })
@@ -456,8 +392,7 @@ impl TestCluster {
         self.peer_mut(id).log = leader_log.clone();
         if same < leader_log.len() {
             let hash = self.prefix_hash(id, leader_log.len() as u64);
-            self.report_append(id, &leader_log[same..], hash)
-                .expect("unexpected violation");
+            self.report_append(id, &leader_log[same..], hash).expect("unexpected violation");
         }
     }
 
@@ -465,20 +400,13 @@ impl TestCluster {
     pub(crate) fn replicate(&mut self, leader: u64, id: u64) {
         self.copy_log(leader, id);
         self.persist(id);
-        let (in_term, last) = (
-            self.peers[&leader].hard_state.term.get(),
-            self.last_index(id),
-        );
-        self.send_append_ack(id, leader, in_term, last)
-            .expect("unexpected violation");
+        let (in_term, last) = (self.peers[&leader].hard_state.term.get(), self.last_index(id));
+        self.send_append_ack(id, leader, in_term, last).expect("unexpected violation");
     }
 
     pub(crate) fn report_commit(&mut self, id: u64, to: u64, evidence: CommitEvidence) -> Outcome {
-        let fact = RaftFact::Committed {
-            to: index(to),
-            prefix_hash: self.prefix_hash(id, to),
-            evidence,
-        };
+        let fact =
+            RaftFact::Committed { to: index(to), prefix_hash: self.prefix_hash(id, to), evidence };
         self.report_raft_fact(id, fact)
     }
 
@@ -486,48 +414,30 @@ impl TestCluster {
     pub(crate) fn report_quorum_commit(&mut self, id: u64, to: u64) -> Outcome {
         let both = self.conf.voters.iter().chain(&self.conf.outgoing);
         let mut matched: Vec<(PeerId, LogIndex)> = both
-            .map(|peer| {
-                (
-                    *peer,
-                    index(self.peers[&peer.get()].durable_log.len() as u64),
-                )
-            })
+            .map(|peer| (*peer, index(self.peers[&peer.get()].durable_log.len() as u64)))
             .collect();
         matched.sort_unstable();
         matched.dedup();
         let entry = self.peers[&id].log.get(to as usize - 1);
         let term = entry.map_or(Term::ZERO, |entry| entry.term);
         let joint = None;
-        self.report_commit(
-            id,
-            to,
-            CommitEvidence::Quorum {
-                matched,
-                term,
-                joint,
-            },
-        )
+        self.report_commit(id, to, CommitEvidence::Quorum { matched, term, joint })
     }
 
     pub(crate) fn commit_all(&mut self, id: u64) {
         let to = self.last_index(id);
-        self.report_quorum_commit(id, to)
-            .expect("unexpected violation");
+        self.report_quorum_commit(id, to).expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
     /// Reports that a follower learned the commit index `to` from its leader.
     pub(crate) fn report_follower_commit(&mut self, id: u64, to: u64) -> Outcome {
-        let evidence = CommitEvidence::Leader {
-            leader_commit: index(to),
-            matched: index(to),
-        };
+        let evidence = CommitEvidence::Leader { leader_commit: index(to), matched: index(to) };
         self.report_commit(id, to, evidence)
     }
 
     pub(crate) fn advance_follower_commit(&mut self, id: u64, to: u64) {
-        self.report_follower_commit(id, to)
-            .expect("unexpected violation");
+        self.report_follower_commit(id, to).expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
@@ -540,8 +450,7 @@ impl TestCluster {
     pub(crate) fn apply(&mut self, id: u64) {
         let to = self.commit_index(id);
         let data_hash = self.prefix_hash(id, to) + 1;
-        self.report_apply(id, to, data_hash)
-            .expect("unexpected violation");
+        self.report_apply(id, to, data_hash).expect("unexpected violation");
         self.peer_mut(id).applied = to;
     }
 
@@ -572,8 +481,7 @@ impl TestCluster {
     pub(crate) fn change_membership(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
         let to = self.write_entry(id, others, EntryKind::ConfChange);
         for each in [&[id], others].concat() {
-            self.report_conf_change(each, conf)
-                .expect("unexpected violation");
+            self.report_conf_change(each, conf).expect("unexpected violation");
         }
         self.conf = conf.clone();
         to
@@ -583,8 +491,7 @@ impl TestCluster {
     pub(crate) fn compact(&mut self, id: u64) {
         let to = self.peers[&id].applied;
         let to = log_position(to, self.peers[&id].log[to as usize - 1].term.get());
-        self.report_raft_fact(id, RaftFact::Compacted { to })
-            .expect("unexpected violation");
+        self.report_raft_fact(id, RaftFact::Compacted { to }).expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         (peer_state.truncated, peer_state.durable_truncated) = (to, to);
         let hard_state = peer_state.hard_state;
@@ -595,8 +502,7 @@ impl TestCluster {
             applied: Some(to.index),
             ..DiskChange::default()
         };
-        self.report_disk_write(id, change)
-            .expect("unexpected violation");
+        self.report_disk_write(id, change).expect("unexpected violation");
     }
 
     /// Returns a three-peer group in which peer 1 leads term 1 and every peer has applied three

@@ -65,12 +65,7 @@ fn summarize_message(message: &Message) -> TraceEvent {
 
 fn summarize_fact(body: &FactBody) -> Option<TraceEvent> {
     let seen = match body {
-        FactBody::Started {
-            hard_state,
-            truncated,
-            entries,
-            ..
-        } => {
+        FactBody::Started { hard_state, truncated, entries, .. } => {
             let last = entries.last().map_or(*truncated, entry_position);
             TraceEvent::Started(hard_state.term, last)
         }
@@ -89,12 +84,7 @@ fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
         RaftFact::VoteDecided { pre_vote: true, .. } | RaftFact::AppendRefused { .. } => {
             return None;
         }
-        RaftFact::VoteDecided {
-            candidate,
-            term,
-            verdict,
-            ..
-        } => match verdict {
+        RaftFact::VoteDecided { candidate, term, verdict, .. } => match verdict {
             VoteVerdict::Granted => TraceEvent::Voted(*candidate, *term),
             _ => TraceEvent::Refused(*candidate, *term),
         },
@@ -103,12 +93,9 @@ fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
         RaftFact::ConflictsDeleted { from } => TraceEvent::ConflictsDeleted(*from),
         RaftFact::Durable { to } => TraceEvent::Durable(*to),
         RaftFact::Committed { to, .. } => TraceEvent::Committed(*to),
-        RaftFact::Progressed {
-            peer,
-            matched,
-            next,
-            ..
-        } => TraceEvent::Progressed(*peer, *matched, *next),
+        RaftFact::Progressed { peer, matched, next, .. } => {
+            TraceEvent::Progressed(*peer, *matched, *next)
+        }
         RaftFact::ConfChanged { conf_state } => {
             let voters = u32::try_from(conf_state.voters.len()).unwrap_or(u32::MAX);
             TraceEvent::Membership(voters, conf_state.is_joint())
@@ -119,9 +106,9 @@ fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
         RaftFact::TransferStarted { to } => TraceEvent::TransferStarted(*to),
         RaftFact::TransferEnded { to, .. } => TraceEvent::TransferEnded(*to),
         RaftFact::ReadAsked { from, id, .. } => TraceEvent::ReadAsked(*from, *id),
-        RaftFact::ReadConfirmed {
-            from, id, index, ..
-        } => TraceEvent::ReadConfirmed(*from, *id, *index),
+        RaftFact::ReadConfirmed { from, id, index, .. } => {
+            TraceEvent::ReadConfirmed(*from, *id, *index)
+        }
     })
 }
 

@@ -21,12 +21,7 @@ pub(crate) fn failure(
     index: LogIndex,
     message: impl Into<String>,
 ) -> FailedCheck {
-    FailedCheck {
-        invariant,
-        term,
-        index,
-        message: message.into(),
-    }
+    FailedCheck { invariant, term, index, message: message.into() }
 }
 
 /// Formats an optional value, such as a vote, for a failure message.

@@ -16,11 +16,7 @@ pub(crate) struct Usage {
 
 impl Usage {
     pub(crate) fn into_report(self, verdict: Verdict) -> Report {
-        Report {
-            verdict,
-            steps: self.steps,
-            cache_size: self.cache_size,
-        }
+        Report { verdict, steps: self.steps, cache_size: self.cache_size }
     }
 }
 
@@ -58,10 +54,7 @@ impl KeyChecker<'_> {
     fn search_prefix(&mut self, returns: &[usize], cut: usize) -> SearchResult {
         let problem = Problem::new(self.history, self.operations, returns, cut);
         let remaining = self.limits.steps.saturating_sub(self.usage.steps);
-        let limits = Budget {
-            steps: self.usage.steps + remaining / 2,
-            ..self.limits
-        };
+        let limits = Budget { steps: self.usage.steps + remaining / 2, ..self.limits };
         search(&problem, limits, self.usage)
     }
 
@@ -74,10 +67,9 @@ impl KeyChecker<'_> {
             let cut = best.returns + step;
             match self.search_prefix(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
-                SearchResult::NoOrder {
-                    failing_cut,
-                    best: other,
-                } => return self.find_first_violation(returns, failing_cut, best.longer_of(other)),
+                SearchResult::NoOrder { failing_cut, best: other } => {
+                    return self.find_first_violation(returns, failing_cut, best.longer_of(other));
+                }
                 SearchResult::OutOfBudget { .. } => break,
             }
             step *= 2;
@@ -105,10 +97,7 @@ impl KeyChecker<'_> {
             bisect = !bisect;
             match self.search_prefix(returns, cut) {
                 SearchResult::Order(order) => best = Partial::new(cut, order),
-                SearchResult::NoOrder {
-                    failing_cut: earlier,
-                    best: other,
-                } => {
+                SearchResult::NoOrder { failing_cut: earlier, best: other } => {
                     failing_cut = earlier;
                     best = best.longer_of(other);
                 }

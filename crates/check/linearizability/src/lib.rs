@@ -105,10 +105,7 @@ pub fn check(history: &History, budget: Budget) -> Report {
             history,
             key,
             operations,
-            limits: Budget {
-                steps: usage.steps.saturating_add(share),
-                ..budget
-            },
+            limits: Budget { steps: usage.steps.saturating_add(share), ..budget },
             usage: &mut usage,
         };
         match checker.check_key() {

@@ -118,9 +118,7 @@ impl History {
     /// Returns a [`HistoryError`] if the list is malformed or too long.
     pub fn new(operations: Vec<Operation>) -> Result<Self, HistoryError> {
         if operations.len() > MAX_OPERATIONS {
-            return Err(HistoryError::TooMany {
-                operations: operations.len(),
-            });
+            return Err(HistoryError::TooMany { operations: operations.len() });
         }
         let mut order: Vec<usize> = (0..operations.len()).collect();
         order.sort_by_key(|&position| operations[position].sort_key());
@@ -136,29 +134,18 @@ impl History {
                 }
             }
         }
-        Ok(Self {
-            operations,
-            by_key,
-            absent_is_empty: false,
-        })
+        Ok(Self { operations, by_key, absent_is_empty: false })
     }
 
     /// Sets whether a missing key is equivalent to an empty value. Defaults to `false`.
     #[must_use]
     pub fn with_absent_as_empty(self, absent_is_empty: bool) -> Self {
-        Self {
-            absent_is_empty,
-            ..self
-        }
+        Self { absent_is_empty, ..self }
     }
 
     /// Replaces a missing value with the empty value if `absent_is_empty` is set.
     pub(crate) fn normalize_value<'a>(&self, value: Option<&'a [u8]>) -> Option<&'a [u8]> {
-        if self.absent_is_empty {
-            Some(value.unwrap_or_default())
-        } else {
-            value
-        }
+        if self.absent_is_empty { Some(value.unwrap_or_default()) } else { value }
     }
 
     /// Returns the operations in the order passed to [`History::new`].
@@ -169,9 +156,7 @@ impl History {
 
     /// Iterates over the keys, each with the positions of its operations in invocation order.
     pub fn keys(&self) -> impl Iterator<Item = (&[u8], &[usize])> {
-        self.by_key
-            .iter()
-            .map(|(key, positions)| (key.as_slice(), positions.as_slice()))
+        self.by_key.iter().map(|(key, positions)| (key.as_slice(), positions.as_slice()))
     }
 }
 

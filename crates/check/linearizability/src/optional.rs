@@ -26,14 +26,7 @@ pub(crate) struct OptionalCalls {
 
 impl OptionalCalls {
     pub(crate) fn new() -> Self {
-        Self {
-            nodes: vec![Node {
-                parent: 0,
-                call: 0,
-                len: 0,
-            }],
-            used: Vec::new(),
-        }
+        Self { nodes: vec![Node { parent: 0, call: 0, len: 0 }], used: Vec::new() }
     }
 
     pub(crate) fn push(&mut self, call: usize) {
@@ -71,11 +64,7 @@ impl OptionalCalls {
         let mut at = set.0;
         while at != 0 {
             let Node { parent, call, len } = self.nodes[at as usize];
-            if self
-                .used
-                .get(len as usize - 1)
-                .is_some_and(|(_, set)| *set == Some(at))
-            {
+            if self.used.get(len as usize - 1).is_some_and(|(_, set)| *set == Some(at)) {
                 return true;
             }
             if !is_used(call as usize) {

@@ -38,10 +38,7 @@ impl EarliestCalls {
         let other = |(read, _): &&(ValueId, usize)| *read != id;
         let read = self.reads.iter().flatten().find(other);
         let overwriters = [self.first_write, read.map(|&(_, index)| index)];
-        overwriters
-            .into_iter()
-            .flatten()
-            .min_by_key(|&index| calls[index].until)
+        overwriters.into_iter().flatten().min_by_key(|&index| calls[index].until)
     }
 }
 

@@ -21,11 +21,7 @@ impl<'a> Pieces<'a> {
         pieces.dedup_by(|next, kept| next.starts_with(kept));
         ends.sort_unstable_by(|a, b| a.iter().rev().cmp(b.iter().rev()));
         ends.dedup_by(|next, kept| next.ends_with(kept));
-        Self {
-            starts: pieces,
-            ends,
-            has_empty,
-        }
+        Self { starts: pieces, ends, has_empty }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -59,23 +55,13 @@ mod tests {
     fn prefix_and_suffix_lookup_matches_linear_scan() {
         let all = ["ab", "abc", "b", "xab", "", "ca"];
         let pieces = Pieces::new(all.iter().map(|piece| piece.as_bytes()).collect());
-        for value in [
-            "", "a", "ab", "abb", "ac", "b", "bca", "cab", "ca", "xa", "xabc", "z",
-        ] {
+        for value in ["", "a", "ab", "abb", "ac", "b", "bca", "cab", "ca", "xa", "xabc", "z"] {
             let begins = |piece: &&str| !piece.is_empty() && value.starts_with(*piece);
             let ends = |piece: &&str| !piece.is_empty() && value.ends_with(*piece);
             let is_empty = value.is_empty();
             let bytes = value.as_bytes();
-            assert_eq!(
-                pieces.has_prefix_of(bytes),
-                is_empty || all.iter().any(begins),
-                "{value}"
-            );
-            assert_eq!(
-                pieces.has_suffix_of(bytes),
-                is_empty || all.iter().any(ends),
-                "{value}"
-            );
+            assert_eq!(pieces.has_prefix_of(bytes), is_empty || all.iter().any(begins), "{value}");
+            assert_eq!(pieces.has_suffix_of(bytes), is_empty || all.iter().any(ends), "{value}");
         }
         assert!(!Pieces::new(vec![b"a"]).has_prefix_of(b""));
         assert!(Pieces::new(Vec::new()).is_empty());

@@ -128,11 +128,8 @@ impl<'a> Problem<'a> {
             first: values.id(history.normalize_value(None)),
             values,
         };
-        let return_index: BTreeMap<usize, usize> = returns[..cut]
-            .iter()
-            .enumerate()
-            .map(|(index, &position)| (position, index))
-            .collect();
+        let return_index: BTreeMap<usize, usize> =
+            returns[..cut].iter().enumerate().map(|(index, &position)| (position, index)).collect();
         let mut ended: BTreeMap<u64, ClientReturns> = BTreeMap::new();
         for &position in operations {
             let returned = return_index.get(&position).copied();
@@ -165,11 +162,7 @@ impl<'a> Problem<'a> {
             Action::Put { value } => (Precondition::Anything, Effect::Set(written(value))),
             Action::Append { value } => (Precondition::Anything, Effect::Append(value)),
             Action::Delete => (Precondition::Anything, Effect::Set(id(&None))),
-            Action::CompareAndSet {
-                expected,
-                value,
-                ok,
-            } => {
+            Action::CompareAndSet { expected, value, ok } => {
                 let expected = id(expected);
                 let value = written(value);
                 match (known, *ok) {
@@ -182,11 +175,7 @@ impl<'a> Problem<'a> {
                 }
             }
         };
-        let until = if returned.is_some() {
-            operation.returned.unwrap_or(NEVER)
-        } else {
-            NEVER
-        };
+        let until = if returned.is_some() { operation.returned.unwrap_or(NEVER) } else { NEVER };
         Some(Call {
             position,
             precondition,
@@ -221,10 +210,7 @@ impl<'a> Problem<'a> {
             return;
         };
         if ended.at != at {
-            *ended = ClientReturns {
-                at,
-                ..ClientReturns::default()
-            };
+            *ended = ClientReturns { at, ..ClientReturns::default() };
         }
         if is_short {
             ended.short.push(index);
@@ -243,9 +229,7 @@ fn intern_values<'a>(history: &'a History, operations: &[usize]) -> Values<'a> {
             Action::Put { value } => named.push(history.normalize_value(Some(value))),
             Action::Append { value } => pieces.push(value.as_slice()),
             Action::Delete => {}
-            Action::CompareAndSet {
-                expected, value, ..
-            } => {
+            Action::CompareAndSet { expected, value, .. } => {
                 named.push(history.normalize_value(expected.as_deref()));
                 named.push(history.normalize_value(Some(value)));
             }

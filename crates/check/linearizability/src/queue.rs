@@ -24,18 +24,12 @@ impl Queues {
         queues: usize,
         members: impl IntoIterator<Item = (usize, usize)>,
     ) -> Self {
-        let self_link = |link| Link {
-            before: link,
-            after: link,
-        };
+        let self_link = |link| Link { before: link, after: link };
         let mut links: Vec<Link> = (0..calls + queues).map(self_link).collect();
         for (queue, call) in members {
             let head = calls + queue;
             let last = links[head].before;
-            links[call] = Link {
-                before: last,
-                after: head,
-            };
+            links[call] = Link { before: last, after: head };
             links[last].after = call;
             links[head].before = call;
         }

@@ -48,45 +48,27 @@ impl Remaining {
             Queues::new(calls.len(), queues, members)
         };
         let all = build(&indices, 2, &|call| {
-            Some(if call.is_required() {
-                MAIN_QUEUE
-            } else {
-                OPTIONAL_QUEUE
-            })
+            Some(if call.is_required() { MAIN_QUEUE } else { OPTIONAL_QUEUE })
         });
-        let calls_needing = build(&indices, names, &|call| {
-            required_value(call).map(ValueId::index)
-        });
-        let failed_cas = build(&indices, 1, &|call| {
-            is_failed_cas(call).then_some(MAIN_QUEUE)
-        });
+        let calls_needing =
+            build(&indices, names, &|call| required_value(call).map(ValueId::index));
+        let failed_cas = build(&indices, 1, &|call| is_failed_cas(call).then_some(MAIN_QUEUE));
         let writers_of = build(&indices, names, &|call| match call.effect {
             Effect::Set(id) => Some(id.index()),
             _ => None,
         });
         let (group, groups) = group_equivalent_calls(calls);
-        indices.sort_by_key(|&call| {
-            (
-                calls[call].until,
-                !calls[call].precedes,
-                calls[call].returned,
-            )
-        });
+        indices
+            .sort_by_key(|&call| (calls[call].until, !calls[call].precedes, calls[call].returned));
         let members = indices.iter().map(|&call| (group[call], call));
         let equivalents = Queues::new(calls.len(), groups, members);
         indices.sort_by_key(|&call| {
-            (
-                calls[call].until,
-                calls[call].returned.is_none(),
-                calls[call].returned,
-            )
+            (calls[call].until, calls[call].returned.is_none(), calls[call].returned)
         });
         let is_reader = |call: &Call| required_value(call).filter(|_| call.is_mandatory());
         Self {
             all,
-            returns: build(&indices, 1, &|call| {
-                (call.until != NEVER).then_some(MAIN_QUEUE)
-            }),
+            returns: build(&indices, 1, &|call| (call.until != NEVER).then_some(MAIN_QUEUE)),
             readers: build(&indices, 1, &|call| is_reader(call).map(|_| MAIN_QUEUE)),
             readers_of: build(&indices, names, &|call| is_reader(call).map(ValueId::index)),
             calls_needing,
@@ -220,9 +202,7 @@ fn group_equivalent_calls(calls: &[Call]) -> (Vec<usize>, usize) {
     let mut indices = BTreeMap::new();
     let groups = calls.iter().map(|call| {
         let next = indices.len();
-        *indices
-            .entry((call.precondition, call.effect))
-            .or_insert(next)
+        *indices.entry((call.precondition, call.effect)).or_insert(next)
     });
     (groups.collect(), indices.len())
 }

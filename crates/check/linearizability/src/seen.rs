@@ -37,11 +37,7 @@ const MAX_SETS_PER_CONFIGURATION: usize = 64;
 impl Seen {
     /// Creates a table that holds at most `limit` configurations.
     pub(crate) fn new(limit: usize) -> Self {
-        Self {
-            slots: vec![EMPTY_SLOT; MIN_SLOTS],
-            len: 0,
-            limit,
-        }
+        Self { slots: vec![EMPTY_SLOT; MIN_SLOTS], len: 0, limit }
     }
 
     /// The number of configurations.
@@ -77,9 +73,7 @@ impl Seen {
     }
 
     fn insert_into_free_slot(&mut self, content: u128) {
-        let slot = self
-            .probe_sequence(content)
-            .find(|&slot| self.slots[slot] == EMPTY_SLOT);
+        let slot = self.probe_sequence(content).find(|&slot| self.slots[slot] == EMPTY_SLOT);
         self.slots[slot.expect("the table always has a free slot")] = content;
     }
 
@@ -105,11 +99,7 @@ impl Seen {
 /// is never `EMPTY_SLOT`.
 fn fingerprint(configuration: u128) -> u128 {
     let bits = configuration >> SET_HANDLE_BITS << SET_HANDLE_BITS;
-    if bits == EMPTY_SLOT {
-        1 << SET_HANDLE_BITS
-    } else {
-        bits
-    }
+    if bits == EMPTY_SLOT { 1 << SET_HANDLE_BITS } else { bits }
 }
 
 #[cfg(test)]
@@ -125,10 +115,7 @@ mod tests {
             for number in 0..5_000 {
                 let hash = hash([kind, number, 0]);
                 assert!(halves.insert(hash >> 64), "{kind} {number}");
-                assert!(
-                    halves.insert(hash & u128::from(u64::MAX)),
-                    "{kind} {number}"
-                );
+                assert!(halves.insert(hash & u128::from(u64::MAX)), "{kind} {number}");
             }
         }
     }

@@ -24,11 +24,7 @@ pub(crate) enum KeyState {
     /// The key does not exist.
     Absent,
     /// The common prefix, `length` bytes long, of the values in `Values::named[first..end]`.
-    Prefix {
-        first: usize,
-        end: usize,
-        length: usize,
-    },
+    Prefix { first: usize, end: usize, length: usize },
     /// A value that no operation writes, reads or expects, and that appends cannot extend to such a
     /// value.
     Other,
@@ -73,11 +69,7 @@ impl<'a> Values<'a> {
                 open.push(index);
             }
         }
-        Self {
-            named,
-            ends,
-            pieces,
-        }
+        Self { named, ends, pieces }
     }
 
     /// Returns the number of IDs, including the one for a missing key.
@@ -104,11 +96,9 @@ impl<'a> Values<'a> {
     pub(crate) fn state_of(&self, id: ValueId) -> KeyState {
         match id.0.checked_sub(1) {
             None => KeyState::Absent,
-            Some(first) => KeyState::Prefix {
-                first,
-                end: self.ends[first],
-                length: self.named[first].len(),
-            },
+            Some(first) => {
+                KeyState::Prefix { first, end: self.ends[first], length: self.named[first].len() }
+            }
         }
     }
 
@@ -146,8 +136,7 @@ impl<'a> Values<'a> {
             end: first + before + matching,
             length: length + piece.len(),
         };
-        self.id_of_state(result)
-            .map_or(result, |id| self.state_of(id))
+        self.id_of_state(result).map_or(result, |id| self.state_of(id))
     }
 
     /// Whether the history contains an append.

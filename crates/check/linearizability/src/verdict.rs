@@ -16,10 +16,7 @@ pub struct Budget {
 impl Default for Budget {
     /// Allows a few seconds of CPU time and at most 200 MiB.
     fn default() -> Self {
-        Self {
-            steps: 200_000_000,
-            cache_size: 1 << 21,
-        }
+        Self { steps: 200_000_000, cache_size: 1 << 21 }
     }
 }
 

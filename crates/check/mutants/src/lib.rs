@@ -68,9 +68,7 @@ pub fn find_raft_bug(name: &str) -> Option<&'static InjectedBug> {
 #[must_use]
 pub fn store_rules(name: &str) -> Option<&'static raftstore::Rules> {
     let store_bug = || STORES.iter().find(|bug| bug.name == name);
-    find_raft_bug(name)
-        .map(|bug| bug.store)
-        .or_else(|| store_bug().map(|bug| bug.rules))
+    find_raft_bug(name).map(|bug| bug.store).or_else(|| store_bug().map(|bug| bug.rules))
 }
 
 /// Returns the scheduler rules for the named bug, or `None` if there is no such bug.
@@ -101,10 +99,7 @@ mod tests {
         let raft_names = CATALOG.iter().map(|bug| bug.name);
         let store_names = STORES.iter().map(|bug| bug.name);
         let scheduler_names = SCHEDULER_BUGS.iter().map(|bug| bug.name);
-        let names: Vec<&str> = raft_names
-            .chain(store_names)
-            .chain(scheduler_names)
-            .collect();
+        let names: Vec<&str> = raft_names.chain(store_names).chain(scheduler_names).collect();
         let distinct: BTreeSet<&str> = names.iter().copied().collect();
         assert_eq!(distinct.len(), names.len());
         for name in names {

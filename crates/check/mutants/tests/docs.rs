@@ -20,11 +20,7 @@ fn web_app_lists_each_raft_and_merge_bug_once() {
     let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
     let store_bugs = mutants::STORES.iter().map(|bug| bug.name);
     let merge_bugs = store_bugs.filter(|name| name.starts_with("merge_"));
-    let all: BTreeSet<&str> = CATALOG
-        .iter()
-        .map(|bug| bug.name)
-        .chain(merge_bugs)
-        .collect();
+    let all: BTreeSet<&str> = CATALOG.iter().map(|bug| bug.name).chain(merge_bugs).collect();
     assert_eq!(offered.len(), all.len());
     assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
 }
@@ -32,19 +28,13 @@ fn web_app_lists_each_raft_and_merge_bug_once() {
 #[test]
 fn docs_reference_existing_bugs_and_tests() {
     let quoted = |page: &'static str| -> Vec<String> {
-        let rows = page
-            .lines()
-            .filter(|line| line.starts_with("| ") && line.contains('`'));
+        let rows = page.lines().filter(|line| line.starts_with("| ") && line.contains('`'));
         let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
         names.map(str::to_owned).collect()
     };
     let mutations = quoted(include_str!("../../../../docs/reference/injected-bugs.md"));
     for bug in CATALOG {
-        assert!(
-            mutations.iter().any(|name| name == bug.name),
-            "{}",
-            bug.name
-        );
+        assert!(mutations.iter().any(|name| name == bug.name), "{}", bug.name);
     }
     let tests = [
         "crates/core/raft/tests/behavior/persistence.rs",

@@ -46,17 +46,10 @@ fn load_or_update_fixture(name: &str, generate: impl FnOnce() -> Vec<u8>) -> Vec
 
 fn fixture_config() -> SimulationConfig {
     let mut config = SimulationConfig::without_faults(17);
-    config.cluster.settings = Settings {
-        seed: 17,
-        scheduler: true,
-        stores: 3,
-        ..Settings::default()
-    };
-    config.cluster.workload = Some(WorkloadPlan {
-        clients: 1,
-        think_ms_max: 200,
-        ..WorkloadPlan::default()
-    });
+    config.cluster.settings =
+        Settings { seed: 17, scheduler: true, stores: 3, ..Settings::default() };
+    config.cluster.workload =
+        Some(WorkloadPlan { clients: 1, think_ms_max: 200, ..WorkloadPlan::default() });
     config
 }
 
@@ -80,23 +73,10 @@ fn run_sample_actions() -> Sim {
     let store = StoreId::new(2);
     act(&mut sim, Action::Rule { store, name });
     sim.run_ms(500);
-    act(
-        &mut sim,
-        Action::Crash {
-            store: StoreId::new(1),
-        },
-    );
+    act(&mut sim, Action::Crash { store: StoreId::new(1) });
     sim.run_ms(700);
-    act(
-        &mut sim,
-        Action::Start {
-            store: StoreId::new(1),
-        },
-    );
-    let groups = vec![
-        vec![StoreId::new(3)],
-        vec![StoreId::new(1), StoreId::new(2)],
-    ];
+    act(&mut sim, Action::Start { store: StoreId::new(1) });
+    let groups = vec![vec![StoreId::new(3)], vec![StoreId::new(1), StoreId::new(2)]];
     act(&mut sim, Action::Partition { groups });
     let (from, to) = (StoreId::new(1), StoreId::new(2));
     let plan = Some(LinkPlan::from_settings(sim.conductor().settings()));
@@ -117,11 +97,8 @@ fn format_hashes(ends: &[SegmentEnd]) -> String {
         let (event, now) = (end.event, end.now.get());
         let (run, conductor) = (end.run, end.conductor);
         let (segment, seq) = (event.segment, event.seq);
-        write!(
-            text,
-            "{segment}.{seq} at {now}: {run:016x} {conductor:016x}"
-        )
-        .expect("writing to a String cannot fail");
+        write!(text, "{segment}.{seq} at {now}: {run:016x} {conductor:016x}")
+            .expect("writing to a String cannot fail");
         for store in &end.stores {
             let (id, incarnation) = (store.store.get(), store.incarnation.get());
             write!(text, " {id}.{incarnation}={:016x}", store.state)
@@ -134,9 +111,8 @@ fn format_hashes(ends: &[SegmentEnd]) -> String {
 
 #[test]
 fn old_recording_replays_to_same_hashes() {
-    let bytes = load_or_update_fixture("run.recording", || {
-        run_sample_actions().recording().to_vec()
-    });
+    let bytes =
+        load_or_update_fixture("run.recording", || run_sample_actions().recording().to_vec());
     let recording = Recording::decode(&bytes).expect("failed to decode recording");
     let replayed = replay_nodes::<Server>(&recording, &RULE_REGISTRIES).expect("replay diverged");
     let found = format_hashes(&replayed.segments);

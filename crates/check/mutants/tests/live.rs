@@ -28,16 +28,12 @@ fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
     if let Some(bug) = bug {
         config.cluster.settings.preset = bug.preset;
     }
-    config.host = HostConfig {
-        catch_panics: true,
-        ..HostConfig::new(seed)
-    };
+    config.host = HostConfig { catch_panics: true, ..HostConfig::new(seed) };
     let mut sim = Simulation::<Server>::with_setup(config, RULE_REGISTRIES);
     sim.conductor_mut().enable_invariant_checks();
     for store in (1..=sim.conductor().settings().stores).map(StoreId::new) {
         let name = bug.map(|bug| bug.name.to_owned());
-        sim.act(Action::Rule { store, name })
-            .expect("bug should be in the catalog");
+        sim.act(Action::Rule { store, name }).expect("bug should be in the catalog");
     }
     while sim.advance(END_TIME) && sim.conductor().violation().is_none() {}
     let violation = sim.conductor().violation();
@@ -60,10 +56,7 @@ fn assert_bugs_detected_without_panics(seeds: Range<u64>) {
     let is_detected =
         |outcomes: &&Vec<Outcome>| outcomes.iter().any(|outcome| outcome.violated.is_some());
     let detected = outcomes.iter().filter(is_detected).count();
-    let panics = outcomes
-        .iter()
-        .flatten()
-        .filter_map(|outcome| outcome.panic.as_ref());
+    let panics = outcomes.iter().flatten().filter_map(|outcome| outcome.panic.as_ref());
     assert_eq!(panics.collect::<Vec<_>>(), Vec::<&String>::new());
     assert!(detected >= 15, "only {detected} bugs were detected");
 }
@@ -82,11 +75,7 @@ fn injected_bugs_do_not_panic_on_many_seeds() {
 fn assert_correct_rules_pass(seeds: Range<u64>) {
     map_on_two_threads(seeds.collect(), |seed| {
         let outcome = run_simulation(None, seed);
-        assert_eq!(
-            (outcome.violated, outcome.panic),
-            (None, None),
-            "seed {seed}"
-        );
+        assert_eq!((outcome.violated, outcome.panic), (None, None), "seed {seed}");
     });
 }
 

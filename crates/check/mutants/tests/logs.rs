@@ -28,9 +28,7 @@ const BUG_SEARCH_MESSAGES: u64 = 3_000;
 
 fn env_u64(name: &str, default: u64) -> u64 {
     let value = std::env::var(name).ok();
-    value
-        .and_then(|value| value.parse().ok())
-        .unwrap_or(default)
+    value.and_then(|value| value.parse().ok()).unwrap_or(default)
 }
 
 /// Checks the files as one log and returns the report.
@@ -48,10 +46,8 @@ fn check_log_files<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
 /// correct run must contain neither.
 fn find_false_positive(report: &Report) -> Option<String> {
     let found = report.proof.as_ref().map(|proof| format!("{proof:?}"));
-    let skipped = report
-        .sections
-        .iter()
-        .filter(|section| section.title.key == "report-not-checked");
+    let skipped =
+        report.sections.iter().filter(|section| section.title.key == "report-not-checked");
     found.or_else(|| skipped.map(|section| format!("{section:?}")).next())
 }
 
@@ -59,13 +55,8 @@ fn find_false_positive(report: &Report) -> Option<String> {
 fn split_log_by_server(log: &str) -> Vec<String> {
     let mut files = BTreeMap::<&str, String>::new();
     for line in log.lines() {
-        let id = line
-            .split("\"id\":")
-            .nth(1)
-            .and_then(|rest| rest.split(',').next());
-        let file = files
-            .entry(id.expect("line should have an id"))
-            .or_default();
+        let id = line.split("\"id\":").nth(1).and_then(|rest| rest.split(',').next());
+        let file = files.entry(id.expect("line should have an id")).or_default();
         *file += line;
         file.push('\n');
     }
@@ -76,13 +67,7 @@ fn split_log_by_server(log: &str) -> Vec<String> {
 fn drop_random_lines_and_fields(log: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let kept = 1 + rng.next_u64() % 9;
-    let fields = [
-        "\"vote\":",
-        "\"leads\":",
-        "\"commit\":",
-        "\"applied\":",
-        "\"sum\":",
-    ];
+    let fields = ["\"vote\":", "\"leads\":", "\"commit\":", "\"applied\":", "\"sum\":"];
     let mut text = String::new();
     for line in log.lines() {
         if rng.next_u64() % 10 >= kept {
@@ -107,11 +92,7 @@ fn interleave_logs(left: &str, right: &str, seed: u64) -> String {
     let (mut left, mut right) = (left.lines().peekable(), right.lines().peekable());
     // Vary the start offset and the relative speed of the runs.
     let (begin, share) = (rng.next_u64() % 60, 1 + rng.next_u64() % 9);
-    let mut text: String = left
-        .by_ref()
-        .take(begin as usize)
-        .collect::<Vec<_>>()
-        .join("\n");
+    let mut text: String = left.by_ref().take(begin as usize).collect::<Vec<_>>().join("\n");
     while left.peek().is_some() || right.peek().is_some() {
         let first = rng.next_u64() % 10 < share;
         let next = if first { left.next() } else { right.next() };
@@ -126,10 +107,8 @@ fn assert_no_false_positives(first: u64, seeds: u64) {
     let failures = map_on_two_threads(seed_list, |seed: u64| {
         let presets = Preset::ALL;
         let preset = presets[usize::try_from(seed).unwrap_or(0) % presets.len()];
-        let log = trial::state_lines(&Trial {
-            messages: SHORT_RUN_MESSAGES,
-            ..Trial::new(seed, preset)
-        });
+        let log =
+            trial::state_lines(&Trial { messages: SHORT_RUN_MESSAGES, ..Trial::new(seed, preset) });
         let whole = check_log_files([log.as_str()]);
         let files = split_log_by_server(&log);
         let split = check_log_files(files.iter().map(String::as_str));
@@ -151,12 +130,7 @@ fn assert_no_false_positives(first: u64, seeds: u64) {
         found.map(|found| format!("seed {seed}, {}: {found}", preset.name()))
     });
     let failures: Vec<String> = failures.into_iter().flatten().collect();
-    assert!(
-        failures.is_empty(),
-        "{} failures: {:#?}",
-        failures.len(),
-        &failures[..1]
-    );
+    assert!(failures.is_empty(), "{} failures: {:#?}", failures.len(), &failures[..1]);
 }
 
 #[test]
@@ -240,17 +214,11 @@ fn find_violation(bug: &InjectedBug) -> Option<String> {
 
 #[test]
 fn buggy_logs_report_expected_invariant() {
-    let bugs = DETECTABLE_BUGS
-        .iter()
-        .filter_map(|name| mutants::find_raft_bug(name));
+    let bugs = DETECTABLE_BUGS.iter().filter_map(|name| mutants::find_raft_bug(name));
     let found = map_on_two_threads(bugs.collect(), |bug| (bug, find_violation(bug)));
     assert_eq!(found.len(), DETECTABLE_BUGS.len());
     for (bug, rule) in found {
         let rule = rule.unwrap_or_else(|| panic!("{}: not detected in any log", bug.name));
-        assert!(
-            expected_invariants(bug).contains(&rule.as_str()),
-            "{}: {rule}",
-            bug.name
-        );
+        assert!(expected_invariants(bug).contains(&rule.as_str()), "{}: {rule}", bug.name);
     }
 }

@@ -44,8 +44,7 @@ const RARE_BUG_SEEDS: [(&str, u64); 10] = [
 
 fn first_seed_to_try(bug: &InjectedBug) -> u64 {
     let mut rare = RARE_BUG_SEEDS.iter();
-    rare.find(|(name, _)| *name == bug.name)
-        .map_or(1, |(_, seed)| *seed)
+    rare.find(|(name, _)| *name == bug.name).map_or(1, |(_, seed)| *seed)
 }
 
 /// Returns the seed set in `BUG_SEED`, if any.
@@ -57,11 +56,7 @@ fn seed_from_env() -> Option<u64> {
 fn seed_from_git_hash() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-    let digits = hash
-        .unwrap_or_default()
-        .chars()
-        .take(12)
-        .collect::<String>();
+    let digits = hash.unwrap_or_default().chars().take(12).collect::<String>();
     // Fall back to a fixed seed outside a Git repository.
     u64::from_str_radix(&digits, 16).unwrap_or(1)
 }
@@ -134,13 +129,9 @@ fn correct_rules_pass_trials_on_many_seeds() {
 /// comes from `BUG_SEED` or the Git commit hash.
 fn assert_correct_rules_pass(seeds: Range<u64>) {
     let first = seed_from_env().unwrap_or_else(seed_from_git_hash);
-    let cases = seeds
-        .flat_map(|nth| Preset::ALL.map(|preset| (nth, preset)))
-        .collect();
+    let cases = seeds.flat_map(|nth| Preset::ALL.map(|preset| (nth, preset))).collect();
     let failures = map_on_two_threads(cases, |(nth, preset)| {
-        trial::run(&Trial::new(first + nth, preset))
-            .err()
-            .map(|failure| failure.to_string())
+        trial::run(&Trial::new(first + nth, preset)).err().map(|failure| failure.to_string())
     });
     let failures: Vec<String> = failures.into_iter().flatten().collect();
     assert!(failures.is_empty(), "from seed {first}: {failures:#?}");

@@ -25,13 +25,7 @@ fn submit(sim: &mut Sim, command: Command) {
 
 fn inject(sim: &mut Sim, bug: &str) {
     for store in [4, 5].map(StoreId::new) {
-        act(
-            sim,
-            Action::Rule {
-                store,
-                name: Some(bug.to_owned()),
-            },
-        );
+        act(sim, Action::Rule { store, name: Some(bug.to_owned()) });
     }
 }
 
@@ -48,28 +42,14 @@ fn recovered_cluster() -> Sim {
     let groups = vec![stores[..3].to_vec(), stores[3..].to_vec()];
     act(&mut sim, Action::Partition { groups });
     sim.run_ms(3_000);
-    act(
-        &mut sim,
-        Action::Submit {
-            command: Command::get("k"),
-            via: None,
-        },
-    );
+    act(&mut sim, Action::Submit { command: Command::get("k"), via: None });
     sim.run_ms(10_000);
     submit(&mut sim, Command::put("k", "lost"));
     for store in stores.into_iter().take(3) {
         act(&mut sim, Action::Crash { store });
     }
-    act(
-        &mut sim,
-        Action::Recover {
-            region: RegionId::new(1),
-        },
-    );
-    assert_eq!(
-        sim.conductor_mut().frame().recovery.reports[0].lost.count,
-        1
-    );
+    act(&mut sim, Action::Recover { region: RegionId::new(1) });
+    assert_eq!(sim.conductor_mut().frame().recovery.reports[0].lost.count, 1);
     assert_eq!(sim.conductor().violation(), None);
     sim
 }
@@ -79,12 +59,9 @@ fn invariant_violation_after_recovery_is_reported() {
     let mut sim = recovered_cluster();
     inject(&mut sim, "half_commits");
     submit(&mut sim, Command::put("k", "new"));
-    let leader = sim.conductor_mut().frame().regions[0]
-        .leader
-        .expect("no leader");
+    let leader = sim.conductor_mut().frame().regions[0].leader.expect("no leader");
     let store = StoreId::new(9 - leader.get());
-    sim.act(Action::Crash { store })
-        .expect("the follower is running");
+    sim.act(Action::Crash { store }).expect("the follower is running");
     submit(&mut sim, Command::put("k", "unsafe"));
     let violated = sim.conductor().violation().map(|it| it.invariant);
     assert_eq!(violated, Some(Invariant::CommittedOnQuorum));
@@ -112,10 +89,6 @@ fn history_violation_after_recovery_is_reported() {
             checker.observe(event);
         }
         let verdict = checker.check().verdict;
-        assert_eq!(
-            matches!(verdict, HistoryVerdict::Broken(_)),
-            has_bug,
-            "{verdict:?}"
-        );
+        assert_eq!(matches!(verdict, HistoryVerdict::Broken(_)), has_bug, "{verdict:?}");
     }
 }

@@ -23,12 +23,7 @@ const MIN_EVENTS: u64 = 3_000;
 const MAX_SEEDS_PER_BUG: u64 = 100;
 
 fn trial_with_bug(bug: &InjectedBug, seed: u64) -> Trial {
-    Trial {
-        rules: bug.rules,
-        messages: 4_000,
-        strict: false,
-        ..Trial::new(seed, bug.preset)
-    }
+    Trial { rules: bug.rules, messages: 4_000, strict: false, ..Trial::new(seed, bug.preset) }
 }
 
 /// Returns the first trial that violates an invariant after at least [`MIN_EVENTS`] events.
@@ -65,10 +60,7 @@ fn shrink_failure(bug: &'static InjectedBug) -> Option<Row> {
     };
     assert_eq!(before.invariant, after.invariant, "{}", bug.name);
     assert_eq!(again.event.seq, shrunk.events, "{}", bug.name);
-    let correct = Trial {
-        rules: &CORRECT,
-        ..trial
-    };
+    let correct = Trial { rules: &CORRECT, ..trial };
     if let Err(failure) = trial::run_again(&correct, &shrunk.run) {
         panic!("{}: the correct rules fail too: {failure}", bug.name);
     }
@@ -107,10 +99,7 @@ fn recorded_steps_reproduce_failure() {
     let failures = map_on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let mut failures = 0;
         for seed in 1..=REPLAY_SEEDS {
-            let trial = Trial {
-                messages: 1_000,
-                ..trial_with_bug(bug, seed)
-            };
+            let trial = Trial { messages: 1_000, ..trial_with_bug(bug, seed) };
             if let Some((run, failure)) = trial::record_failing_trial(&trial) {
                 let again = trial::run_again(&trial, &run);
                 assert_eq!(again, Err(failure), "{}: {trial:?}", bug.name);
@@ -133,19 +122,13 @@ fn assert_shrinks_tenfold(is_default: impl Fn(usize, &InjectedBug) -> bool) {
     };
     let rules = CATALOG.iter().enumerate().filter(is_selected);
     let rules: Vec<&'static InjectedBug> = rules.map(|(_, bug)| bug).collect();
-    let rows: Vec<Row> = map_on_two_threads(rules, shrink_failure)
-        .into_iter()
-        .flatten()
-        .collect();
+    let rows: Vec<Row> = map_on_two_threads(rules, shrink_failure).into_iter().flatten().collect();
     write_shrink_report(&rows);
     let ratios = rows.iter().map(|row| row.after * 1_000 / row.before);
     let mut permille: Vec<u64> = ratios.collect();
     permille.sort_unstable();
     let median = permille[permille.len() / 2];
-    assert!(
-        median <= 100,
-        "the median shrunk run keeps {median} per 1,000 events: {permille:?}"
-    );
+    assert!(median <= 100, "the median shrunk run keeps {median} per 1,000 events: {permille:?}");
 }
 
 #[test]

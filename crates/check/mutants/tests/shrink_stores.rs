@@ -40,15 +40,9 @@ const FAILING_RUNS: [(&str, Profile, u64); 9] = [
 const DEFAULT_RUN_COUNT: usize = 4;
 
 fn injected_bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find_raft_bug(name).map(|bug| InjectedRaftBug {
-        preset: bug.preset,
-        rules: bug.rules,
-    });
-    InjectedBug {
-        name,
-        raft,
-        rule_registries: RULE_REGISTRIES,
-    }
+    let raft = mutants::find_raft_bug(name)
+        .map(|bug| InjectedRaftBug { preset: bug.preset, rules: bug.rules });
+    InjectedBug { name, raft, rule_registries: RULE_REGISTRIES }
 }
 
 /// Returns the invariant name at the start of a failure message.
@@ -63,15 +57,8 @@ fn shrink_failure((name, profile, seed): (&'static str, Profile, u64)) -> Shrunk
     let small = small.unwrap_or_else(|| panic!("{name}: no shrinkable run from seed {seed}"));
     let (before, after) = (&small.before.what, &small.after.what);
     assert_eq!(invariant_name(before), invariant_name(after), "{name}");
-    assert_eq!(
-        small.run_again(Some(injected_bug(name))),
-        Err(small.after.clone())
-    );
-    assert_eq!(
-        small.run_again(None),
-        Ok(()),
-        "{name}: the correct rules fail too"
-    );
+    assert_eq!(small.run_again(Some(injected_bug(name))), Err(small.after.clone()));
+    assert_eq!(small.run_again(None), Ok(()), "{name}: the correct rules fail too");
     small
 }
 
@@ -102,10 +89,7 @@ fn assert_shrinks_tenfold(runs: &[(&'static str, Profile, u64)]) {
     let mut permille: Vec<u64> = rows.iter().map(permille).collect();
     permille.sort_unstable();
     let median = permille[permille.len() / 2];
-    assert!(
-        median <= 100,
-        "the median shrunk run keeps {median} per 1,000 events: {permille:?}"
-    );
+    assert!(median <= 100, "the median shrunk run keeps {median} per 1,000 events: {permille:?}");
 }
 
 #[test]

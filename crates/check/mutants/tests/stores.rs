@@ -72,9 +72,7 @@ const BUG_SCENARIOS: [(&str, Option<u64>, Case); 6] = [
         }
         cluster.read(R2, "x").as_deref() == Some("once")
     }),
-    ("no_limit_is_a_limit", Some(0), |cluster| {
-        !write_and_detect_compaction(cluster)
-    }),
+    ("no_limit_is_a_limit", Some(0), |cluster| !write_and_detect_compaction(cluster)),
     ("length_not_checked", Some(500), write_and_detect_compaction),
 ];
 
@@ -123,11 +121,7 @@ fn soak_detects_store_bugs_that_have_no_dedicated_test() {
     let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();
     let missed = map_on_two_threads(remaining, |name| {
         let (raft, rule_registries) = (None, RULE_REGISTRIES);
-        let bug = InjectedBug {
-            name,
-            raft,
-            rule_registries,
-        };
+        let bug = InjectedBug { name, raft, rule_registries };
         let is_found = |seed| {
             let report = soak::run(seed, Profile::MultiRaft, Some(bug));
             !report.failures.is_empty()
@@ -135,8 +129,5 @@ fn soak_detects_store_bugs_that_have_no_dedicated_test() {
         (!(0..MAX_SEEDS_PER_BUG).any(is_found)).then_some(name)
     });
     let missed: Vec<&str> = missed.into_iter().flatten().collect();
-    assert!(
-        missed.is_empty(),
-        "not detected by the soak test: {missed:?}"
-    );
+    assert!(missed.is_empty(), "not detected by the soak test: {missed:?}");
 }

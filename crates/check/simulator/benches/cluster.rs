@@ -76,15 +76,9 @@ fn simulate_cluster(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
         sim.run_until(VirtualTime::new(second * 1_000_000));
         history.extend(sim.conductor_mut().take_history());
     }
-    assert!(
-        sim.conductor().violation().is_none(),
-        "seed {seed} breaks an invariant"
-    );
+    assert!(sim.conductor().violation().is_none(), "seed {seed} breaks an invariant");
     let operations = history.convert().expect("a complete history");
     let history = linearizability::History::new(operations).expect("a well-formed history");
     let verdict = linearizability::check(&history, Budget::default()).verdict;
-    assert!(
-        matches!(verdict, Verdict::Linearizable { .. }),
-        "seed {seed}: {verdict:?}"
-    );
+    assert!(matches!(verdict, Verdict::Linearizable { .. }), "seed {seed}: {verdict:?}");
 }

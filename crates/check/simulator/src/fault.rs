@@ -87,20 +87,12 @@ impl FaultKind {
 
     /// Faults that the simulated host injects at random during a run, rather than from the fault
     /// script.
-    pub const HOST_FAULTS: [Self; 4] = [
-        Self::CrashInRound,
-        Self::LateAnswer,
-        Self::LateDisk,
-        Self::LateStart,
-    ];
+    pub const HOST_FAULTS: [Self; 4] =
+        [Self::CrashInRound, Self::LateAnswer, Self::LateDisk, Self::LateStart];
 
     /// Faults that target a single in-flight message.
-    pub const MESSAGE_FAULTS: [Self; 4] = [
-        Self::HoldMessage,
-        Self::DropMessage,
-        Self::DelayMessage,
-        Self::DoubleMessage,
-    ];
+    pub const MESSAGE_FAULTS: [Self; 4] =
+        [Self::HoldMessage, Self::DropMessage, Self::DelayMessage, Self::DoubleMessage];
 
     /// Faults for raw Raft groups (peers without the store layer), in addition to [`Self::BASIC`]
     /// and [`Self::HOST_FAULTS`].

@@ -27,12 +27,7 @@ impl Golden {
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut lines = text.lines();
-        let version = lines
-            .next()?
-            .strip_prefix(VERSION_PREFIX)?
-            .trim()
-            .parse()
-            .ok()?;
+        let version = lines.next()?.strip_prefix(VERSION_PREFIX)?.trim().parse().ok()?;
         let run = |line: &str| {
             let (seed, hash) = line.split_once(' ')?;
             Some((seed.parse().ok()?, u64::from_str_radix(hash, 16).ok()?))
@@ -57,9 +52,6 @@ impl Golden {
             BATCHED_SEED => (seed, crate::runs::batched_run_hash(seed)),
             _ => (seed, crate::run_hash(seed, VIRTUAL_SECONDS)),
         };
-        Self {
-            version: cluster::ENGINE_VERSION,
-            runs: seeds.map(run).collect(),
-        }
+        Self { version: cluster::ENGINE_VERSION, runs: seeds.map(run).collect() }
     }
 }

@@ -116,10 +116,7 @@ fn block(ways: Vec<(StoreId, StoreId)>) -> Reversible {
 }
 
 fn set(name: &str, values: [u64; 2]) -> Reversible {
-    values.map(|value| Action::Set {
-        name: name.to_owned(),
-        value,
-    })
+    values.map(|value| Action::Set { name: name.to_owned(), value })
 }
 
 impl Planner<'_> {
@@ -230,10 +227,8 @@ impl Planner<'_> {
     fn random_clock_drift(&mut self) -> Reversible {
         let (store, max) = (self.random_store(), self.timing.drift_permille);
         let ahead = self.rng.between(1_000 - max, 1_000 + max);
-        let rate = ClockRate {
-            numer: u32::try_from(ahead).expect("rate fits in u32"),
-            denom: 1_000,
-        };
+        let rate =
+            ClockRate { numer: u32::try_from(ahead).expect("rate fits in u32"), denom: 1_000 };
         [rate, ClockRate::NORMAL].map(|rate| Action::Drift { store, rate })
     }
 
@@ -304,8 +299,7 @@ impl Planner<'_> {
         let stores = (1..=self.settings.stores).map(StoreId::new);
         let ways = stores.flat_map(|store| {
             let to = to_scheduler.then_some((store, scheduler));
-            to.into_iter()
-                .chain(from_scheduler.then_some((scheduler, store)))
+            to.into_iter().chain(from_scheduler.then_some((scheduler, store)))
         });
         ways.collect()
     }
@@ -336,10 +330,7 @@ mod tests {
                 ..Settings::default()
             };
             let until = VirtualTime::new(20_000 * US_PER_MS);
-            let timing = FaultTiming {
-                interval_ms: (20, 200),
-                ..FaultTiming::DEFAULT
-            };
+            let timing = FaultTiming { interval_ms: (20, 200), ..FaultTiming::DEFAULT };
             let plan = random_script(seed, &settings, until, FaultKind::VARIANTS, timing);
             (settings, plan)
         })
@@ -390,12 +381,10 @@ mod tests {
         for (_, plan) in sample_plans() {
             let last = |is_wanted: fn(&Action) -> bool| {
                 let mut actions =
-                    plan.iter()
-                        .rev()
-                        .filter_map(|(_, script_step)| match script_step {
-                            ScriptStep::Act(action) => Some(action),
-                            ScriptStep::CrashAt { .. } => None,
-                        });
+                    plan.iter().rev().filter_map(|(_, script_step)| match script_step {
+                        ScriptStep::Act(action) => Some(action),
+                        ScriptStep::CrashAt { .. } => None,
+                    });
                 actions.find(|action| is_wanted(action)).cloned()
             };
             let cut = last(|action| matches!(action, Action::Partition { .. } | Action::Heal));

@@ -37,17 +37,11 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
         ..Settings::default()
     };
     let clients = u32::try_from(rng.between(1, 4)).expect("value fits in u32");
-    let kinds: Vec<FaultKind> = FaultKind::BASIC
-        .into_iter()
-        .filter(|_| rng.chance(600))
-        .collect();
+    let kinds: Vec<FaultKind> = FaultKind::BASIC.into_iter().filter(|_| rng.chance(600)).collect();
     SimulationConfig {
         cluster: ClusterConfig {
             settings,
-            workload: Some(WorkloadPlan {
-                clients,
-                ..WorkloadPlan::default()
-            }),
+            workload: Some(WorkloadPlan { clients, ..WorkloadPlan::default() }),
         },
         script: random_script(seed, &settings, until, &kinds, FaultTiming::DEFAULT),
         host: HostConfig::new(seed),
@@ -68,10 +62,7 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
         (FaultKind::CrashAfterMessages, host.crashes_after_messages),
         (FaultKind::SnapshotCrash, host.crashes_in_snapshot_install),
         (FaultKind::SplitCrash, host.crashes_between_split_steps),
-        (
-            FaultKind::SchedulerUnreachable,
-            fault_counts.scheduler_unreached,
-        ),
+        (FaultKind::SchedulerUnreachable, fault_counts.scheduler_unreached),
         (FaultKind::SchedulerRestart, fault_counts.scheduler_missed),
         (FaultKind::DiskFull, host.full_disks),
         (FaultKind::CorruptRow, host.rows_corrupted),
@@ -107,10 +98,7 @@ pub fn run_hash(seed: u64, virtual_seconds: u64) -> u64 {
 pub(crate) fn batched_run_hash(seed: u64) -> u64 {
     let mut simulation = Simulation::<Server>::new(SimulationConfig::without_faults(seed));
     simulation.run_ms(2_000);
-    let workload = Workload {
-        per_second: 1_000,
-        ..Workload::default()
-    };
+    let workload = Workload { per_second: 1_000, ..Workload::default() };
     let started = simulation.act(Action::Workload(Some(workload)));
     started.expect("the workload is valid");
     simulation.run_ms(1_000);

@@ -107,20 +107,13 @@ pub fn shrink(
         search.try_other_seeds();
         // Each round removes different random steps, so allow one more round after a round that
         // made no progress.
-        rounds_without_success = if search.events < before {
-            0
-        } else {
-            rounds_without_success + 1
-        };
+        rounds_without_success =
+            if search.events < before { 0 } else { rounds_without_success + 1 };
         if rounds_without_success == 2 || search.tries >= search.budget {
             break;
         }
     }
-    Some(Shrunk {
-        run: search.best,
-        events: search.events,
-        tries: search.tries,
-    })
+    Some(Shrunk { run: search.best, events: search.events, tries: search.tries })
 }
 
 /// Like [`shrink`], for runs that are expensive and have long timeouts. Removing a step does not
@@ -151,11 +144,7 @@ pub fn shrink_keeping_times(
             search.remove_random_steps();
         }
     }
-    Some(Shrunk {
-        run: search.best,
-        events: search.events,
-        tries: search.tries,
-    })
+    Some(Shrunk { run: search.best, events: search.events, tries: search.tries })
 }
 
 struct Search<F> {
@@ -226,11 +215,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
                     step.pause_us = step.pause_us.map(halve_pause);
                 }
             }
-            failed = if self.try_candidate(run) {
-                0
-            } else {
-                failed + 1
-            };
+            failed = if self.try_candidate(run) { 0 } else { failed + 1 };
         }
     }
 
@@ -285,9 +270,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         let mut nth = 0;
         while let Some(step) = self.best.steps.get(nth) {
             let kind = step_kind(step);
-            let is_first = !self.best.steps[..nth]
-                .iter()
-                .any(|step| self::step_kind(step) == kind);
+            let is_first = !self.best.steps[..nth].iter().any(|step| self::step_kind(step) == kind);
             let run = self.without(|_, step| self::step_kind(step) == kind);
             if !is_first || !self.try_candidate(run) {
                 nth += 1;
@@ -366,18 +349,10 @@ mod tests {
             script_step: Some(ScriptStep::Act(if essential.contains(&nth) {
                 Action::Heal
             } else {
-                Action::Set {
-                    name: format!("{nth}"),
-                    value: 0,
-                }
+                Action::Set { name: format!("{nth}"), value: 0 }
             })),
         };
-        Reproduction {
-            seed: 1,
-            stores: 5,
-            steps: (0..steps).map(step).collect(),
-            rest_us: Some(0),
-        }
+        Reproduction { seed: 1, stores: 5, steps: (0..steps).map(step).collect(), rest_us: Some(0) }
     }
 
     fn event_count(run: &Reproduction) -> u64 {
@@ -395,9 +370,8 @@ mod tests {
     #[test]
     fn shrink_keeps_only_essential_steps() {
         let start = sample_run(100, &[13, 57, 90]);
-        let shrunk = shrink(start, 2_000, |run| {
-            (count_heal_steps(run) == 3).then(|| event_count(run))
-        });
+        let shrunk =
+            shrink(start, 2_000, |run| (count_heal_steps(run) == 3).then(|| event_count(run)));
         let shrunk = shrunk.expect("run should fail");
         assert_eq!(shrunk.run.steps.len(), 3);
         assert_eq!((shrunk.events, shrunk.run.stores), (106, 3));

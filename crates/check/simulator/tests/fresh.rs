@@ -27,10 +27,7 @@ fn commit_derived_seeds_are_deterministic() {
     let first = commit_derived_seed();
     let (runs, again) = std::thread::scope(|scope| {
         let again = scope.spawn(|| fresh::run_seeds(first));
-        (
-            fresh::run_seeds(first),
-            again.join().expect("thread panicked"),
-        )
+        (fresh::run_seeds(first), again.join().expect("thread panicked"))
     });
     assert_eq!(runs, again, "from seed {first}");
     let text = fresh::format_runs(&runs);

@@ -1,9 +1,6 @@
 //! Tests that a seed produces the same run on every machine.
 
-#![allow(
-    clippy::disallowed_methods,
-    reason = "the test can regenerate the golden file"
-)]
+#![allow(clippy::disallowed_methods, reason = "the test can regenerate the golden file")]
 
 use simulator::golden::{FILE, Golden, SEEDS};
 
@@ -21,10 +18,7 @@ fn run_hashes_match_golden_file() {
         actual
     });
     if std::env::var_os(UPDATE_ENV_VAR).is_some() {
-        let path = concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/../../../tests/golden/run-hashes.txt"
-        );
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/golden/run-hashes.txt");
         std::fs::write(path, actual.to_text()).expect("failed to write golden file");
         return;
     }
@@ -46,13 +40,9 @@ fn run_hashes_match_golden_file() {
 
 #[test]
 fn parse_rejects_invalid_golden_file() {
-    for bad in [
-        "",
-        "engine version x\n",
-        "1 ff\n",
-        "engine version 1\n1 xyz\n",
-        "engine version 1\n1\n",
-    ] {
+    for bad in
+        ["", "engine version x\n", "1 ff\n", "engine version 1\n1 xyz\n", "engine version 1\n1\n"]
+    {
         assert_eq!(Golden::parse(bad), None, "{bad:?}");
     }
 }

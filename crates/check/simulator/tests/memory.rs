@@ -25,11 +25,7 @@ fn allocated_bytes() -> usize {
 #[test]
 fn memory_is_bounded_under_sustained_writes() {
     let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(1));
-    let writers = Workload {
-        per_second: 50,
-        write_percent: 100,
-        ..Workload::default()
-    };
+    let writers = Workload { per_second: 50, write_percent: 100, ..Workload::default() };
     sim.run_ms(2_000);
     sim.act(Action::Workload(Some(writers))).unwrap();
     let recording = Recording::decode(&sim.conductor_mut().take_chunk()).unwrap();

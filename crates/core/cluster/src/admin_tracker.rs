@@ -49,11 +49,7 @@ impl AdminTracker {
 
     pub(crate) fn submit(&mut self, action: Action, now: VirtualTime) -> AdminId {
         let is_finished = |request: &TrackedRequest| request.state(now) != AdminState::Pending;
-        let finished = self
-            .requests
-            .iter()
-            .filter(|request| is_finished(request))
-            .count();
+        let finished = self.requests.iter().filter(|request| is_finished(request)).count();
         let mut surplus = finished.saturating_sub(MAX_FINISHED_REQUESTS);
         self.requests.retain(|request| {
             let is_dropped = surplus > 0 && is_finished(request);
@@ -86,19 +82,13 @@ impl AdminTracker {
     }
 
     pub(crate) fn mark_delivered(&mut self, id: AdminId, event: EventId) {
-        if let Some(request) = self
-            .pending_mut()
-            .find(|request| request.operation.id == id)
-        {
+        if let Some(request) = self.pending_mut().find(|request| request.operation.id == id) {
             request.delivery = Some(event);
         }
     }
 
     pub(crate) fn fail_request(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
-        if let Some(request) = self
-            .pending_mut()
-            .find(|request| request.operation.id == id)
-        {
+        if let Some(request) = self.pending_mut().find(|request| request.operation.id == id) {
             request.finish(AdminState::Failed(error), now);
         }
     }
@@ -133,10 +123,7 @@ impl AdminTracker {
     /// because an exiting process drops its unprocessed inputs and the scheduler also drops its
     /// running operators.
     pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
-        for request in self
-            .pending_mut()
-            .filter(|request| request.delivery.is_some())
-        {
+        for request in self.pending_mut().filter(|request| request.delivery.is_some()) {
             let error = match request.operation.action {
                 Action::Operator { .. } if process == StoreId::SCHEDULER => AdminError::Interrupted,
                 Action::Admin { store, .. }
@@ -176,11 +163,8 @@ impl TrackedRequest {
         let is_repeat = matches!(state, AdminState::Failed(_)) && now >= self.deadline();
         // After the deadline, the request has already been reported as timed out. Keep that error
         // instead of reporting a second failure.
-        (self.operation.state, self.operation.updated_at) = if is_repeat {
-            (self.state(now), self.deadline())
-        } else {
-            (state, now)
-        };
+        (self.operation.state, self.operation.updated_at) =
+            if is_repeat { (self.state(now), self.deadline()) } else { (state, now) };
     }
 
     /// Returns the request's final state if `fact`, reported by `store`, shows that the request has
@@ -206,13 +190,7 @@ impl TrackedRequest {
                         | RegionChange::Recovery,
                 },
             ) => is_region_change_applied(action, before.epoch, region, members),
-            (
-                Action::Admin {
-                    store: target,
-                    request,
-                },
-                FactBody::Raft(fact),
-            ) => {
+            (Action::Admin { store: target, request }, FactBody::Raft(fact)) => {
                 return raft_command_outcome(
                     &request.command,
                     before,
@@ -235,9 +213,9 @@ fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Optio
             AdminCommand::Step(OperatorStep::Merge { target }) => (Some(target), true),
             _ => (None, true),
         },
-        Action::Operator {
-            request: OperatorRequest::Merge { target, .. },
-        } => (Some(*target), false),
+        Action::Operator { request: OperatorRequest::Merge { target, .. } } => {
+            (Some(*target), false)
+        }
         _ => (None, false),
     };
     let error = match fact {
@@ -278,17 +256,14 @@ fn is_region_change_applied(
         Action::Admin { request, .. } => &request.command,
         // Detect the split from the region's epoch and end key. The scheduler's reply may come much
         // later, because it can wait for a peer move that continues after the split.
-        Action::Operator {
-            request: OperatorRequest::Split { key, .. },
-        } => return is_split_at(key),
+        Action::Operator { request: OperatorRequest::Split { key, .. } } => {
+            return is_split_at(key);
+        }
         _ => return false,
     };
     let has_changed = region.epoch.conf_ver > before.conf_ver && !members.is_joint();
-    let is_voter = |store: &StoreId| {
-        region
-            .peer_on(*store)
-            .is_some_and(|peer| members.is_voter(peer.id))
-    };
+    let is_voter =
+        |store: &StoreId| region.peer_on(*store).is_some_and(|peer| members.is_voter(peer.id));
     match command {
         AdminCommand::Step(OperatorStep::Split { key }) => is_split_at(key),
         AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {
@@ -325,12 +300,9 @@ fn raft_command_outcome(
     let is_done = match (command, fact) {
         (AdminCommand::CompactLog { .. }, RaftFact::Compacted { .. }) => is_target,
         (AdminCommand::SendSnapshot { to }, RaftFact::SnapshotRestored { .. }) => is_on_store(*to),
-        (
-            _,
-            RaftFact::RoleChanged {
-                role: Role::Leader, ..
-            },
-        ) => transferee.is_some_and(is_on_store),
+        (_, RaftFact::RoleChanged { role: Role::Leader, .. }) => {
+            transferee.is_some_and(is_on_store)
+        }
         (_, RaftFact::TransferEnded { to, end }) if transferee == Some(*to) => {
             return Some(AdminState::Failed(match end {
                 // This is not a failure: the old leader steps down when the transferee starts its

@@ -85,10 +85,7 @@ pub fn disk_changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use
 type Changes = SortedMap<RegionId, DiskChange>;
 
 fn region_change_mut(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
-    changes.entry(region).or_insert_with(|| DiskChange {
-        region,
-        ..DiskChange::default()
-    })
+    changes.entry(region).or_insert_with(|| DiskChange { region, ..DiskChange::default() })
 }
 
 /// Records a range deletion in `changes`. A range that extends to the end of a region's log deletes
@@ -111,21 +108,16 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
     let mut change = DataChange::default();
     for op in &write.ops {
         match op {
-            RowOp::Put(Row {
-                key: RowKey::Data { cf, key },
-                ..
-            }) => change.put.push((*cf, key.clone())),
+            RowOp::Put(Row { key: RowKey::Data { cf, key }, .. }) => {
+                change.put.push((*cf, key.clone()))
+            }
             RowOp::Delete(RowKey::Data { cf, key }) => {
                 let deleted = (*cf, key.clone());
                 change.put.retain(|put| *put != deleted);
                 change.deleted.push(deleted);
             }
             RowOp::DeleteRange {
-                from:
-                    RowKey::Data {
-                        cf: first,
-                        key: from,
-                    },
+                from: RowKey::Data { cf: first, key: from },
                 to: RowKey::Data { cf: last, key: to },
             } => {
                 let (from, to) = ((*first, from.clone()), (*last, to.clone()));
@@ -168,21 +160,12 @@ fn record_put(row: &Row, changes: &mut Changes) {
             change.truncated = Some(state.truncated);
         }
         RowKey::RegionState { region } => {
-            let RegionState {
-                state,
-                peer,
-                region: metadata,
-                ..
-            } = decode_row(row);
+            let RegionState { state, peer, region: metadata, .. } = decode_row(row);
             region_change_mut(*region, changes).peer = Some(match state {
-                PeerState::Tombstone { .. } | PeerState::Merged { .. } => PeerOnDisk::Tombstone {
-                    peer,
-                    conf_ver: metadata.epoch.conf_ver,
-                },
-                _ => PeerOnDisk::Present {
-                    peer,
-                    region: metadata,
-                },
+                PeerState::Tombstone { .. } | PeerState::Merged { .. } => {
+                    PeerOnDisk::Tombstone { peer, conf_ver: metadata.epoch.conf_ver }
+                }
+                _ => PeerOnDisk::Present { peer, region: metadata },
             });
         }
         _ => {}
@@ -232,15 +215,10 @@ mod tests {
 
     #[test]
     fn conflicting_entries_overwrite_log_tail() {
-        let conflicting = RowOp::DeleteRange {
-            from: log_key(REGION, 7),
-            to: log_key(REGION.next(), 0),
-        };
-        let change = single_disk_change(vec![
-            conflicting,
-            put_entries_op(7, 8),
-            put_entries_op(9, 9),
-        ]);
+        let conflicting =
+            RowOp::DeleteRange { from: log_key(REGION, 7), to: log_key(REGION.next(), 0) };
+        let change =
+            single_disk_change(vec![conflicting, put_entries_op(7, 8), put_entries_op(9, 9)]);
         let log = change.log.expect("the log should change");
         let indexes: Vec<u64> = log.entries.iter().map(|entry| entry.index.get()).collect();
         assert_eq!((log.from.get(), indexes), (7, vec![7, 8, 9]));
@@ -248,21 +226,11 @@ mod tests {
 
     #[test]
     fn snapshot_clears_log() {
-        let truncated = LogPosition {
-            index: LogIndex::new(20),
-            term: Term::new(2),
-        };
-        let apply = ApplyState {
-            applied: truncated.index,
-            truncated,
-            truncated_hash: 0,
-        };
+        let truncated = LogPosition { index: LogIndex::new(20), term: Term::new(2) };
+        let apply = ApplyState { applied: truncated.index, truncated, truncated_hash: 0 };
         let state_key = RowKey::ApplyState { region: REGION };
         let change = single_disk_change(vec![
-            RowOp::DeleteRange {
-                from: log_key(REGION, 0),
-                to: log_key(REGION.next(), 0),
-            },
+            RowOp::DeleteRange { from: log_key(REGION, 0), to: log_key(REGION.next(), 0) },
             RowOp::Put(rows::encode(state_key, &Content::ApplyState(apply))),
         ]);
         assert_eq!(change.truncated, Some(truncated));
@@ -273,15 +241,9 @@ mod tests {
     #[test]
     fn delete_cancels_earlier_put_in_same_write() {
         let cf = types::store::ColumnFamily::Default;
-        let data = |key: &'static str| RowKey::Data {
-            cf,
-            key: Bytes::from_static(key.as_bytes()),
-        };
+        let data = |key: &'static str| RowKey::Data { cf, key: Bytes::from_static(key.as_bytes()) };
         let put = RowOp::Put(rows::encode(data("k"), &Content::Data(Bytes::new())));
-        let removal = RowOp::DeleteRange {
-            from: data(""),
-            to: data("z"),
-        };
+        let removal = RowOp::DeleteRange { from: data(""), to: data("z") };
         let keys = |ops: [&RowOp; 2]| {
             let ops = ops.into_iter().cloned().collect();
             let cycle = Cycle::new(1);
@@ -302,10 +264,7 @@ mod tests {
 
     #[test]
     fn compaction_keeps_log_tail() {
-        let compaction = RowOp::DeleteRange {
-            from: log_key(REGION, 0),
-            to: log_key(REGION, 6),
-        };
+        let compaction = RowOp::DeleteRange { from: log_key(REGION, 0), to: log_key(REGION, 6) };
         let change = single_disk_change(vec![compaction, put_entries_op(9, 9)]);
         let log = change.log.expect("an entry should be appended");
         assert_eq!(log.from.get(), 9);

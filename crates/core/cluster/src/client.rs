@@ -210,13 +210,7 @@ impl Client {
     }
 
     fn with_routes(id: ClientId, routes: Routes, generator: Option<OperationGenerator>) -> Self {
-        Self {
-            id,
-            routes,
-            is_recorded: generator.is_some(),
-            generator,
-            ..Self::default()
-        }
+        Self { id, routes, is_recorded: generator.is_some(), generator, ..Self::default() }
     }
 
     /// Creates a client for the user's workload, with a copy of this client's routes.
@@ -226,10 +220,8 @@ impl Client {
 
     /// Stops generating operations if this client belongs to the user's workload.
     pub(crate) fn stop_workload(&mut self) {
-        if let Some(generator) = self
-            .generator
-            .as_mut()
-            .filter(|generator| generator.is_user_workload())
+        if let Some(generator) =
+            self.generator.as_mut().filter(|generator| generator.is_user_workload())
         {
             generator.stop();
         }
@@ -330,10 +322,7 @@ impl Client {
     }
 
     fn send(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
-        let operation = self
-            .operations
-            .get_mut(&id)
-            .expect("open operation is tracked");
+        let operation = self.operations.get_mut(&id).expect("open operation is tracked");
         let Some(cached) = self.routes.find(operation.command().key()) else {
             self.wait_for_route(id, ctx);
             return;
@@ -355,10 +344,7 @@ impl Client {
         );
         self.requests += 1;
         let request = Request {
-            id: RequestId {
-                client: self.id,
-                seq: ctx.unique_sequence_number(self.requests),
-            },
+            id: RequestId { client: self.id, seq: ctx.unique_sequence_number(self.requests) },
             region: cached.region.id,
             epoch: cached.region.epoch,
             command: operation.command().clone(),
@@ -473,9 +459,7 @@ impl Client {
             return;
         };
         match error {
-            ReplyError::NotLeader {
-                leader: Some(peer), ..
-            } if peer.store != from => {
+            ReplyError::NotLeader { leader: Some(peer), .. } if peer.store != from => {
                 self.routes.set_leader(region, peer.store);
             }
             ReplyError::EpochNotMatch { current } => {
@@ -612,10 +596,7 @@ impl Client {
             return;
         }
         self.requests += 1;
-        let id = RequestId {
-            client: self.id,
-            seq: ctx.unique_sequence_number(self.requests),
-        };
+        let id = RequestId { client: self.id, seq: ctx.unique_sequence_number(self.requests) };
         let request = RouteRequest { id, key };
         let due = after_ms(ctx.now, sample_client_latency(ctx.settings, ctx.rng));
         let request = Box::new(request);
@@ -646,10 +627,8 @@ impl Client {
                 && entry.is_some_and(|cached| cached.region.start == start)
         };
         let waiting = self.operations.iter();
-        let waiting: Vec<OperationId> = waiting
-            .filter(|(_, operation)| is_waiting(operation))
-            .map(|(id, _)| *id)
-            .collect();
+        let waiting: Vec<OperationId> =
+            waiting.filter(|(_, operation)| is_waiting(operation)).map(|(id, _)| *id).collect();
         for id in waiting {
             self.retry(id, ctx);
         }
@@ -663,10 +642,7 @@ impl Client {
         };
         let was_open = operation.frame.state == OperationState::Open;
         ctx.ended = was_open.then_some(operation.frame.asked).or(ctx.ended);
-        for key in [operation.deadline.take(), operation.retry.take()]
-            .into_iter()
-            .flatten()
-        {
+        for key in [operation.deadline.take(), operation.retry.take()].into_iter().flatten() {
             ctx.queue.remove(key);
         }
         operation.frame.state = state.clone();
@@ -691,9 +667,8 @@ impl Client {
         if was_open && self.generator.as_ref().is_some_and(is_closed_loop) {
             self.schedule_next_operation(ctx);
         }
-        if let Some((next, _)) = self
-            .oldest_open_operation()
-            .filter(|_| was_open && has_session(ctx))
+        if let Some((next, _)) =
+            self.oldest_open_operation().filter(|_| was_open && has_session(ctx))
         {
             self.send_with_deadline(next, ctx);
         }
@@ -708,8 +683,7 @@ impl Client {
     pub(crate) fn schedule_next_operation(&mut self, ctx: &mut ClientContext<'_>) {
         if let Some(generator) = &mut self.generator {
             let due = after_ms(ctx.now, generator.next_think_time_ms());
-            ctx.queue
-                .push(due, Event::NextOperation { client: self.id });
+            ctx.queue.push(due, Event::NextOperation { client: self.id });
         }
     }
 
@@ -762,12 +736,7 @@ fn remaining_scan_command(scan: &Command, region_end: &Bytes, found: u32) -> Opt
     };
     let is_last = region_end.is_empty() || !end.is_empty() && region_end >= end;
     let limit = limit.saturating_sub(found);
-    let rest = Command::Scan {
-        cf: *cf,
-        start: region_end.clone(),
-        end: end.clone(),
-        limit,
-    };
+    let rest = Command::Scan { cf: *cf, start: region_end.clone(), end: end.clone(), limit };
     (!is_last && limit > 0).then(|| match scan.consistency() {
         Some(consistency) => rest.with_consistency(consistency),
         None => rest,

@@ -177,11 +177,7 @@ impl Conductor {
             network: Network::new(saved.cut.clone(), &saved.blocked, &saved.links),
             slots: SortedMap::new(),
             next_store: saved.next_store,
-            ids: if segment == 1 {
-                saved.ids
-            } else {
-                saved.ids.after_reload()
-            },
+            ids: if segment == 1 { saved.ids } else { saved.ids.after_reload() },
             clients: SortedMap::new(),
             client_loss: None,
             round: None,
@@ -234,10 +230,7 @@ impl Conductor {
         let boot = self.queue.push(due, Event::Boot { store });
         let slot = self.slots.get_mut(&store).expect("unknown store");
         slot.incarnation = slot.incarnation.next();
-        slot.state = ProcessState::Starting(Load::Due {
-            boot,
-            loaded: false,
-        });
+        slot.state = ProcessState::Starting(Load::Due { boot, loaded: false });
         self.effects.push(HostEffect::Load {
             store,
             incarnation: slot.incarnation,
@@ -335,10 +328,7 @@ impl Conductor {
     /// The current virtual time and event.
     #[must_use]
     pub const fn moment(&self) -> Moment {
-        Moment {
-            at: self.now,
-            event: self.event,
-        }
+        Moment { at: self.now, event: self.event }
     }
 
     /// A hash of all events and store outputs so far, excluding facts.
@@ -435,11 +425,7 @@ impl Conductor {
     /// Takes the bytes recorded since the last call. Returns an empty vector while a round is open.
     /// Concatenating the chunks of all segments yields the recording.
     pub fn take_chunk(&mut self) -> Vec<u8> {
-        let checkpoint = Checkpoint {
-            seq: self.event.seq,
-            now: self.now,
-            run_hash: self.run_hash,
-        };
+        let checkpoint = Checkpoint { seq: self.event.seq, now: self.now, run_hash: self.run_hash };
         match &mut self.recorder {
             Some(recorder) if self.round.is_none() => recorder.take_chunk(checkpoint),
             _ => Vec::new(),
@@ -457,18 +443,13 @@ impl Conductor {
     /// after a violation.
     #[must_use]
     pub fn violation(&self) -> Option<&Violation> {
-        self.invariant_monitor
-            .as_ref()
-            .and_then(InvariantMonitor::violation)
+        self.invariant_monitor.as_ref().and_then(InvariantMonitor::violation)
     }
 
     /// Statistics on the checks performed since [`Conductor::enable_invariant_checks`].
     #[must_use]
     pub fn invariant_counts(&self) -> Counts {
-        self.invariant_monitor
-            .as_ref()
-            .map(InvariantMonitor::counts)
-            .unwrap_or_default()
+        self.invariant_monitor.as_ref().map(InvariantMonitor::counts).unwrap_or_default()
     }
 
     fn notify_monitor(&mut self, notify: impl FnOnce(&mut InvariantMonitor, Moment)) {
@@ -487,9 +468,7 @@ impl Conductor {
     /// Takes the hashes of all store outputs since the last call. Used by replay.
     pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
         let recorder = self.recorder.as_mut();
-        recorder
-            .map(Recorder::take_output_hashes)
-            .unwrap_or_default()
+        recorder.map(Recorder::take_output_hashes).unwrap_or_default()
     }
 
     /// Advances the clock to the recorded time `now`. Used by replay.
@@ -512,11 +491,7 @@ impl Conductor {
     }
 
     fn record_input(&mut self, input: ExternalInput) {
-        let at = Position {
-            seq: self.event.seq,
-            closed: self.round.is_none(),
-            now: self.now,
-        };
+        let at = Position { seq: self.event.seq, closed: self.round.is_none(), now: self.now };
         if let Some(recorder) = &mut self.recorder {
             recorder.record(at, input);
         }
@@ -587,10 +562,7 @@ impl Conductor {
             self.meter.record_acknowledgment(self.now, latency_us);
         }
         if let Some(store) = ctx.ended.filter(|_| id == UI_CLIENT) {
-            self.projection.check_stop_event(Until {
-                store,
-                ..UntilEvent::Operation.anywhere()
-            });
+            self.projection.check_stop_event(Until { store, ..UntilEvent::Operation.anywhere() });
         }
         self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
         Some(result)
@@ -599,20 +571,12 @@ impl Conductor {
 
 /// Returns the initial region, which covers all keys. Each peer has the same ID as its store.
 fn first_region(settings: &Settings) -> Region {
-    let peer = |id| PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(id),
-    };
+    let peer = |id| PeerMeta { id: PeerId::new(id), store: StoreId::new(id) };
     Region {
         id: RegionId::new(1),
         start: Bytes::new(),
         end: Bytes::new(),
-        epoch: RegionEpoch {
-            conf_ver: 1,
-            version: 1,
-        },
-        peers: (1..=settings.replicas.min(settings.stores))
-            .map(peer)
-            .collect(),
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
+        peers: (1..=settings.replicas.min(settings.stores)).map(peer).collect(),
     }
 }

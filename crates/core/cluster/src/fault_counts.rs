@@ -62,10 +62,7 @@ impl FaultCounter {
     /// Creates a counter. A delay counts as a fault if it exceeds the maximum latency in the
     /// `baseline` settings.
     pub(crate) fn new(baseline: Settings) -> Self {
-        Self {
-            baseline,
-            ..Self::default()
-        }
+        Self { baseline, ..Self::default() }
     }
 
     /// Counts a newly sent message as slow if its latency exceeds the baseline maximum.
@@ -181,10 +178,7 @@ mod tests {
     const REGION: RegionId = RegionId::new(1);
 
     fn put(key: RowKey) -> RowOp {
-        let value = RowValue {
-            bytes: Bytes::new(),
-            crc: 0,
-        };
+        let value = RowValue { bytes: Bytes::new(), crc: 0 };
         RowOp::Put(Row { key, value })
     }
 
@@ -206,14 +200,9 @@ mod tests {
         let vote = disk_write(vec![put_for(|region| RowKey::RaftState { region })]);
         assert!(has_raft_state(&entries) && has_raft_state(&vote));
         // These two rows are not Raft state, because they can be rebuilt from the log.
-        assert!(!has_raft_state(&disk_write(vec![
-            applied(),
-            put(RowKey::LastCycle)
-        ])));
-        let delete_log = || RowOp::DeleteRange {
-            from: log_start_key(REGION),
-            to: log_start_key(REGION.next()),
-        };
+        assert!(!has_raft_state(&disk_write(vec![applied(), put(RowKey::LastCycle)])));
+        let delete_log =
+            || RowOp::DeleteRange { from: log_start_key(REGION), to: log_start_key(REGION.next()) };
         let snapshot = disk_write(vec![delete_log(), applied()]);
         assert!(has_raft_state(&snapshot) && installs_snapshot(&snapshot));
         // A removed peer deletes its log and has no snapshot.

@@ -22,10 +22,7 @@ pub struct IdAllocator {
 impl IdAllocator {
     /// Creates the allocator for a new cluster, whose first region uses peer IDs up to `stores`.
     pub(crate) const fn new(stores: u64) -> Self {
-        Self {
-            region: RegionId::new(2),
-            peer: PeerId::new(stores + 1),
-        }
+        Self { region: RegionId::new(2), peer: PeerId::new(stores + 1) }
     }
 
     /// Returns the allocator to use after a reload.
@@ -55,11 +52,7 @@ impl IdAllocator {
                     epoch: region.epoch,
                     key,
                     new_region,
-                    new_peers: region
-                        .peers
-                        .iter()
-                        .map(|_| self.allocate_peer_ids(1))
-                        .collect(),
+                    new_peers: region.peers.iter().map(|_| self.allocate_peer_ids(1)).collect(),
                 })
             }
             ToScheduler::Region(_) | ToScheduler::Store(_) | ToScheduler::ValidatePeer { .. } => {

@@ -47,10 +47,7 @@ impl InvariantMonitor {
     /// Creates a monitor. `fresh` is the first region of a new cluster, or `None` for a resumed
     /// cluster, whose stores report their regions at startup.
     pub(crate) fn new(fresh: Option<&Region>) -> Self {
-        Self {
-            checker: fresh.map(new_checker).unwrap_or_default(),
-            ..Self::default()
-        }
+        Self { checker: fresh.map(new_checker).unwrap_or_default(), ..Self::default() }
     }
 
     pub(crate) fn violation(&self) -> Option<&Violation> {
@@ -95,8 +92,7 @@ impl InvariantMonitor {
     fn on_write_started(&mut self, store: StoreId, write: &DiskWrite) {
         let disk = self.disks.entry(store).or_default();
         disk.last = write.cycle;
-        disk.pending
-            .push_back((write.cycle, disk_changes(write).collect()));
+        disk.pending.push_back((write.cycle, disk_changes(write).collect()));
     }
 
     /// Observes that a store's writes up to `cycle` are durable, before the store is notified.

@@ -65,11 +65,7 @@ pub struct MemoryHost<N: Node> {
 impl<N: Node> MemoryHost<N> {
     #[must_use]
     pub fn new(setup: N::Setup) -> Self {
-        Self {
-            setup,
-            machines: SortedMap::new(),
-            reports: VecDeque::new(),
-        }
+        Self { setup, machines: SortedMap::new(), reports: VecDeque::new() }
     }
 
     /// Creates a host that continues a run after its replay has finished. `machines` holds the
@@ -230,9 +226,9 @@ impl<N: Node> MemoryHost<N> {
                 }
                 // All reports have been delivered, so the pending I/O cannot complete. Report it as
                 // late instead of waiting.
-                Next::Held(pending) => pending
-                    .into_iter()
-                    .for_each(|item| report_late(conductor, item)),
+                Next::Held(pending) => {
+                    pending.into_iter().for_each(|item| report_late(conductor, item))
+                }
                 Next::Idle { .. } => return false,
             }
         }

@@ -89,12 +89,7 @@ impl LinkOutcome {
         let is_duplicated = rng.chance(plan.duplicate_permille);
         let (first_ms, is_reordered) = sample_delay(plan, rng);
         let (second_ms, _) = sample_delay(plan, rng);
-        Self {
-            lost,
-            first_ms,
-            second_ms: is_duplicated.then_some(second_ms),
-            is_reordered,
-        }
+        Self { lost, first_ms, second_ms: is_duplicated.then_some(second_ms), is_reordered }
     }
 
     /// Whether two outcomes are equivalent: they are equal, or both drop the message.
@@ -188,10 +183,7 @@ impl Network {
         let blocked = std::mem::take(&mut self.blocked);
         self.blocked = blocked.into_iter().map(link_id).collect();
         let plans = std::mem::take(&mut self.plans);
-        self.plans = plans
-            .into_iter()
-            .map(|(old, plan)| (link_id(old), plan))
-            .collect();
+        self.plans = plans.into_iter().map(|(old, plan)| (link_id(old), plan)).collect();
     }
 
     /// Adds a new store to the first group of the partition, if there is one.
@@ -251,18 +243,9 @@ impl Network {
         let differs =
             default_outcome.is_some_and(|default_outcome| !outcome.is_equivalent(&default_outcome));
         self.counts.own_plan += u64::from(differs && !is_cut);
-        let LinkOutcome {
-            lost,
-            first_ms,
-            second_ms,
-            is_reordered,
-        } = outcome;
+        let LinkOutcome { lost, first_ms, second_ms, is_reordered } = outcome;
         let mut frame = build_message_frame(&message, id, now, after_ms(now, first_ms));
-        let loss = if is_cut {
-            Some(LossReason::Cut)
-        } else {
-            lost.then_some(LossReason::Random)
-        };
+        let loss = if is_cut { Some(LossReason::Cut) } else { lost.then_some(LossReason::Random) };
         if let Some(reason) = loss {
             return Sent::Lost(Box::new(frame), reason);
         }
@@ -311,10 +294,7 @@ impl Network {
     pub(crate) fn hold_on_link(&mut self, flight: Flight, now: VirtualTime) {
         self.counts.clogged += u64::from(flight.frame.held.is_none());
         let link_id = (flight.frame.from, flight.frame.to);
-        self.links
-            .entry(link_id)
-            .or_default()
-            .hold_on_link(flight, now);
+        self.links.entry(link_id).or_default().hold_on_link(flight, now);
     }
 
     /// Removes and returns the messages held on links that are no longer clogged, with updated
@@ -324,10 +304,7 @@ impl Network {
         now: VirtualTime,
         settings: &Settings,
     ) -> Vec<Flight> {
-        let waiting = self
-            .links
-            .iter()
-            .filter(|(_, link)| !link.waiting.is_empty());
+        let waiting = self.links.iter().filter(|(_, link)| !link.waiting.is_empty());
         let link_ids: Vec<LinkId> = waiting.map(|(link_id, _)| *link_id).collect();
         let mut released = Vec::new();
         for link_id in link_ids {
@@ -448,9 +425,7 @@ fn message_detail(body: &PeerMessage) -> MessageDetail {
     match &message.body {
         MessageBody::RequestVoteResponse { granted, .. }
         | MessageBody::PreVoteResponse { granted, .. } => MessageDetail::Vote(*granted),
-        MessageBody::Append {
-            entries, commit, ..
-        } => match (entries.first(), entries.last()) {
+        MessageBody::Append { entries, commit, .. } => match (entries.first(), entries.last()) {
             (Some(first), Some(last)) => MessageDetail::Entries(first.index, last.index),
             _ => MessageDetail::Commit(*commit),
         },

@@ -94,10 +94,7 @@ pub struct RuleRegistries {
 /// Uses the given registry for stores and an empty one for the scheduler.
 impl From<RuleRegistry> for RuleRegistries {
     fn from(stores: RuleRegistry) -> Self {
-        Self {
-            stores,
-            ..Self::default()
-        }
+        Self { stores, ..Self::default() }
     }
 }
 
@@ -162,9 +159,9 @@ pub fn check_injected_bug_supported<N: Node>(
     action: &Action,
 ) -> Result<(), Misuse> {
     match action {
-        Action::Rule {
-            name: Some(name), ..
-        } if !N::supports_bug(setup, name) => Err(Misuse::NoSuchRules { name: name.clone() }),
+        Action::Rule { name: Some(name), .. } if !N::supports_bug(setup, name) => {
+            Err(Misuse::NoSuchRules { name: name.clone() })
+        }
         _ => Ok(()),
     }
 }
@@ -222,11 +219,7 @@ impl<N: Node> Machine<N> {
     }
 
     pub(crate) const fn with_disk(disk: MemoryDisk) -> Self {
-        Self {
-            node: None,
-            disk,
-            writing: Vec::new(),
-        }
+        Self { node: None, disk, writing: Vec::new() }
     }
 
     /// Returns the node, or `None` while it is down.
@@ -302,10 +295,7 @@ impl<N: Node> Machine<N> {
             let text = payload.downcast_ref::<String>().map(String::as_str);
             let text = text.or_else(|| payload.downcast_ref::<&str>().copied());
             let message = text.unwrap_or("unknown panic").to_owned();
-            Box::new(Output {
-                stop: Some(Stop::Panic { message }),
-                ..Output::default()
-            })
+            Box::new(Output { stop: Some(Stop::Panic { message }), ..Output::default() })
         })
     }
 
@@ -315,11 +305,7 @@ impl<N: Node> Machine<N> {
         cycle: Cycle,
         mut done: impl FnMut(&DiskWrite),
     ) -> Result<(), NoSuchWrite> {
-        let count = self
-            .writing
-            .iter()
-            .take_while(|write| write.cycle <= cycle)
-            .count();
+        let count = self.writing.iter().take_while(|write| write.cycle <= cycle).count();
         for write in self.writing.drain(..count) {
             done(&write);
             self.disk.apply_owned(Arc::unwrap_or_clone(write));

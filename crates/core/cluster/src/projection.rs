@@ -144,10 +144,7 @@ impl RegionView {
     fn leader(&self) -> Option<&StoreFrame> {
         let generation = self.region.epoch.generation();
         let is_old = |region: &Region| region.epoch.generation() < generation;
-        let peers = self
-            .peers
-            .values()
-            .filter(|it| !it.region.as_ref().is_some_and(is_old));
+        let peers = self.peers.values().filter(|it| !it.region.as_ref().is_some_and(is_old));
         let frames = peers.map(|entry| &entry.frame);
         let leaders = frames.filter(|frame| frame.role == Role::Leader);
         leaders.max_by_key(|frame| frame.term)
@@ -158,9 +155,7 @@ impl Projection {
     /// Creates the view of a cluster whose stores have not started yet.
     pub(crate) fn new(region: &Region) -> Self {
         let peers = region.peers.iter();
-        let entry = peers
-            .clone()
-            .map(|peer| (peer.store, PeerProjection::new(peer.store)));
+        let entry = peers.clone().map(|peer| (peer.store, PeerProjection::new(peer.store)));
         let view = RegionView::new(region.clone(), entry.collect());
         Self {
             shown: region.id,
@@ -180,16 +175,10 @@ impl Projection {
     fn shown_region_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
         let successor = |old: &RegionView| {
-            self.current_views()
-                .find(|view| view.region.contains(&old.region.start))
+            self.current_views().find(|view| view.region.contains(&old.region.start))
         };
-        let chosen = chosen.and_then(|view| {
-            if view.is_replaced {
-                successor(view)
-            } else {
-                Some(view)
-            }
-        });
+        let chosen =
+            chosen.and_then(|view| if view.is_replaced { successor(view) } else { Some(view) });
         chosen.or_else(|| self.current_views().min_by_key(|view| &view.region.start))
     }
 
@@ -259,11 +248,8 @@ impl Projection {
         };
         let is_newest = reported.is_some_and(|region| {
             let peers = region.peers.iter();
-            self.store_of
-                .extend(peers.map(|peer| (peer.id, peer.store)));
-            let known = self
-                .newest_region(region.id)
-                .filter(|it| !it.peers.is_empty());
+            self.store_of.extend(peers.map(|peer| (peer.id, peer.store)));
+            let known = self.newest_region(region.id).filter(|it| !it.peers.is_empty());
             let known = known.map(|known| known.epoch.version);
             self.record_generation(region);
             let is_newest = self.region_view_mut(region).update_region(region);
@@ -287,10 +273,7 @@ impl Projection {
         }
         self.evict_fact_if_full();
         let fact = FactFrame { store, at, fact };
-        let fact_before = Occurrence::Fact {
-            fact: &fact,
-            before,
-        };
+        let fact_before = Occurrence::Fact { fact: &fact, before };
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&fact_before));
         self.facts.push_back(fact);
     }
@@ -303,12 +286,8 @@ impl Projection {
         at: VirtualTime,
         cause: EventId,
     ) {
-        let fact = Fact {
-            cause,
-            waited_for: None,
-            region: self.shown,
-            body: FactBody::Crashed(moment),
-        };
+        let fact =
+            Fact { cause, waited_for: None, region: self.shown, body: FactBody::Crashed(moment) };
         self.evict_fact_if_full();
         self.facts.push_back(FactFrame { store, at, fact });
     }
@@ -418,11 +397,7 @@ impl Projection {
         if self.lost.len() == MAX_LOST_MESSAGES {
             self.lost.pop_front();
         }
-        self.lost.push_back(LostMessage {
-            message,
-            at,
-            reason,
-        });
+        self.lost.push_back(LostMessage { message, at, reason });
     }
 
     /// The messages lost shortly before `now`.
@@ -465,13 +440,9 @@ impl Projection {
     /// Builds the UI state of a store, including its peer in the displayed region. The caller fills
     /// in the process state, incarnation and in-flight write.
     pub(crate) fn store_frame(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
-        let entry = self
-            .shown_region_view()
-            .and_then(|view| view.peers.get(&store));
-        let mut frame = entry.map_or_else(
-            || empty_store_frame(store),
-            |entry| trimmed_frame(&entry.frame),
-        );
+        let entry = self.shown_region_view().and_then(|view| view.peers.get(&store));
+        let mut frame =
+            entry.map_or_else(|| empty_store_frame(store), |entry| trimmed_frame(&entry.frame));
         frame.members = entry.and_then(|entry| entry.members(&self.store_of));
         if let Some(instants) = self.durable_at.get_mut(&store) {
             drop_times_older_than_one_second(instants, now);
@@ -542,10 +513,7 @@ fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
 }
 
 fn drop_times_older_than_one_second(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
-    while instants
-        .front()
-        .is_some_and(|at| now.since(*at) >= US_PER_SECOND)
-    {
+    while instants.front().is_some_and(|at| now.since(*at) >= US_PER_SECOND) {
         instants.pop_front();
     }
 }
@@ -570,19 +538,12 @@ const fn is_rare_fact(body: &FactBody) -> bool {
 }
 
 fn empty_store_frame(id: StoreId) -> StoreFrame {
-    StoreFrame {
-        id,
-        ..StoreFrame::default()
-    }
+    StoreFrame { id, ..StoreFrame::default() }
 }
 
 impl PeerProjection {
     fn new(store: StoreId) -> Self {
-        Self {
-            frame: empty_store_frame(store),
-            members: None,
-            region: None,
-        }
+        Self { frame: empty_store_frame(store), members: None, region: None }
     }
 
     fn members(&self, store_of: &SortedMap<PeerId, StoreId>) -> Option<Members> {
@@ -627,9 +588,7 @@ impl PeerProjection {
                 frame.peer = Some(*peer);
                 frame.incarnation = *incarnation;
                 frame.term = hard_state.term;
-                frame.vote = hard_state
-                    .vote
-                    .and_then(|peer| store_of.get(&peer).copied());
+                frame.vote = hard_state.vote.and_then(|peer| store_of.get(&peer).copied());
                 frame.commit = hard_state.commit;
                 frame.truncated = *truncated;
                 frame.last = *truncated;
@@ -649,10 +608,8 @@ impl PeerProjection {
             | FactBody::Recovering(_)
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
-                frame.timer = Some((
-                    clock.virtual_time_at(*started),
-                    clock.virtual_time_at(*deadline),
-                ));
+                frame.timer =
+                    Some((clock.virtual_time_at(*started), clock.virtual_time_at(*deadline)));
             }
             FactBody::TimerStopped => frame.timer = None,
         }
@@ -666,9 +623,7 @@ impl PeerProjection {
                 frame.term = *to;
                 frame.vote = None;
             }
-            RaftFact::RoleChanged {
-                role, leader, term, ..
-            } => {
+            RaftFact::RoleChanged { role, leader, term, .. } => {
                 frame.role = *role;
                 frame.term = *term;
                 frame.leader = leader.as_ref().and_then(store);
@@ -699,12 +654,7 @@ impl PeerProjection {
             RaftFact::ConflictsDeleted { from } => truncate_log(frame, *from),
             RaftFact::Durable { to } => frame.durable = *to,
             RaftFact::Committed { to, .. } => frame.commit = *to,
-            RaftFact::Progressed {
-                peer,
-                matched,
-                next,
-                ..
-            } => {
+            RaftFact::Progressed { peer, matched, next, .. } => {
                 if let Some(store) = store(peer) {
                     frame.progress.retain(|(entry, ..)| *entry != store);
                     frame.progress.push((store, *matched, *next));
@@ -741,10 +691,7 @@ fn append_entries(frame: &mut StoreFrame, entries: &[EntryBrief]) {
         frame.entries.drain(..surplus);
     }
     if let Some(last) = entries.last() {
-        frame.last = LogPosition {
-            index: last.index,
-            term: last.term,
-        };
+        frame.last = LogPosition { index: last.index, term: last.term };
     }
 }
 
@@ -752,15 +699,11 @@ fn append_entries(frame: &mut StoreFrame, entries: &[EntryBrief]) {
 /// last term is unknown, so the truncated entry's term is used as a lower bound.
 fn truncate_log(frame: &mut StoreFrame, from: LogIndex) {
     frame.entries.retain(|entry| entry.index < from);
-    frame.last = frame.entries.last().map_or(
-        LogPosition {
-            index: from.prev(),
-            term: frame.truncated.term,
-        },
-        |last| LogPosition {
-            index: last.index,
-            term: last.term,
-        },
-    );
+    frame.last = frame
+        .entries
+        .last()
+        .map_or(LogPosition { index: from.prev(), term: frame.truncated.term }, |last| {
+            LogPosition { index: last.index, term: last.term }
+        });
     frame.durable = frame.durable.min(frame.last.index);
 }

@@ -67,53 +67,31 @@ pub(crate) enum Event {
     /// The output of a store that missed its round's deadline arrives.
     LateOutput { store: StoreId, output: Box<Output> },
     /// A client's request reaches a store.
-    Request {
-        store: StoreId,
-        request: Box<Request>,
-    },
+    Request { store: StoreId, request: Box<Request> },
     /// A store's reply reaches its client.
     Reply { from: StoreId, reply: Box<Reply> },
     /// A client's connection is refused because the store is down.
     Refused { store: StoreId, request: RequestId },
     /// A client retries an operation.
-    Retry {
-        client: ClientId,
-        operation: OperationId,
-    },
+    Retry { client: ClientId, operation: OperationId },
     /// A client's operation times out.
-    Deadline {
-        client: ClientId,
-        operation: OperationId,
-    },
+    Deadline { client: ClientId, operation: OperationId },
     /// A workload client starts its next operation.
     NextOperation { client: ClientId },
     /// An admin command reaches a store.
-    Admin {
-        id: AdminId,
-        store: StoreId,
-        request: Box<AdminRequest>,
-    },
+    Admin { id: AdminId, store: StoreId, request: Box<AdminRequest> },
     /// A store is notified that a bug was injected or removed.
     Rules { store: StoreId },
     /// A store's message reaches the scheduler.
-    ToScheduler {
-        from: StoreId,
-        message: Box<ToScheduler>,
-    },
+    ToScheduler { from: StoreId, message: Box<ToScheduler> },
     /// The scheduler's message reaches a store.
-    FromScheduler {
-        to: StoreId,
-        message: Box<FromScheduler>,
-    },
+    FromScheduler { to: StoreId, message: Box<FromScheduler> },
     /// A client's route request reaches the scheduler.
     FindRoute { request: Box<RouteRequest> },
     /// The scheduler's reply to `FindRoute` reaches the client.
     Route { reply: Box<RouteReply> },
     /// An operator request reaches the scheduler. `id` is `None` unless the user sent it.
-    Operator {
-        id: Option<AdminId>,
-        request: Box<OperatorRequest>,
-    },
+    Operator { id: Option<AdminId>, request: Box<OperatorRequest> },
     /// A store or the scheduler is notified that its options changed.
     Options { store: StoreId },
 }
@@ -302,17 +280,12 @@ mod tests {
     fn simultaneous_events_keep_scheduling_order() {
         let mut queue = Queue::default();
         let at = VirtualTime::new(5_000);
-        let wake = |store| Event::Wake {
-            store: StoreId::new(store),
-        };
+        let wake = |store| Event::Wake { store: StoreId::new(store) };
         queue.push(at, wake(2));
         queue.push(VirtualTime::new(6_000), wake(3));
         queue.push(at, wake(1));
         let last = queue.last_key_due_by(at).expect("two events should be due");
-        assert_eq!(
-            queue.events_up_to(last).collect::<Vec<_>>(),
-            [&wake(2), &wake(1)]
-        );
+        assert_eq!(queue.events_up_to(last).collect::<Vec<_>>(), [&wake(2), &wake(1)]);
         // A newly pushed event sorts after the existing events that are due at the same instant.
         let late = queue.push(at, wake(4));
         let taken = std::iter::from_fn(|| queue.pop_up_to(last));

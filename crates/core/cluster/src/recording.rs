@@ -180,11 +180,7 @@ pub enum RecordingError {
     #[error("chunk too large: {bytes} bytes, limit {limit}")]
     TooLong { bytes: usize, limit: usize },
     #[error("chunk {chunk} of segment {segment} is corrupt: {reason}")]
-    Corrupt {
-        segment: u32,
-        chunk: u32,
-        reason: String,
-    },
+    Corrupt { segment: u32, chunk: u32, reason: String },
     /// A chunk is missing or out of order.
     #[error("chunk {chunk} of segment {segment} is out of sequence")]
     OutOfOrder { segment: u32, chunk: u32 },
@@ -196,10 +192,7 @@ pub enum RecordingError {
 
 impl RecordingError {
     fn inconsistent(segment: u32, reason: &str) -> Self {
-        Self::Inconsistent {
-            segment,
-            reason: reason.to_owned(),
-        }
+        Self::Inconsistent { segment, reason: reason.to_owned() }
     }
 }
 
@@ -247,21 +240,13 @@ impl<'a> Chunk<'a> {
         }
         let length = usize::try_from(number(14)).unwrap_or(usize::MAX);
         if length > MAX_CHUNK_BYTES {
-            return Err(RecordingError::TooLong {
-                bytes: length,
-                limit: MAX_CHUNK_BYTES,
-            });
+            return Err(RecordingError::TooLong { bytes: length, limit: MAX_CHUNK_BYTES });
         }
         let Some(payload) = rest.get(..length) else {
             return Ok(None);
         };
         let hash = u64::from_le_bytes(header[18..26].try_into().expect("eight bytes"));
-        let chunk = Self {
-            segment: number(6),
-            number: number(10),
-            hash,
-            payload,
-        };
+        let chunk = Self { segment: number(6), number: number(10), hash, payload };
         Ok(Some((chunk, at + HEADER_BYTES + length)))
     }
 
@@ -304,10 +289,8 @@ impl Recording {
                 break;
             };
             at = end;
-            let out_of_order = RecordingError::OutOfOrder {
-                segment: chunk.segment,
-                chunk: chunk.number,
-            };
+            let out_of_order =
+                RecordingError::OutOfOrder { segment: chunk.segment, chunk: chunk.number };
             match &mut open {
                 Some((builder, next)) if builder.segment == chunk.segment => {
                     if *next != chunk.number {
@@ -316,9 +299,7 @@ impl Recording {
                     *next += 1;
                 }
                 before => {
-                    let later = before
-                        .as_ref()
-                        .is_none_or(|(b, _)| b.segment < chunk.segment);
+                    let later = before.as_ref().is_none_or(|(b, _)| b.segment < chunk.segment);
                     if !later || chunk.number != 0 {
                         return Err(out_of_order);
                     }
@@ -368,10 +349,7 @@ impl From<Segment> for Builder {
 
 impl Builder {
     fn new(segment: u32) -> Self {
-        Self {
-            segment,
-            ..Self::default()
-        }
+        Self { segment, ..Self::default() }
     }
 
     fn push_record(&mut self, record: Record) -> Result<(), RecordingError> {
@@ -380,14 +358,9 @@ impl Builder {
             return inconsistent("its start record is misplaced or duplicated");
         }
         match record {
-            Record::Start {
-                engine_version,
-                saved,
-            } => {
+            Record::Start { engine_version, saved } => {
                 let segment = self.segment;
-                saved
-                    .check()
-                    .map_err(|error| RecordingError::Saved { segment, error })?;
+                saved.check().map_err(|error| RecordingError::Saved { segment, error })?;
                 if saved.segment.checked_add(1) != Some(segment) {
                     return inconsistent("its initial state is from another segment");
                 }
@@ -425,11 +398,7 @@ impl Builder {
         let (engine_version, saved) = self.start.ok_or_else(missing)?;
         let missing_end = || RecordingError::inconsistent(self.segment, "no checkpoint");
         let end = self.end.ok_or_else(missing_end)?;
-        let last = Position {
-            seq: end.seq,
-            closed: true,
-            now: end.now,
-        };
+        let last = Position { seq: end.seq, closed: true, now: end.now };
         let beyond = |recorded: &RecordedInput| !recorded.at.precedes(&last);
         if self.inputs.last().is_some_and(beyond) {
             let reason = "an external input comes after the end";
@@ -465,29 +434,16 @@ pub(crate) struct Recorder {
 
 impl Recorder {
     pub(crate) fn new(segment: u32, saved: SavedCluster) -> Self {
-        let start = Record::Start {
-            engine_version: ENGINE_VERSION,
-            saved: Box::new(saved),
-        };
-        Self {
-            segment,
-            chunks: 0,
-            pending: vec![start],
-            written: None,
-        }
+        let start = Record::Start { engine_version: ENGINE_VERSION, saved: Box::new(saved) };
+        Self { segment, chunks: 0, pending: vec![start], written: None }
     }
 
     pub(crate) fn record(&mut self, at: Position, input: ExternalInput) {
-        self.pending
-            .push(Record::Input(RecordedInput { at, input }));
+        self.pending.push(Record::Input(RecordedInput { at, input }));
     }
 
     pub(crate) fn record_output(&mut self, event: EventId, store: StoreId, hash: u64) {
-        self.pending.push(Record::Output(OutputHash {
-            seq: event.seq,
-            store,
-            hash,
-        }));
+        self.pending.push(Record::Output(OutputHash { seq: event.seq, store, hash }));
     }
 
     /// Encodes the next chunk, ending with `checkpoint`. Returns no bytes if nothing new was

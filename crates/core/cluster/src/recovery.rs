@@ -92,10 +92,7 @@ impl RecoveryTracker {
                     && it.contains(key)
             });
             let is_everywhere = !is_missed && at.index <= projection.flushed_everywhere(region);
-            !self
-                .unconfirmed
-                .iter()
-                .any(|(_, it)| it.plan.source.contains(key))
+            !self.unconfirmed.iter().any(|(_, it)| it.plan.source.contains(key))
                 && (is_everywhere || projection.is_superseded(epoch, key))
         });
     }
@@ -108,10 +105,7 @@ impl RecoveryTracker {
         let request = &write.request;
         let is_superseded = |(_, key): (_, &Bytes)| projection.is_superseded(request.epoch, key);
         let is_stale = request.command.keys().any(is_superseded);
-        let is_repeated = self
-            .repeatable
-            .iter()
-            .any(|it| is_same_operation(it, request));
+        let is_repeated = self.repeatable.iter().any(|it| is_same_operation(it, request));
         if self.is_resumed && !result.has_written() {
             // The result may show a write from before the reload.
             self.ledger.add_untracked_keys(&request.command);
@@ -128,8 +122,7 @@ impl RecoveryTracker {
     fn on_write(&mut self, write: Write) {
         let group = (write.request.region, write.request.epoch.generation());
         if self.is_resumed && !self.first_writes.iter().any(|it| (it.0, it.1) == group) {
-            self.first_writes
-                .extend(write.at.map(|at| (group.0, group.1, at)));
+            self.first_writes.extend(write.at.map(|at| (group.0, group.1, at)));
         }
         self.ledger.add_acknowledged(write);
     }
@@ -142,9 +135,7 @@ impl RecoveryTracker {
         };
         if is_kept(state, &write) {
             let committed = &mut report.committed;
-            committed
-                .listed
-                .retain(|it| !is_same_operation(it, &write.request));
+            committed.listed.retain(|it| !is_same_operation(it, &write.request));
             committed.count = committed.listed.len() as u64;
             return;
         }
@@ -168,15 +159,10 @@ impl RecoveryTracker {
             FactBody::Recovering(state) => self.unconfirmed.push((store, (**state).clone())),
             FactBody::PeerRemoved { .. } if !self.confirmed.is_empty() => {
                 let outdated = projection.outdated_replicas();
-                let own = outdated
-                    .iter()
-                    .find(|it| (it.0.id, it.1.id) == (fact.region, store));
+                let own = outdated.iter().find(|it| (it.0.id, it.1.id) == (fact.region, store));
                 for (_, report) in &mut self.confirmed {
                     let replaces = |old: &Region| {
-                        report
-                            .regions
-                            .iter()
-                            .any(|it| it.supersedes(old.epoch, &old.start))
+                        report.regions.iter().any(|it| it.supersedes(old.epoch, &old.start))
                     };
                     if own.is_some_and(|(old, _)| replaces(old))
                         && !report.tombstoned.contains(&store)
@@ -210,13 +196,7 @@ impl RecoveryTracker {
         history: &mut History,
         at: VirtualTime,
     ) {
-        let Damage {
-            lost,
-            committed,
-            is_exact,
-            keys,
-            repeatable,
-        } = self.ledger.assess(&state);
+        let Damage { lost, committed, is_exact, keys, repeatable } = self.ledger.assess(&state);
         // To the linearizability checker, a recovery is one write that sets the damaged keys to the
         // survivor's values. All other keys, and all later operations, are checked as usual.
         let data = std::mem::take(&mut state.data);
@@ -264,34 +244,17 @@ impl RecoveryTracker {
     ) {
         self.last_operation = self.last_operation.next();
         let (client, operation) = (RECOVERY_CLIENT, self.last_operation);
-        history.push(HistoryEvent::Invoked {
-            client,
-            operation,
-            at,
-            command,
-        });
-        history.push(HistoryEvent::Returned {
-            client,
-            operation,
-            at,
-            state,
-        });
+        history.push(HistoryEvent::Invoked { client, operation, at, command });
+        history.push(HistoryEvent::Returned { client, operation, at, state });
     }
 
     /// Replaces the invalidated results in `history` with unknown outcomes.
     pub(crate) fn mask_results(&mut self, history: &mut History) {
         for event in &mut history.events {
-            if let HistoryEvent::Returned {
-                client,
-                operation,
-                at,
-                state,
-            } = event
+            if let HistoryEvent::Returned { client, operation, at, state } = event
                 && matches!(state, OperationState::Done { .. })
-                && let Some(found) = self
-                    .invalidated
-                    .iter()
-                    .position(|it| *it == (*client, *operation))
+                && let Some(found) =
+                    self.invalidated.iter().position(|it| *it == (*client, *operation))
             {
                 self.invalidated.remove(found);
                 *state = OperationState::Unknown { since: *at };

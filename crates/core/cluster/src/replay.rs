@@ -57,20 +57,14 @@ impl SegmentEnd {
         let store_end = |(store, incarnation)| StoreEnd {
             store,
             incarnation,
-            state: node(store)
-                .expect("a running store has booted")
-                .state_hash(),
+            state: node(store).expect("a running store has booted").state_hash(),
         };
         Self {
             event: conductor.event(),
             now: conductor.now(),
             run: conductor.run_hash(),
             conductor: conductor.state_hash(),
-            stores: conductor
-                .running_stores()
-                .into_iter()
-                .map(store_end)
-                .collect(),
+            stores: conductor.running_stores().into_iter().map(store_end).collect(),
         }
     }
 }
@@ -88,11 +82,7 @@ pub struct StoreEnd {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
     #[error("{}", version_mismatch_message("recorded", "engine", *found, *known))]
-    EngineMismatch {
-        segment: u32,
-        found: u32,
-        known: u32,
-    },
+    EngineMismatch { segment: u32, found: u32, known: u32 },
     #[error("at event {event}, {store} output {found:016x}, expected {recorded:?}")]
     Output {
         /// The first event whose output differs.
@@ -120,18 +110,10 @@ pub enum Divergence {
     #[error("at event {event}: {reason}")]
     ExternalInput { event: EventId, reason: String },
     #[error("at event {event}, the disk of {store} is unusable: {stop}")]
-    Disk {
-        event: EventId,
-        store: StoreId,
-        stop: Stop,
-    },
+    Disk { event: EventId, store: StoreId, stop: Stop },
     /// All outputs match but the run hash does not, which means that the events differ.
     #[error("at event {event}, the run hash is {found:016x}, expected {recorded:016x}")]
-    RunHash {
-        event: EventId,
-        found: u64,
-        recorded: u64,
-    },
+    RunHash { event: EventId, found: u64, recorded: u64 },
 }
 
 /// Replays a recording of stores without injected bugs.
@@ -146,9 +128,7 @@ pub fn replay_nodes<N: Node>(
 ) -> Result<Replayed, Divergence> {
     let segments = recording.segments.iter();
     let ends = segments.map(|segment| replay_segment::<N>(segment, setup));
-    Ok(Replayed {
-        segments: ends.collect::<Result<_, _>>()?,
-    })
+    Ok(Replayed { segments: ends.collect::<Result<_, _>>()? })
 }
 
 pub fn replay_segment<N: Node>(
@@ -223,10 +203,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     }
 
     fn invalid_input_error(&self, reason: &str) -> Divergence {
-        Divergence::ExternalInput {
-            event: self.event(),
-            reason: reason.to_owned(),
-        }
+        Divergence::ExternalInput { event: self.event(), reason: reason.to_owned() }
     }
 
     /// Replays up to and including event `seq`. If `open` is set, that event's round is left open.
@@ -254,11 +231,7 @@ impl<'a, N: Node> Replayer<'a, N> {
     }
 
     fn missed_position_error(&self, wanted: u64, open: bool) -> Divergence {
-        Divergence::Position {
-            event: self.event(),
-            wanted,
-            open,
-        }
+        Divergence::Position { event: self.event(), wanted, open }
     }
 
     /// Closes the open round by passing its outputs to the conductor.
@@ -269,10 +242,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         self.verify_and_apply_effects()?;
         match self.conductor.pending_outputs().first() {
             None => Ok(()),
-            Some(&pending) => Err(Divergence::Held {
-                event: self.event(),
-                pending,
-            }),
+            Some(&pending) => Err(Divergence::Held { event: self.event(), pending }),
         }
     }
 
@@ -306,10 +276,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             if recorded != Some(output) {
                 let segment = self.event().segment;
                 return Err(Divergence::Output {
-                    event: EventId {
-                        segment,
-                        seq: output.seq,
-                    },
+                    event: EventId { segment, seq: output.seq },
                     store: output.store,
                     found: output.hash,
                     recorded,
@@ -388,11 +355,9 @@ impl<'a, N: Node> Replayer<'a, N> {
             }
             ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
             ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
-            ExternalInput::Loaded {
-                store,
-                cycle,
-                image,
-            } => self.load_disk(*store, *cycle, image.as_ref())?,
+            ExternalInput::Loaded { store, cycle, image } => {
+                self.load_disk(*store, *cycle, image.as_ref())?
+            }
             ExternalInput::LoadLate(store) => self.conductor.on_load_late(*store),
             ExternalInput::LoadFailed(store, stop) => {
                 self.conductor.on_load_failed(*store, stop.clone());
@@ -462,14 +427,8 @@ impl<'a, N: Node> Replayer<'a, N> {
             return Err(Divergence::OutputsMissing { event, missing });
         }
         if found != recorded {
-            return Err(Divergence::RunHash {
-                event,
-                found,
-                recorded,
-            });
+            return Err(Divergence::RunHash { event, found, recorded });
         }
-        Ok(SegmentEnd::new(&self.conductor, |store| {
-            self.machines.get(&store)?.node()
-        }))
+        Ok(SegmentEnd::new(&self.conductor, |store| self.machines.get(&store)?.node()))
     }
 }

@@ -47,29 +47,18 @@ impl RequestCosts {
         let replica = (store, fact.region);
         let (operation, read, commit, index) = match &fact.body {
             _ if unanswered.is_empty() => return,
-            FactBody::Proposed { request, at } => (
-                unanswered.get(request),
-                None,
-                LogIndex::ZERO,
-                Some(at.index),
-            ),
+            FactBody::Proposed { request, at } => {
+                (unanswered.get(request), None, LogIndex::ZERO, Some(at.index))
+            }
             // The replica reports the read before the leader does, and again with each retry.
             FactBody::Raft(RaftFact::ReadAsked { id, commit, .. })
                 if self.0.iter().all(|it| it.read != Some(*id)) =>
             {
                 let found = unanswered.iter().find(|(it, _)| it.read_id() == *id);
-                (
-                    found.map(|(_, operation)| operation),
-                    Some(*id),
-                    *commit,
-                    None,
-                )
+                (found.map(|(_, operation)| operation), Some(*id), *commit, None)
             }
             FactBody::Raft(fact) => {
-                return self
-                    .0
-                    .iter_mut()
-                    .for_each(|it| it.update(replica, fact, is_local));
+                return self.0.iter_mut().for_each(|it| it.update(replica, fact, is_local));
             }
             _ => return,
         };
@@ -79,18 +68,8 @@ impl RequestCosts {
         if self.0.len() == MAX_FRAME_OPERATIONS {
             self.0.pop_front();
         }
-        let cost = RequestCost {
-            operation,
-            served_by: ServedBy::Log,
-            messages: 0,
-        };
-        self.0.push_back(Tracked {
-            cost,
-            read,
-            replica,
-            commit,
-            index,
-        });
+        let cost = RequestCost { operation, served_by: ServedBy::Log, messages: 0 };
+        self.0.push_back(Tracked { cost, read, replica, commit, index });
     }
 }
 
@@ -105,19 +84,15 @@ impl Tracked {
         let round_trip =
             |peer: PeerId, has_acked: bool| 2 * u32::from(has_acked && !is_local(peer));
         match fact {
-            RaftFact::ReadConfirmed {
-                id,
-                index,
-                evidence,
-                ..
-            } if self.read == Some(*id) && self.index.is_none() => {
+            RaftFact::ReadConfirmed { id, index, evidence, .. }
+                if self.read == Some(*id) && self.index.is_none() =>
+            {
                 self.index = Some(*index);
                 (self.cost.served_by, self.cost.messages) = match evidence {
                     ReadEvidence::Lease { .. } => (ServedBy::Lease, 0),
                     ReadEvidence::Round { needed, answered } => {
-                        let acks = answered
-                            .iter()
-                            .map(|(peer, at)| round_trip(*peer, at >= needed));
+                        let acks =
+                            answered.iter().map(|(peer, at)| round_trip(*peer, at >= needed));
                         (ServedBy::ReadIndex, acks.sum())
                     }
                 };
@@ -129,10 +104,9 @@ impl Tracked {
             RaftFact::Committed { to, evidence, .. } if from == self.replica => {
                 if let Some(index) = self.index.filter(|index| self.commit < *index) {
                     self.cost.messages += match evidence {
-                        CommitEvidence::Quorum { matched, .. } if index <= *to => matched
-                            .iter()
-                            .map(|(peer, at)| round_trip(*peer, *at >= index))
-                            .sum(),
+                        CommitEvidence::Quorum { matched, .. } if index <= *to => {
+                            matched.iter().map(|(peer, at)| round_trip(*peer, *at >= index)).sum()
+                        }
                         // The message with which a lagging replica learned the commit index.
                         CommitEvidence::Leader { .. } => 1,
                         _ => 0,

@@ -79,8 +79,5 @@ pub enum HostEffect {
     Corrupt { store: StoreId, nth: u64 },
     /// Wipe a crashed store's disk, or create an empty one. If a load of `replacement` follows, the
     /// store restarts with that ID.
-    Wipe {
-        store: StoreId,
-        replacement: StoreId,
-    },
+    Wipe { store: StoreId, replacement: StoreId },
 }

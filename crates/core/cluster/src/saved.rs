@@ -102,9 +102,7 @@ pub const SAVED_VERSION: u32 = 9;
 /// Converts the encoding of version 8, which lacks the settings from `merge_max_bytes` on. It
 /// starts with the segment and the settings, each of which is one varint.
 fn upgrade_version_8(bytes: &[u8]) -> Option<Vec<u8>> {
-    let known = TABLE
-        .iter()
-        .position(|spec| spec.name == "merge_max_bytes")?;
+    let known = TABLE.iter().position(|spec| spec.name == "merge_max_bytes")?;
     let mut varint_ends = (1..).zip(bytes).filter(|(_, byte)| **byte < 0x80);
     let (head, tail) = bytes.split_at(varint_ends.nth(known)?.0);
     let mut upgraded = head.to_vec();
@@ -149,9 +147,7 @@ impl SavedCluster {
             cut: Vec::new(),
             blocked: Vec::new(),
             links: Vec::new(),
-            stores: (u64::from(!settings.scheduler)..=settings.stores)
-                .map(store)
-                .collect(),
+            stores: (u64::from(!settings.scheduler)..=settings.stores).map(store).collect(),
             next_store: StoreId::new(settings.stores + 1),
             operations: Vec::new(),
             last_operation: 0,
@@ -181,9 +177,8 @@ impl SavedCluster {
             let known = SAVED_VERSION;
             return Err(SavedError::OtherVersion { found, known });
         }
-        let malformed = |error: codec::DecodeError| SavedError::Malformed {
-            reason: error.to_string(),
-        };
+        let malformed =
+            |error: codec::DecodeError| SavedError::Malformed { reason: error.to_string() };
         let saved: Self = codec::decode(rest).map_err(malformed)?;
         saved.check()?;
         Ok(saved)
@@ -208,9 +203,7 @@ impl SavedCluster {
         let clocks = self.stores.iter().map(|store| store.clock);
         let operation_ids: Vec<u64> = self.operations.iter().map(|op| op.id.get()).collect();
         let ascending = operation_ids.is_sorted_by(|a, b| a < b);
-        let known = operation_ids
-            .last()
-            .is_none_or(|last| *last <= self.last_operation);
+        let known = operation_ids.last().is_none_or(|last| *last <= self.last_operation);
         let incarnations = self.stores.iter().map(|store| store.incarnation.get());
         let all: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let mut store_ids = all.clone();
@@ -232,9 +225,7 @@ impl SavedCluster {
                 "invalid clock rate",
             ),
             (
-                incarnations
-                    .into_iter()
-                    .all(|count| count < MAX_COUNTER_VALUE),
+                incarnations.into_iter().all(|count| count < MAX_COUNTER_VALUE),
                 "a store has too many restarts",
             ),
             (
@@ -249,26 +240,18 @@ impl SavedCluster {
                 are_links_valid(&links, &all) && has_no_self_links,
                 "link settings are unsorted or refer to unknown stores",
             ),
-            (
-                self.workload.is_none_or(|plan| plan.is_valid()),
-                "invalid workload parameters",
-            ),
+            (self.workload.is_none_or(|plan| plan.is_valid()), "invalid workload parameters"),
             (
                 self.operations.len() <= MAX_FRAME_OPERATIONS
                     && self.pending_admin.len() <= MAX_PENDING_ADMIN,
                 "too many operations",
             ),
             (ascending && known, "the operations are out of order"),
-            (
-                self.last_operation < MAX_COUNTER_VALUE,
-                "too many operations in total",
-            ),
+            (self.last_operation < MAX_COUNTER_VALUE, "too many operations in total"),
         ];
         match rules.iter().find(|(holds, _)| !holds) {
             None => Ok(()),
-            Some((_, reason)) => Err(SavedError::Inconsistent {
-                reason: (*reason).to_owned(),
-            }),
+            Some((_, reason)) => Err(SavedError::Inconsistent { reason: (*reason).to_owned() }),
         }
     }
 }
@@ -327,10 +310,9 @@ fn operation_size_bytes(operation: &OperationFrame) -> usize {
             CommandResult::Get { value: found } | CommandResult::CompareAndSet { found, .. } => {
                 found.as_ref().map_or(0, Bytes::len)
             }
-            CommandResult::Scan { pairs } => pairs
-                .iter()
-                .map(|(key, value)| key.len() + value.len())
-                .sum(),
+            CommandResult::Scan { pairs } => {
+                pairs.iter().map(|(key, value)| key.len() + value.len()).sum()
+            }
         },
         _ => 0,
     };
@@ -353,24 +335,15 @@ mod tests {
     fn decode_rejects_unknown_format_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
         let text = |found| version_mismatch_message("saved", "format", found, 7);
-        assert_eq!(
-            text(6),
-            "saved by an older playground version (format 6, expected 7)"
-        );
+        assert_eq!(text(6), "saved by an older playground version (format 6, expected 7)");
         assert!(text(8).ends_with("(format 8, expected 7); reload the page to update"));
         let mut bytes = SavedCluster::fresh(Settings::default(), None).encode();
         bytes[4] = 1;
-        let other = SavedError::OtherVersion {
-            found: 1,
-            known: SAVED_VERSION,
-        };
+        let other = SavedError::OtherVersion { found: 1, known: SAVED_VERSION };
         assert_eq!(SavedCluster::decode(&bytes), Err(other));
         bytes[4] = SAVED_VERSION.to_le_bytes()[0];
         bytes.truncate(20);
-        assert!(matches!(
-            SavedCluster::decode(&bytes),
-            Err(SavedError::Malformed { .. })
-        ));
+        assert!(matches!(SavedCluster::decode(&bytes), Err(SavedError::Malformed { .. })));
     }
 
     #[test]
@@ -412,12 +385,9 @@ mod tests {
     fn version_8_gets_default_merge_settings() {
         let saved = SavedCluster::fresh(Settings::default(), None);
         let head = codec::encode(&(saved.segment, saved.settings));
-        let defaults = TABLE
-            .iter()
-            .skip_while(|spec| spec.name != "merge_max_bytes");
-        let added: usize = defaults
-            .map(|spec| codec::encode(&spec.get(&saved.settings)).len())
-            .sum();
+        let defaults = TABLE.iter().skip_while(|spec| spec.name != "merge_max_bytes");
+        let added: usize =
+            defaults.map(|spec| codec::encode(&spec.get(&saved.settings)).len()).sum();
         let mut old = saved.encode();
         old[4] = 8;
         old.drain(8 + head.len() - added..8 + head.len());

@@ -54,15 +54,9 @@ impl SimulationConfig {
     /// Returns a configuration with default settings and `seed`, and no faults or clients.
     #[must_use]
     pub fn without_faults(seed: u64) -> Self {
-        let settings = Settings {
-            seed,
-            ..Settings::default()
-        };
+        let settings = Settings { seed, ..Settings::default() };
         Self {
-            cluster: ClusterConfig {
-                settings,
-                workload: None,
-            },
+            cluster: ClusterConfig { settings, workload: None },
             script: Vec::new(),
             host: HostConfig::new(seed),
         }
@@ -119,10 +113,7 @@ impl<N: Node> Simulation<N> {
     pub fn advance(&mut self, until: VirtualTime) -> bool {
         let next = self.script.last().map(|(at, _)| *at);
         let next = next.filter(|at| *at <= until);
-        if self
-            .host
-            .advance(&mut self.conductor, next.unwrap_or(until))
-        {
+        if self.host.advance(&mut self.conductor, next.unwrap_or(until)) {
             return true;
         }
         match next.and_then(|_| self.script.pop()) {

@@ -109,12 +109,7 @@ pub(crate) struct Pause {
 
 impl Slot {
     pub(crate) fn new(id: StoreId, incarnation: Incarnation, state: ProcessState) -> Self {
-        Self {
-            id,
-            incarnation,
-            state,
-            ..Self::default()
-        }
+        Self { id, incarnation, state, ..Self::default() }
     }
 
     /// Whether the store is starting or running.
@@ -138,12 +133,7 @@ impl Slot {
     /// Stalls the disk until `until`, which also delays the in-flight write.
     pub(crate) fn stall_disk(&mut self, until: VirtualTime, queue: &mut Queue) {
         self.stalled_until = Some(until);
-        if let Some(OpenWrite {
-            cycle,
-            due: Some(key),
-            ..
-        }) = self.write
-        {
+        if let Some(OpenWrite { cycle, due: Some(key), .. }) = self.write {
             queue.remove(key);
             self.write = None;
             self.start_write(cycle, key.due, queue);
@@ -160,16 +150,11 @@ impl Slot {
         let write = self.write.take().and_then(|write| write.due);
         let output_event = self.late.take().and_then(|late| late.output_event);
         let pause = self.pause.take().and_then(|pause| pause.resume_event);
-        for key in [boot, timer, write, output_event, pause]
-            .into_iter()
-            .flatten()
-        {
+        for key in [boot, timer, write, output_event, pause].into_iter().flatten() {
             queue.remove(key);
         }
         // A planned crash that has not triggered yet carries over to the next start.
-        self.planned_crash = self
-            .planned_crash
-            .map(|planned| PlannedCrash::new(planned.moment));
+        self.planned_crash = self.planned_crash.map(|planned| PlannedCrash::new(planned.moment));
         self.state = state;
     }
 }

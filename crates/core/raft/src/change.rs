@@ -32,14 +32,9 @@ impl<O: Instrumentation> Peer<O> {
         change: &ConfChange,
     ) -> Result<LogPosition, ProposeError> {
         self.check_accepts_proposals()?;
-        let check = ChangeCheck {
-            pending: self.pending_change,
-            applied: self.applied,
-        };
+        let check = ChangeCheck { pending: self.pending_change, applied: self.applied };
         if !rule!(self.instrumentation, may_propose_conf_change(&check)) {
-            return Err(ProposeError::ChangePending {
-                index: check.pending,
-            });
+            return Err(ProposeError::ChangePending { index: check.pending });
         }
         self.membership.with_change(change)?;
         Ok(self.append_conf_change(change))
@@ -86,10 +81,7 @@ impl<O: Instrumentation> Peer<O> {
         VoterSets {
             incoming: voter_sets.incoming
                 || is_learner
-                    && rule!(
-                        self.instrumentation,
-                        counts_toward_quorum(MemberKind::Learner)
-                    ),
+                    && rule!(self.instrumentation, counts_toward_quorum(MemberKind::Learner)),
             ..voter_sets
         }
     }
@@ -103,24 +95,19 @@ impl<O: Instrumentation> Peer<O> {
     fn sync_followers_with_membership(&mut self) {
         let next = self.log.last_index().next();
         let members = self.membership.members();
-        self.followers
-            .retain(|follower| members.binary_search(&follower.id()).is_ok());
+        self.followers.retain(|follower| members.binary_search(&follower.id()).is_ok());
         for member in members.into_iter().filter(|&member| member != self.id) {
             let voter_sets = self.voter_sets_of(member);
             let found = self.followers.binary_search_by_key(&member, Progress::id);
             match found {
                 Ok(at) => self.followers[at].voter_sets = voter_sets,
-                Err(at) => self
-                    .followers
-                    .insert(at, Progress::new(member, next, voter_sets)),
+                Err(at) => self.followers.insert(at, Progress::new(member, next, voter_sets)),
             }
         }
-        self.snapshots_wanted
-            .retain(|to| self.membership.contains(*to));
+        self.snapshots_wanted.retain(|to| self.membership.contains(*to));
         self.reads.suspend_lease();
-        let orphaned_transfer = self
-            .transfer
-            .filter(|transfer| !self.membership.is_voter(transfer.to));
+        let orphaned_transfer =
+            self.transfer.filter(|transfer| !self.membership.is_voter(transfer.to));
         if orphaned_transfer.is_some() {
             self.end_transfer(TransferEnd::Removed);
         }

@@ -17,11 +17,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
         if message.to != self.id || from == self.id || from == PeerId::ZERO {
-            return Err(StepError::Misaddressed {
-                id: self.id,
-                from,
-                to: message.to,
-            });
+            return Err(StepError::Misaddressed { id: self.id, from, to: message.to });
         }
         if kind.is_response() && !self.membership.contains(from) {
             return Err(StepError::UnknownPeer { from, kind });
@@ -74,19 +70,13 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::Snapshot { snapshot } => self.check_against_committed(from, snapshot.last),
             MessageBody::Heartbeat { commit, .. } if *commit > last => {
-                Err(StepError::CommitBeyondLog {
-                    from,
-                    commit: *commit,
-                    last,
-                })
+                Err(StepError::CommitBeyondLog { from, commit: *commit, last })
             }
-            MessageBody::AppendResponse {
-                result: AppendResult::Matched { index },
-            } if is_leader_of_term && *index > last => Err(StepError::MatchBeyondLog {
-                from,
-                index: *index,
-                last,
-            }),
+            MessageBody::AppendResponse { result: AppendResult::Matched { index } }
+                if is_leader_of_term && *index > last =>
+            {
+                Err(StepError::MatchBeyondLog { from, index: *index, last })
+            }
             _ => Ok(()),
         }
     }
@@ -112,10 +102,7 @@ impl<O: Instrumentation> Peer<O> {
 
 /// Whether only leaders send messages of this kind.
 pub(crate) fn is_leader_message(kind: MessageKind) -> bool {
-    matches!(
-        kind,
-        MessageKind::Append | MessageKind::Heartbeat | MessageKind::Snapshot
-    )
+    matches!(kind, MessageKind::Append | MessageKind::Heartbeat | MessageKind::Snapshot)
 }
 
 /// Returns the largest term, index or heartbeat round in a message. These values are incremented
@@ -128,11 +115,7 @@ fn max_term_index_or_round(message: &Message) -> u64 {
         }
         MessageBody::PreVoteResponse { commit, .. }
         | MessageBody::RequestVoteResponse { commit, .. } => max_field(*commit),
-        MessageBody::Append {
-            prev,
-            entries,
-            commit,
-        } => {
+        MessageBody::Append { prev, entries, commit } => {
             let end = entries.last().map_or(0, |last| last.index.get());
             max_field(*prev).max(commit.get()).max(end)
         }
@@ -142,11 +125,9 @@ fn max_term_index_or_round(message: &Message) -> u64 {
             AppendResult::Stale => 0,
         },
         MessageBody::Heartbeat { commit, round } => commit.get().max(next_round(*round)),
-        MessageBody::HeartbeatResponse {
-            commit,
-            last,
-            round,
-        } => commit.get().max(last.get()).max(next_round(*round)),
+        MessageBody::HeartbeatResponse { commit, last, round } => {
+            commit.get().max(last.get()).max(next_round(*round))
+        }
         MessageBody::Snapshot { snapshot } => max_field(snapshot.last),
         MessageBody::ReadIndexResponse { index, .. } => index.get(),
         MessageBody::TimeoutNow

@@ -192,10 +192,7 @@ pub(crate) const fn check_timing(
 ) -> Result<(), ConfigError> {
     let longest = u32::MAX / 2;
     if heartbeat_ticks == 0 || election_ticks <= heartbeat_ticks || election_ticks > longest {
-        return Err(ConfigError::Ticks {
-            election_ticks,
-            heartbeat_ticks,
-        });
+        return Err(ConfigError::Ticks { election_ticks, heartbeat_ticks });
     }
     Ok(())
 }
@@ -234,10 +231,7 @@ impl Restored {
         for entry in &self.entries {
             let follows = before.index.get().checked_add(1) == Some(entry.index.get());
             if !follows || entry.term < before.term {
-                return Err(ConfigError::BrokenLog {
-                    before,
-                    after: entry.position(),
-                });
+                return Err(ConfigError::BrokenLog { before, after: entry.position() });
             }
             before = entry.position();
         }
@@ -258,10 +252,7 @@ impl Restored {
             return Err(ConfigError::TermBehindLog { term, last: before });
         }
         if term.get() > MAX_TERM_OR_INDEX || before.index.get() > MAX_TERM_OR_INDEX {
-            return Err(ConfigError::TooLarge {
-                term,
-                index: before.index,
-            });
+            return Err(ConfigError::TooLarge { term, index: before.index });
         }
         Ok(())
     }

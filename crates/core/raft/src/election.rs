@@ -57,10 +57,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Whether this peer must withhold its vote because a leader's lease may still be valid. If so,
     /// the peer must not campaign either.
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
-        let check = VoteLeaseCheck {
-            check_quorum: false,
-            ..self.build_vote_lease_check(transfer)
-        };
+        let check = VoteLeaseCheck { check_quorum: false, ..self.build_vote_lease_check(transfer) };
         rule!(self.instrumentation, in_lease(&check))
     }
 
@@ -76,11 +73,7 @@ impl<O: Instrumentation> Peer<O> {
 
     fn has_unapplied_conf_change(&self) -> bool {
         let (from, to) = (self.applied.next(), self.hard_state.commit);
-        from <= to
-            && self
-                .log
-                .entries(from, to)
-                .any(|entry| entry.kind == EntryKind::ConfChange)
+        from <= to && self.log.entries(from, to).any(|entry| entry.kind == EntryKind::ConfChange)
     }
 
     /// Asks the other voters whether they would vote for this peer in the next term, without
@@ -140,11 +133,7 @@ impl<O: Instrumentation> Peer<O> {
         );
         let granted = verdict == VoteVerdict::Granted;
         self.report_vote(candidate, term, last, verdict, true);
-        let response_term = if granted {
-            term
-        } else {
-            self.term().max(term.prev())
-        };
+        let response_term = if granted { term } else { self.term().max(term.prev()) };
         let commit = self.commit_position();
         let response = MessageBody::PreVoteResponse { granted, commit };
         self.send_with_term(response_term, candidate, response, false);
@@ -159,10 +148,8 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Responds to a vote request for the current term.
     pub(crate) fn handle_vote_request(&mut self, candidate: PeerId, last: LogPosition) {
-        let verdict = rule!(
-            self.instrumentation,
-            decide_vote(&self.vote_rule_input(candidate, last))
-        );
+        let verdict =
+            rule!(self.instrumentation, decide_vote(&self.vote_rule_input(candidate, last)));
         let granted = verdict == VoteVerdict::Granted;
         if granted {
             self.hard_state.vote = Some(candidate);
@@ -214,10 +201,7 @@ impl<O: Instrumentation> Peer<O> {
     /// [`is_vote_current`](crate::rules::is_vote_current)).
     pub(crate) fn count_stale_vote(&mut self, message: &Message) {
         if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
-            && rule!(
-                self.instrumentation,
-                is_vote_current(message.term, self.term())
-            )
+            && rule!(self.instrumentation, is_vote_current(message.term, self.term()))
             && matches!(self.role, Role::Candidate | Role::Follower)
         {
             self.count_vote(message.from, true);
@@ -228,10 +212,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn count_own_vote(&mut self) {
         let is_uncounted = self.role == Role::Candidate && !self.votes.contains_key(&self.id);
         if is_uncounted
-            && rule!(
-                self.instrumentation,
-                is_own_vote_durable(self.hard_state, self.durable)
-            )
+            && rule!(self.instrumentation, is_own_vote_durable(self.hard_state, self.durable))
         {
             self.count_vote(self.id, true);
         }
@@ -283,10 +264,7 @@ impl<O: Instrumentation> Peer<O> {
         let conf_state = self.membership.state();
         let incoming = tally(&conf_state.voters);
         if conf_state.is_joint() {
-            rule!(
-                self.instrumentation,
-                joint_vote_result(incoming, tally(&conf_state.outgoing))
-            )
+            rule!(self.instrumentation, joint_vote_result(incoming, tally(&conf_state.outgoing)))
         } else {
             incoming
         }
@@ -381,9 +359,7 @@ impl<O: Instrumentation> Peer<O> {
     /// The term of the last committed entry.
     pub(crate) fn commit_term(&self) -> Option<Term> {
         let commit = self.hard_state.commit;
-        (commit > LogIndex::ZERO)
-            .then(|| self.log.term(commit))
-            .flatten()
+        (commit > LogIndex::ZERO).then(|| self.log.term(commit)).flatten()
     }
 }
 

@@ -39,16 +39,10 @@ pub enum ConfigError {
         "invalid ticks (election {election_ticks}, heartbeat {heartbeat_ticks}); \
          expected 1 <= heartbeat < election <= 2^31 - 1"
     )]
-    Ticks {
-        election_ticks: u32,
-        heartbeat_ticks: u32,
-    },
+    Ticks { election_ticks: u32, heartbeat_ticks: u32 },
     /// The log has a gap, or its terms decrease.
     #[error("invalid restored log: {after} cannot follow {before}")]
-    BrokenLog {
-        before: LogPosition,
-        after: LogPosition,
-    },
+    BrokenLog { before: LogPosition, after: LogPosition },
     /// The invariant `truncated <= applied <= commit <= last` is violated.
     #[error(
         "{}; the disk lost or reordered writes",
@@ -59,12 +53,7 @@ pub enum ConfigError {
             ("last", last),
         ])
     )]
-    IndexesOutOfOrder {
-        truncated: LogIndex,
-        applied: LogIndex,
-        commit: LogIndex,
-        last: LogIndex,
-    },
+    IndexesOutOfOrder { truncated: LogIndex, applied: LogIndex, commit: LogIndex, last: LogIndex },
     /// The last entry's term is greater than the persisted current term. A term must be persisted
     /// before any of its entries.
     #[error("the restored term {term} is older than the last entry, {last}; a write was lost")]
@@ -90,11 +79,7 @@ fn describe_misordered_indexes(indexes: [(&str, &LogIndex); 4]) -> String {
 pub enum StepError {
     /// The message is addressed to another peer, or comes from this peer itself.
     #[error("message from {from} to {to} was delivered to {id}")]
-    Misaddressed {
-        id: PeerId,
-        from: PeerId,
-        to: PeerId,
-    },
+    Misaddressed { id: PeerId, from: PeerId, to: PeerId },
     /// A response from a peer that is not a member (TinyKV: `ErrStepPeerNotFound`).
     #[error("dropped {kind:?} from non-member {from}")]
     UnknownPeer { from: PeerId, kind: MessageKind },
@@ -103,12 +88,7 @@ pub enum StepError {
     OutOfRange { from: PeerId, kind: MessageKind },
     /// The entries of an append have a gap, or terms that decrease or exceed the message's term.
     #[error("invalid append from {from} in {term}: {after} follows {before}")]
-    BrokenEntries {
-        from: PeerId,
-        term: Term,
-        before: LogPosition,
-        after: LogPosition,
-    },
+    BrokenEntries { from: PeerId, term: Term, before: LogPosition, after: LogPosition },
     /// The message conflicts with a locally committed entry. This indicates a bug or data loss on
     /// one of the peers.
     #[error(
@@ -146,11 +126,7 @@ pub enum StepError {
     NotInSnapshot { from: PeerId, last: LogPosition },
     /// The snapshot ends at index 0, at term 0, or in a later term than the message's.
     #[error("snapshot from {from} ends at {last}, which is invalid in {term}")]
-    ImpossibleSnapshot {
-        from: PeerId,
-        term: Term,
-        last: LogPosition,
-    },
+    ImpossibleSnapshot { from: PeerId, term: Term, last: LogPosition },
     #[error("snapshot from {from} has an invalid membership: {error}")]
     BadSnapshot { from: PeerId, error: ConfigError },
     /// A follower acknowledged entries past the end of the leader's log.
@@ -216,10 +192,7 @@ pub enum SnapshotError {
     /// Entries between the snapshot's end and the log's first entry are missing, so the follower
     /// could not continue with appends.
     #[error("the snapshot ends at {last}, but the log starts after {truncated}; take a newer one")]
-    TooOld {
-        last: LogPosition,
-        truncated: LogPosition,
-    },
+    TooOld { last: LogPosition, truncated: LogPosition },
     /// The snapshot ends past the applied index, or its term does not match the log.
     #[error("the snapshot ends at {last}, which is not an applied entry of this log")]
     NotInLog { last: LogPosition },
@@ -268,12 +241,7 @@ mod tests {
         ] {
             let [truncated, applied, commit, last] =
                 [truncated, applied, commit, last].map(LogIndex::new);
-            let error = ConfigError::IndexesOutOfOrder {
-                truncated,
-                applied,
-                commit,
-                last,
-            };
+            let error = ConfigError::IndexesOutOfOrder { truncated, applied, commit, last };
             let message = error.to_string();
             assert!(message.starts_with(expected), "{message}");
         }

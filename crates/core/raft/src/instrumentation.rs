@@ -72,19 +72,13 @@ pub struct Instrumented {
 
 impl Instrumented {
     /// The correct rules, with tracing enabled.
-    pub const TRACED: Self = Self {
-        rules: &CORRECT,
-        trace: true,
-    };
+    pub const TRACED: Self = Self { rules: &CORRECT, trace: true };
 }
 
 /// The correct rules, with tracing disabled.
 impl Default for Instrumented {
     fn default() -> Self {
-        Self {
-            rules: &CORRECT,
-            trace: false,
-        }
+        Self { rules: &CORRECT, trace: false }
     }
 }
 

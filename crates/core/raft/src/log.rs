@@ -47,11 +47,7 @@ struct Batch {
 
 impl Batch {
     const fn new(first: LogIndex, entries: Entries) -> Self {
-        Self {
-            first,
-            entries,
-            merged: None,
-        }
+        Self { first, entries, merged: None }
     }
 
     fn last(&self) -> LogIndex {
@@ -173,9 +169,7 @@ impl<O: Instrumentation> Log<O> {
             return (index == self.truncated.index).then_some(self.truncated.term);
         }
         let mut newest_first = self.terms.iter().rev();
-        newest_first
-            .find(|term_start| term_start.index <= index)
-            .map(|term_start| term_start.term)
+        newest_first.find(|term_start| term_start.index <= index).map(|term_start| term_start.term)
     }
 
     /// The entry at `index`, or `None` if it is compacted or past the end of the log.
@@ -212,9 +206,7 @@ impl<O: Instrumentation> Log<O> {
             let taken = limit.add_fitting_prefix(&batch.entries[range]);
             return (batch.entries.slice(start..start + taken), limit.bytes);
         }
-        let entries = self
-            .entries(from, to)
-            .take_while(|entry| limit.try_add(entry));
+        let entries = self.entries(from, to).take_while(|entry| limit.try_add(entry));
         (entries.cloned().collect(), limit.bytes)
     }
 
@@ -303,12 +295,7 @@ impl<O: Instrumentation> Log<O> {
         kind: EntryKind,
         data: Bytes,
     ) -> LogPosition {
-        let entry = Entry {
-            term,
-            index: self.last_index().next(),
-            kind,
-            data,
-        };
+        let entry = Entry { term, index: self.last_index().next(), kind, data };
         self.record_appended(&entry);
         self.tail.push(entry);
         self.last
@@ -324,10 +311,7 @@ impl<O: Instrumentation> Log<O> {
 
     /// Merges small batches so that clones of the log use less memory. Does not affect behavior.
     pub(crate) fn merge_batches(&mut self) {
-        let large = self
-            .batches
-            .iter()
-            .rposition(|batch| batch.entries.len() >= LARGE_BATCH_LEN);
+        let large = self.batches.iter().rposition(|batch| batch.entries.len() >= LARGE_BATCH_LEN);
         let from = large.map_or(0, |large| large + 1);
         if self.batches.len() < from + 2 {
             return;
@@ -335,10 +319,7 @@ impl<O: Instrumentation> Log<O> {
         let small = self.batches.range(from..);
         let batch = Batch {
             first: self.batches[from].first,
-            entries: { small.clone() }
-                .flat_map(|batch| &*batch.entries)
-                .cloned()
-                .collect(),
+            entries: { small.clone() }.flat_map(|batch| &*batch.entries).cloned().collect(),
             merged: Some(small.flat_map(Batch::original_first_indexes).collect()),
         };
         self.batches.truncate(from);
@@ -372,11 +353,7 @@ impl<O: Instrumentation> Log<O> {
             return;
         }
         self.tail.retain(|entry| entry.index < from);
-        while self
-            .batches
-            .pop_back_if(|batch| batch.first >= from)
-            .is_some()
-        {}
+        while self.batches.pop_back_if(|batch| batch.first >= from).is_some() {}
         if let Some(batch) = self.batches.back_mut() {
             let end = batch.offset(from).min(batch.entries.len());
             batch.entries = batch.entries.slice(0..end);
@@ -384,15 +361,8 @@ impl<O: Instrumentation> Log<O> {
         let kept = offset(self.first_index(), from);
         self.hashes.truncate(kept);
         let term = self.term(from.prev());
-        self.last = LogPosition {
-            index: from.prev(),
-            term: term.unwrap_or(self.truncated.term),
-        };
-        while self
-            .terms
-            .pop_back_if(|term_start| term_start.index >= from)
-            .is_some()
-        {}
+        self.last = LogPosition { index: from.prev(), term: term.unwrap_or(self.truncated.term) };
+        while self.terms.pop_back_if(|term_start| term_start.index >= from).is_some() {}
         self.persisted = self.persisted.min(from.prev());
         self.writing = self.writing.min(from.prev());
     }
@@ -406,21 +376,13 @@ impl<O: Instrumentation> Log<O> {
             self.hashes.drain(..=offset(self.first_index(), to));
         }
         self.seal_tail();
-        while self
-            .batches
-            .pop_front_if(|batch| batch.last() <= to)
-            .is_some()
-        {}
+        while self.batches.pop_front_if(|batch| batch.last() <= to).is_some() {}
         if let Some(batch) = self.batches.front_mut().filter(|batch| batch.first <= to) {
             let start = batch.offset(to.next());
             batch.entries = batch.entries.slice(start..batch.entries.len());
             batch.first = to.next();
         }
-        while self
-            .terms
-            .get(1)
-            .is_some_and(|term_start| term_start.index <= to.next())
-        {
+        while self.terms.get(1).is_some_and(|term_start| term_start.index <= to.next()) {
             self.terms.pop_front();
         }
         self.truncated = LogPosition { index: to, term };
@@ -477,17 +439,12 @@ fn serialize_unmerged<S: Serializer>(
     batches: &VecDeque<Batch>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let count = batches
-        .iter()
-        .map(|batch| batch.original_first_indexes().count())
-        .sum();
+    let count = batches.iter().map(|batch| batch.original_first_indexes().count()).sum();
     let mut sequence = serializer.serialize_seq(Some(count))?;
     for batch in batches {
         let mut starts = batch.original_first_indexes().peekable();
         while let Some(first) = starts.next() {
-            let end = starts
-                .peek()
-                .map_or(batch.entries.len(), |next| batch.offset(*next));
+            let end = starts.peek().map_or(batch.entries.len(), |next| batch.offset(*next));
             let entries = batch.entries.slice(batch.offset(first)..end);
             sequence.serialize_element(&(first, entries))?;
         }
@@ -506,12 +463,7 @@ struct SizeLimit {
 impl SizeLimit {
     fn new(max_count: usize, max_bytes: usize) -> Self {
         let (count, bytes) = (0, 0);
-        Self {
-            count,
-            max_count,
-            bytes,
-            max_bytes,
-        }
+        Self { count, max_count, bytes, max_bytes }
     }
 
     fn try_add(&mut self, entry: &Entry) -> bool {
@@ -525,10 +477,7 @@ impl SizeLimit {
     }
 
     fn add_fitting_prefix(&mut self, entries: &[Entry]) -> usize {
-        entries
-            .iter()
-            .take_while(|entry| self.try_add(entry))
-            .count()
+        entries.iter().take_while(|entry| self.try_add(entry)).count()
     }
 }
 

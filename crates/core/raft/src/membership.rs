@@ -64,11 +64,7 @@ impl Membership {
     }
 
     pub(crate) fn is_voter(&self, peer: PeerId) -> bool {
-        self.voter_sets(peer)
-            != VoterSets {
-                incoming: false,
-                outgoing: false,
-            }
+        self.voter_sets(peer) != VoterSets { incoming: false, outgoing: false }
     }
 
     pub(crate) fn contains(&self, peer: PeerId) -> bool {
@@ -172,12 +168,7 @@ impl Membership {
 }
 
 fn peer_lists(state: &mut ConfState) -> [&mut Vec<PeerId>; 4] {
-    [
-        &mut state.voters,
-        &mut state.learners,
-        &mut state.outgoing,
-        &mut state.learners_next,
-    ]
+    [&mut state.voters, &mut state.learners, &mut state.outgoing, &mut state.learners_next]
 }
 
 fn insert_sorted(list: &mut Vec<PeerId>, peer: PeerId) {

@@ -122,11 +122,7 @@ impl<O: Instrumentation> RawNode<O> {
         config.validate()?;
         restored.validate()?;
         let last_hard_state = restored.hard_state;
-        Ok(Self {
-            peer: Peer::new(config, restored, instrumentation)?,
-            last_hard_state,
-            number: 0,
-        })
+        Ok(Self { peer: Peer::new(config, restored, instrumentation)?, last_hard_state, number: 0 })
     }
 
     /// Advances the logical clock by `ticks`. An expired timer fires once and restarts from zero,
@@ -327,10 +323,7 @@ impl<O: Instrumentation> RawNode<O> {
             || peer.reads.has_confirmed_reads()
             || peer.reads.needs_heartbeat_round()
             || self.max_apply_index() > peer.applying
-            || peer
-                .followers
-                .iter()
-                .any(|follower| follower.is_append_due(&peer.config.limits))
+            || peer.followers.iter().any(|follower| follower.is_append_due(&peer.config.limits))
     }
 
     /// Returns all pending work. The host may take the next Ready before this one is persisted.
@@ -392,16 +385,11 @@ impl<O: Instrumentation> RawNode<O> {
             return Entries::default();
         }
         let limit = self.peer.config.limits.committed_bytes;
-        let (committed, _) = self
-            .peer
-            .log
-            .slice_within_limits(from, to, usize::MAX, limit);
+        let (committed, _) = self.peer.log.slice_within_limits(from, to, usize::MAX, limit);
         if let Some(last) = committed.last() {
             let commit = self.peer.hard_state.commit;
-            self.peer.applying = rule!(
-                self.peer.instrumentation,
-                applying_index(last.index, commit)
-            );
+            self.peer.applying =
+                rule!(self.peer.instrumentation, applying_index(last.index, commit));
         }
         committed
     }

@@ -90,10 +90,7 @@ impl<O: Instrumentation> Peer<O> {
         instrumentation: O,
     ) -> Result<Self, ConfigError> {
         let voters = std::mem::take(&mut config.voters);
-        let conf_state = rule!(
-            instrumentation,
-            membership_at_startup(restored.conf_state, voters)
-        );
+        let conf_state = rule!(instrumentation, membership_at_startup(restored.conf_state, voters));
         let membership = Membership::new(conf_state)?;
         let log = Log::new(
             restored.truncated,
@@ -277,12 +274,7 @@ impl<O: Instrumentation> Peer<O> {
     ) {
         let kind = body.kind();
         let from = self.id;
-        let message = Message {
-            from,
-            to,
-            term,
-            body,
-        };
+        let message = Message { from, to, term, body };
         match rule!(
             self.instrumentation,
             decide_message_release(&PersistCheck {
@@ -339,11 +331,9 @@ impl<O: Instrumentation> Peer<O> {
                 self.handle_vote_response(from, granted);
                 self.commit_by_vote_rejection(from, granted, commit);
             }
-            MessageBody::Append {
-                prev,
-                entries,
-                commit,
-            } => self.handle_append(from, prev, entries, commit),
+            MessageBody::Append { prev, entries, commit } => {
+                self.handle_append(from, prev, entries, commit)
+            }
             MessageBody::AppendResponse { result } => self.handle_append_response(from, result),
             MessageBody::Heartbeat { commit, round } => {
                 self.handle_heartbeat(from, commit, round);
@@ -379,10 +369,8 @@ impl<O: Instrumentation> Peer<O> {
             // rules apply.
             return false;
         }
-        let in_lease = rule!(
-            self.instrumentation,
-            in_lease(&self.build_vote_lease_check(transfer))
-        );
+        let in_lease =
+            rule!(self.instrumentation, in_lease(&self.build_vote_lease_check(transfer)));
         if in_lease {
             let leader = self.leader;
             let verdict = VoteVerdict::LeaderActive { leader };
@@ -430,10 +418,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn respond_to_stale_message(&mut self, message: &Message) {
-        if !rule!(
-            self.instrumentation,
-            should_respond_to_stale_message(message.body.kind())
-        ) {
+        if !rule!(self.instrumentation, should_respond_to_stale_message(message.body.kind())) {
             return;
         }
         let (from, term, own) = (message.from, message.term, self.term());
@@ -443,17 +428,15 @@ impl<O: Instrumentation> Peer<O> {
                 return self.reject_vote(message);
             }
             MessageBody::PreVote { .. } => return self.reject_vote(message),
-            MessageBody::Snapshot { .. } => MessageBody::AppendResponse {
-                result: AppendResult::Stale,
-            },
+            MessageBody::Snapshot { .. } => {
+                MessageBody::AppendResponse { result: AppendResult::Stale }
+            }
             MessageBody::Append { .. } => {
                 self.report_fact(|_| RaftFact::AppendRefused {
                     leader: from,
                     reason: AppendRefusal::StaleTerm { term, own },
                 });
-                MessageBody::AppendResponse {
-                    result: AppendResult::Stale,
-                }
+                MessageBody::AppendResponse { result: AppendResult::Stale }
             }
             // If the sender is re-elected, its heartbeat rounds restart at 1. Respond with round 0,
             // so that a delayed response cannot confirm one of the new rounds.
@@ -474,10 +457,8 @@ impl<O: Instrumentation> Peer<O> {
     /// waiting for a disk write are dropped, because the old term's state will never be persisted.
     pub(crate) fn enter_term(&mut self, term: Term) {
         let from = self.hard_state.term;
-        self.hard_state.vote = rule!(
-            self.instrumentation,
-            vote_after_entering_term(self.hard_state, term)
-        );
+        self.hard_state.vote =
+            rule!(self.instrumentation, vote_after_entering_term(self.hard_state, term));
         if term > from {
             self.hard_state.term = term;
             self.campaigns_once_applied = false;
@@ -519,10 +500,7 @@ impl<O: Instrumentation> Peer<O> {
         let mut to = LogIndex::ZERO;
         while let Some(write) = self.writes.pop_completed(number) {
             self.durable = write.hard_state;
-            to = to.max(rule!(
-                self.instrumentation,
-                durable_index(write.written, write.intact)
-            ));
+            to = to.max(rule!(self.instrumentation, durable_index(write.written, write.intact)));
         }
         let advanced = self.log.mark_persisted(to);
         if advanced {

@@ -50,11 +50,7 @@ struct RetransmitTimer {
 
 impl Default for RetransmitTimer {
     fn default() -> Self {
-        Self {
-            waited: 0,
-            interval: 1,
-            is_retransmitted: false,
-        }
+        Self { waited: 0, interval: 1, is_retransmitted: false }
     }
 }
 
@@ -268,11 +264,7 @@ impl Progress {
                 // resumes only after the follower acknowledges that snapshot's last index.
                 let awaited = last.unwrap_or(unsent);
                 let is_forced = self.forced_heartbeats_left > 0;
-                let required = if is_forced {
-                    awaited
-                } else {
-                    awaited.min(truncated)
-                };
+                let required = if is_forced { awaited } else { awaited.min(truncated) };
                 if index >= required {
                     self.become_replicate(index);
                 }
@@ -360,9 +352,7 @@ impl Progress {
     /// acknowledge the snapshot and avoids resending a lost one immediately.
     pub(crate) fn leave_snapshot_state(&mut self, arrived: bool) {
         if let ProgressState::Snapshot { last } = self.state {
-            let after = last
-                .filter(|_| arrived)
-                .map_or(LogIndex::ZERO, LogIndex::next);
+            let after = last.filter(|_| arrived).map_or(LogIndex::ZERO, LogIndex::next);
             self.become_probe(after.max(self.matched.next()), true);
         }
     }
@@ -430,18 +420,12 @@ mod tests {
     use super::*;
 
     fn new_progress(next: u64) -> Progress {
-        let voter_sets = VoterSets {
-            incoming: true,
-            outgoing: false,
-        };
+        let voter_sets = VoterSets { incoming: true, outgoing: false };
         Progress::new(PeerId::new(2), LogIndex::new(next), voter_sets)
     }
 
     fn limits_with_small_window() -> Limits {
-        Limits {
-            in_flight_bytes: 1_000,
-            ..Limits::default()
-        }
+        Limits { in_flight_bytes: 1_000, ..Limits::default() }
     }
 
     fn log_index(index: u64) -> LogIndex {
@@ -455,11 +439,7 @@ mod tests {
         progress.on_append_sent(Some(log_index(7)), 1);
         progress.request_append();
         assert!(!progress.is_append_due(&limits_with_small_window()));
-        assert_eq!(
-            progress.next(),
-            log_index(5),
-            "a probe must not advance next"
-        );
+        assert_eq!(progress.next(), log_index(5), "a probe must not advance next");
         progress.on_heartbeat_response(&limits_with_small_window());
         assert!(progress.is_append_due(&limits_with_small_window()));
     }
@@ -498,10 +478,7 @@ mod tests {
             !progress.is_append_due(&limits_with_small_window()),
             "only one empty append per response"
         );
-        assert_eq!(
-            progress.in_flight(),
-            limits_with_small_window().in_flight_appends
-        );
+        assert_eq!(progress.in_flight(), limits_with_small_window().in_flight_appends);
     }
 
     #[test]
@@ -520,9 +497,7 @@ mod tests {
     fn retransmission_backs_off_after_follower_was_up_to_date() {
         let mut progress = new_progress(1);
         progress.tick_retransmit_timer(false);
-        let due: Vec<u32> = (1..=23)
-            .filter(|_| progress.tick_retransmit_timer(true))
-            .collect();
+        let due: Vec<u32> = (1..=23).filter(|_| progress.tick_retransmit_timer(true)).collect();
         assert_eq!(due, [1, 3, 7, 15, 23]);
     }
 
@@ -548,11 +523,7 @@ mod tests {
         progress.on_heartbeat_response(&limits_with_small_window());
         assert!(!progress.is_append_due(&limits_with_small_window()));
         progress.on_append_acked(log_index(8), log_index(9));
-        assert_eq!(
-            progress.kind(),
-            ProgressKind::Snapshot,
-            "the snapshot is still in flight"
-        );
+        assert_eq!(progress.kind(), ProgressKind::Snapshot, "the snapshot is still in flight");
         progress.on_append_acked(log_index(9), log_index(9));
         assert_eq!(progress.kind(), ProgressKind::Replicate);
         assert_eq!(progress.next(), log_index(10));
@@ -574,10 +545,7 @@ mod tests {
         let mut progress = new_progress(1);
         assert!(progress.on_append_acked(log_index(9), log_index(0)));
         assert!(!progress.on_append_acked(log_index(4), log_index(0)));
-        assert_eq!(
-            (progress.matched(), progress.next()),
-            (log_index(9), log_index(10))
-        );
+        assert_eq!((progress.matched(), progress.next()), (log_index(9), log_index(10)));
     }
 
     #[test]

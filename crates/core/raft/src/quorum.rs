@@ -26,10 +26,7 @@ pub const fn majority(voters: usize) -> usize {
 #[must_use]
 pub fn quorum_index<T: Copy + Ord + Default>(values: &mut [T]) -> T {
     sort::by(values, |a, b| b.cmp(a));
-    values
-        .get(majority(values.len()) - 1)
-        .copied()
-        .unwrap_or_default()
+    values.get(majority(values.len()) - 1).copied().unwrap_or_default()
 }
 
 /// Returns the quorum index of a joint configuration, which is the lower of the quorum indexes of
@@ -85,11 +82,7 @@ pub struct Half {
 impl Half {
     fn new(voters: &[PeerId], index: LogIndex, matched: impl Fn(PeerId) -> LogIndex) -> Self {
         let (have, lack) = voters.iter().partition(|&&voter| matched(voter) >= index);
-        Self {
-            have,
-            lack,
-            needed: majority(voters.len()),
-        }
+        Self { have, lack, needed: majority(voters.len()) }
     }
 
     /// Whether a majority of this voter set has the entry.

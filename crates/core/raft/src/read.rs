@@ -56,10 +56,7 @@ impl Reads {
     /// Drops pending reads and the lease on a leadership change. Confirmed reads are kept.
     pub(crate) fn reset(&mut self) {
         let confirmed = std::mem::take(&mut self.confirmed);
-        *self = Self {
-            confirmed,
-            ..Self::default()
-        };
+        *self = Self { confirmed, ..Self::default() };
     }
 
     pub(crate) fn release_lease(&mut self) {
@@ -88,9 +85,7 @@ impl Reads {
 
     /// Whether a read is waiting for a round that has not been sent yet.
     pub(crate) fn needs_heartbeat_round(&self) -> bool {
-        self.waiting
-            .back()
-            .is_some_and(|read| read.round > self.round)
+        self.waiting.back().is_some_and(|read| read.round > self.round)
     }
 
     /// Whether heartbeats must carry round numbers. Only pending reads and leases need them.
@@ -125,15 +120,8 @@ impl<O: Instrumentation> Peer<O> {
         if self.reads.pending_count() >= limit {
             return Err(ReadError::TooMany { limit });
         }
-        self.report_fact(|peer| RaftFact::ReadAsked {
-            from,
-            id,
-            commit: peer.hard_state.commit,
-        });
-        if rule!(
-            self.instrumentation,
-            may_serve_reads(self.commit_term(), self.term())
-        ) {
+        self.report_fact(|peer| RaftFact::ReadAsked { from, id, commit: peer.hard_state.commit });
+        if rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term())) {
             self.confirm_or_queue_read(from, id);
         } else {
             self.reads.deferred.push((from, id));
@@ -144,10 +132,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts the reads that were deferred until an entry was committed in the current term.
     pub(crate) fn start_deferred_reads(&mut self) {
         if !self.reads.deferred.is_empty()
-            && rule!(
-                self.instrumentation,
-                may_serve_reads(self.commit_term(), self.term())
-            )
+            && rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term()))
         {
             for (from, id) in std::mem::take(&mut self.reads.deferred) {
                 self.confirm_or_queue_read(from, id);
@@ -160,10 +145,7 @@ impl<O: Instrumentation> Peer<O> {
         let check = LeaseCheck {
             now_us: self.clock_us,
             until_us: self.reads.lease_until_us,
-            margin_us: self
-                .config
-                .lease
-                .map_or(0, |lease| lease.refusal_us - lease.duration_us),
+            margin_us: self.config.lease.map_or(0, |lease| lease.refusal_us - lease.duration_us),
             is_given_up: self.reads.is_lease_released,
         };
         if self.config.lease.is_some() && rule!(self.instrumentation, holds_lease(&check)) {
@@ -174,12 +156,7 @@ impl<O: Instrumentation> Peer<O> {
             self.confirm_read(from, id, index, |_| evidence);
         } else {
             let round = rule!(self.instrumentation, required_read_round(self.reads.round));
-            self.reads.waiting.push_back(WaitingRead {
-                from,
-                id,
-                index,
-                round,
-            });
+            self.reads.waiting.push_back(WaitingRead { from, id, index, round });
             self.confirm_reads_and_extend_lease();
         }
     }
@@ -228,9 +205,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         // `quorum_value` operates on log indexes, so wrap the round number in one.
         let own = LogIndex::new(self.reads.round);
-        let answered = self
-            .quorum_value(own, |follower| LogIndex::new(follower.acked_round))
-            .get();
+        let answered = self.quorum_value(own, |follower| LogIndex::new(follower.acked_round)).get();
         if let Some(lease) = self.config.lease {
             self.extend_lease(answered, lease);
         }
@@ -248,11 +223,7 @@ impl<O: Instrumentation> Peer<O> {
 
     fn extend_lease(&mut self, acked: u64, lease: Lease) {
         let mut sent_us = None;
-        while let Some((_, sent)) = self
-            .reads
-            .sent_us
-            .pop_front_if(|(round, _)| *round <= acked)
-        {
+        while let Some((_, sent)) = self.reads.sent_us.pop_front_if(|(round, _)| *round <= acked) {
             sent_us = Some(sent);
         }
         if let Some(sent) = sent_us.filter(|_| !self.reads.is_lease_released) {

@@ -103,10 +103,7 @@ impl<O: Instrumentation> Peer<O> {
     /// A hook for bug injection that makes a deposed leader keep sending entries. With the correct
     /// rules, it does nothing.
     pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
-        if rule!(
-            self.instrumentation,
-            may_send_entries(leader_term, self.term())
-        ) {
+        if rule!(self.instrumentation, may_send_entries(leader_term, self.term())) {
             for at in 0..self.followers.len() {
                 let follower = &self.followers[at];
                 let (id, next) = (follower.id(), follower.matched().next());
@@ -134,10 +131,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         let end = entries.last().map(|entry| entry.index);
         let body = MessageBody::Append {
-            prev: LogPosition {
-                index: next.prev(),
-                term,
-            },
+            prev: LogPosition { index: next.prev(), term },
             entries,
             commit: self.hard_state.commit,
         };
@@ -164,18 +158,11 @@ impl<O: Instrumentation> Peer<O> {
     /// Returns the entries to send in a probe, and their size in bytes. Returns no entries if the
     /// first one exceeds the size limit for probes.
     fn entries_for_probe(&self, from: LogIndex, is_retransmitted: bool) -> (Entries, usize) {
-        let max_bytes = if is_retransmitted {
-            MAX_RETRANSMITTED_PROBE_BYTES
-        } else {
-            MAX_PROBE_BYTES
-        };
+        let max_bytes =
+            if is_retransmitted { MAX_RETRANSMITTED_PROBE_BYTES } else { MAX_PROBE_BYTES };
         let limit = self.config.limits.append_bytes.min(max_bytes);
         let (entries, bytes) = self.entries_to_send(from, limit);
-        if bytes <= max_bytes {
-            (entries, bytes)
-        } else {
-            (Entries::default(), 0)
-        }
+        if bytes <= max_bytes { (entries, bytes) } else { (Entries::default(), 0) }
     }
 
     /// Sends a heartbeat to each follower, in the form of an empty append if `heartbeat_as_append`
@@ -262,10 +249,8 @@ impl<O: Instrumentation> Peer<O> {
         if !self.followers[at].is_rejection_current(refused) {
             return;
         }
-        let possible_match = self
-            .log
-            .find_conflict_by_term(hint.index.min(refused.prev()), hint.term)
-            .index;
+        let possible_match =
+            self.log.find_conflict_by_term(hint.index.min(refused.prev()), hint.term).index;
         let next = rule!(
             self.instrumentation,
             next_index_after_rejection(&Rejection {
@@ -359,21 +344,13 @@ impl<O: Instrumentation> Peer<O> {
         own: LogIndex,
         value: impl Fn(&Progress) -> LogIndex,
     ) -> LogIndex {
-        let incoming = self.majority_value(
-            own,
-            self.voter_sets.incoming,
-            |f| f.voter_sets.incoming,
-            &value,
-        );
+        let incoming =
+            self.majority_value(own, self.voter_sets.incoming, |f| f.voter_sets.incoming, &value);
         if !self.membership.is_joint() {
             return incoming;
         }
-        let outgoing = self.majority_value(
-            own,
-            self.voter_sets.outgoing,
-            |f| f.voter_sets.outgoing,
-            &value,
-        );
+        let outgoing =
+            self.majority_value(own, self.voter_sets.outgoing, |f| f.voter_sets.outgoing, &value);
         rule!(self.instrumentation, joint_quorum_index(incoming, outgoing))
     }
 
@@ -413,10 +390,7 @@ impl<O: Instrumentation> Peer<O> {
             }
         };
         let voters = self.membership.voters();
-        voters
-            .into_iter()
-            .map(|voter| (voter, value_of(voter)))
-            .collect()
+        voters.into_iter().map(|voter| (voter, value_of(voter))).collect()
     }
 }
 
@@ -446,15 +420,10 @@ impl<O: Instrumentation> Peer<O> {
                 self.append_received_entries(prev, end, entries);
                 self.update_follower_commit(leader_commit, end);
                 AppendResult::Matched {
-                    index: rule!(
-                        self.instrumentation,
-                        acked_index(end, self.log.last_index())
-                    ),
+                    index: rule!(self.instrumentation, acked_index(end, self.log.last_index())),
                 }
             }
-            PrevVerdict::Behind => AppendResult::Matched {
-                index: self.hard_state.commit,
-            },
+            PrevVerdict::Behind => AppendResult::Matched { index: self.hard_state.commit },
             PrevVerdict::Missing | PrevVerdict::Conflict { .. } => {
                 self.report_fact(|peer| RaftFact::AppendRefused {
                     leader: from,
@@ -504,16 +473,10 @@ impl<O: Instrumentation> Peer<O> {
 
     fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
         let last = self.log.last_index();
-        let to = rule!(
-            self.instrumentation,
-            follower_commit_index(leader_commit, end, last)
-        );
+        let to = rule!(self.instrumentation, follower_commit_index(leader_commit, end, last));
         if to > self.hard_state.commit {
             self.hard_state.commit = to;
-            self.report_commit(|_| CommitEvidence::Leader {
-                leader_commit,
-                matched: end,
-            });
+            self.report_commit(|_| CommitEvidence::Leader { leader_commit, matched: end });
         }
     }
 
@@ -538,10 +501,7 @@ impl<O: Instrumentation> Peer<O> {
         self.report_fact(|peer| {
             let last = peer.log.last_index();
             let entries = peer.log.entries(from, last).map(EntryBrief::from).collect();
-            RaftFact::Appended {
-                entries,
-                prefix_hash: peer.prefix_hash(last),
-            }
+            RaftFact::Appended { entries, prefix_hash: peer.prefix_hash(last) }
         });
     }
 }

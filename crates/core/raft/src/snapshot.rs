@@ -154,9 +154,7 @@ impl<O: Instrumentation> Peer<O> {
             SnapshotVerdict::FastForward => self.commit_to_snapshot_index(last),
             SnapshotVerdict::Restore => self.restore(snapshot),
         }
-        let result = AppendResult::Matched {
-            index: self.hard_state.commit,
-        };
+        let result = AppendResult::Matched { index: self.hard_state.commit };
         self.send(from, MessageBody::AppendResponse { result }, true);
     }
 
@@ -178,10 +176,8 @@ impl<O: Instrumentation> Peer<O> {
         self.applying = last.index;
         self.report_fact(|_| RaftFact::SnapshotRestored { last, prefix_hash });
         let own = self.membership.state();
-        let members = rule!(
-            self.instrumentation,
-            membership_after_snapshot(own, &snapshot.conf_state)
-        );
+        let members =
+            rule!(self.instrumentation, membership_after_snapshot(own, &snapshot.conf_state));
         if let Ok(membership) = Membership::new(members) {
             self.set_membership(membership);
         }

@@ -95,14 +95,12 @@ impl Timer {
         };
         let (elapsed, heartbeat) = (&mut self.elapsed, &mut self.heartbeat_elapsed);
         match mode {
-            TimerMode::Election => Fired {
-                election: advance_timer(elapsed, self.timeout),
-                heartbeat: false,
-            },
-            TimerMode::Heartbeat => Fired {
-                election: false,
-                heartbeat: advance_timer(heartbeat, self.heartbeat_ticks),
-            },
+            TimerMode::Election => {
+                Fired { election: advance_timer(elapsed, self.timeout), heartbeat: false }
+            }
+            TimerMode::Heartbeat => {
+                Fired { election: false, heartbeat: advance_timer(heartbeat, self.heartbeat_ticks) }
+            }
             TimerMode::HeartbeatAndQuorum => Fired {
                 election: advance_timer(elapsed, self.election_ticks),
                 heartbeat: advance_timer(heartbeat, self.heartbeat_ticks),
@@ -166,10 +164,7 @@ mod tests {
         }
         for (timeout, &count) in counts.iter().enumerate() {
             if (10..=19).contains(&timeout) {
-                assert!(
-                    (850..1150).contains(&count),
-                    "{timeout} drawn {count} times"
-                );
+                assert!((850..1150).contains(&count), "{timeout} drawn {count} times");
             } else {
                 assert_eq!(count, 0, "{timeout} is outside of [10, 19]");
             }

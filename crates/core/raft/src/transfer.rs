@@ -25,11 +25,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
         if !self.is_leader() {
             let leader = self.leader.ok_or(TransferError::NoLeader)?;
-            self.send(
-                leader,
-                MessageBody::TransferLeader { transferee: to },
-                false,
-            );
+            self.send(leader, MessageBody::TransferLeader { transferee: to }, false);
             return Ok(());
         }
         if to == self.id {
@@ -43,10 +39,7 @@ impl<O: Instrumentation> Peer<O> {
             return Ok(());
         }
         self.end_transfer(TransferEnd::Canceled);
-        self.transfer = Some(Transfer {
-            to,
-            is_timeout_now_sent: false,
-        });
+        self.transfer = Some(Transfer { to, is_timeout_now_sent: false });
         self.timer.reset();
         self.report_fact(|_| RaftFact::TransferStarted { to });
         if let Some(at) = self.find_follower_position(to) {
@@ -82,30 +75,20 @@ impl<O: Instrumentation> Peer<O> {
     /// Sends `TimeoutNow` once the transferee has caught up. The transferee may be elected before
     /// this leader's lease expires, so the lease is disabled for the rest of the term.
     pub(crate) fn maybe_send_timeout_now(&mut self) {
-        let Some(Transfer {
-            to,
-            is_timeout_now_sent: false,
-        }) = self.transfer
-        else {
+        let Some(Transfer { to, is_timeout_now_sent: false }) = self.transfer else {
             return;
         };
         let Some(at) = self.find_follower_position(to) else {
             return;
         };
         let matched = self.followers[at].matched();
-        if rule!(
-            self.instrumentation,
-            may_send_timeout_now(matched, self.log.last_index())
-        ) {
+        if rule!(self.instrumentation, may_send_timeout_now(matched, self.log.last_index())) {
             self.reads.release_lease();
             // Send the commit index before `TimeoutNow`. Otherwise the transferee could discover a
             // committed membership change during its election and have to step down.
             self.send_appends();
             self.send(to, MessageBody::TimeoutNow, false);
-            self.transfer = Some(Transfer {
-                to,
-                is_timeout_now_sent: true,
-            });
+            self.transfer = Some(Transfer { to, is_timeout_now_sent: true });
         }
     }
 

@@ -31,12 +31,7 @@ impl Writes {
     }
 
     pub(crate) fn push_pending(&mut self, number: u64, hard_state: HardState, last: LogIndex) {
-        self.pending.push_back(Write {
-            number,
-            hard_state,
-            written: last,
-            intact: last,
-        });
+        self.pending.push_back(Write { number, hard_state, written: last, intact: last });
     }
 
     /// Records that the log entries at or after `from` were deleted.
@@ -48,11 +43,7 @@ impl Writes {
 
     /// Removes the oldest write if it belongs to Ready `number` or an earlier one.
     pub(crate) fn pop_completed(&mut self, number: u64) -> Option<Write> {
-        if self.pending.front()?.number <= number {
-            self.pending.pop_front()
-        } else {
-            None
-        }
+        if self.pending.front()?.number <= number { self.pending.pop_front() } else { None }
     }
 }
 

@@ -25,14 +25,10 @@ const DEFAULT_CF: ColumnFamily = ColumnFamily::Default;
 /// Returns the error to send to the client if a check fails.
 pub(crate) fn check_request(region: &Region, request: &Request) -> Result<(), ReplyError> {
     if request.region != region.id {
-        return Err(ReplyError::RegionNotFound {
-            region: request.region,
-        });
+        return Err(ReplyError::RegionNotFound { region: request.region });
     }
     if request.epoch.version != region.epoch.version {
-        return Err(ReplyError::EpochNotMatch {
-            current: vec![region.clone()],
-        });
+        return Err(ReplyError::EpochNotMatch { current: vec![region.clone()] });
     }
     let mut keys = request.command.keys();
     if keys.any(|(_, key)| !region.contains(key)) {
@@ -63,21 +59,12 @@ pub(crate) fn execute_request(
             data.delete(*cf, key);
             CommandResult::Delete
         }
-        Command::Get { cf, key } => CommandResult::Get {
-            value: data.get(*cf, key).cloned(),
-        },
-        Command::Scan {
-            cf,
-            start,
-            end,
-            limit,
-        } => CommandResult::Scan {
+        Command::Get { cf, key } => CommandResult::Get { value: data.get(*cf, key).cloned() },
+        Command::Scan { cf, start, end, limit } => CommandResult::Scan {
             pairs: data.scan(*cf, start, clamp_scan_end(region, end), *limit),
         },
         Command::ReplicaRead { cf, key, scan, .. } => match scan {
-            None => CommandResult::Get {
-                value: data.get(*cf, key).cloned(),
-            },
+            None => CommandResult::Get { value: data.get(*cf, key).cloned() },
             Some((end, limit)) => CommandResult::Scan {
                 pairs: data.scan(*cf, key, clamp_scan_end(region, end), *limit),
             },
@@ -153,10 +140,7 @@ pub fn append_value(value: Option<&Bytes>, suffix: &Bytes) -> Result<Bytes, Repl
     let existing = value.map_or(&[][..], Bytes::as_ref);
     let bytes = (existing.len() as u64).saturating_add(suffix.len() as u64);
     if bytes > MAX_VALUE_BYTES {
-        return Err(ReplyError::ValueTooLong {
-            bytes,
-            limit: MAX_VALUE_BYTES,
-        });
+        return Err(ReplyError::ValueTooLong { bytes, limit: MAX_VALUE_BYTES });
     }
     Ok([existing, suffix].concat().into())
 }
@@ -182,20 +166,14 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"y"),
-            epoch: RegionEpoch {
-                conf_ver: 1,
-                version: 1,
-            },
+            epoch: RegionEpoch { conf_ver: 1, version: 1 },
             peers: Vec::new(),
         }
     }
 
     fn request(command: Command) -> Request {
         Request {
-            id: RequestId {
-                client: ClientId::new(1),
-                seq: 1,
-            },
+            id: RequestId { client: ClientId::new(1), seq: 1 },
             region: RegionId::new(1),
             epoch: region().epoch,
             command,
@@ -214,13 +192,8 @@ mod tests {
         newer.epoch.version = 2;
         let mut elsewhere = put_request("k", "v");
         elsewhere.region = RegionId::new(2);
-        let results = [
-            newer,
-            elsewhere,
-            put_request("a", "v"),
-            put_request("y", "v"),
-        ]
-        .map(|request| execute_request(&CORRECT, &region(), &mut data, &request));
+        let results = [newer, elsewhere, put_request("a", "v"), put_request("y", "v")]
+            .map(|request| execute_request(&CORRECT, &region(), &mut data, &request));
         let current = vec![region()];
         assert_eq!(results[0], Err(ReplyError::EpochNotMatch { current }));
         assert!(matches!(results[1], Err(ReplyError::RegionNotFound { .. })));
@@ -238,46 +211,28 @@ mod tests {
         execute_request(&CORRECT, &region(), &mut data, &put_request("k", "")).expect("in range");
         let get = request(Command::get("k"));
         let found = execute_request(&CORRECT, &region(), &mut data, &get);
-        assert_eq!(
-            found,
-            Ok(CommandResult::Get {
-                value: Some(Bytes::new())
-            })
-        );
+        assert_eq!(found, Ok(CommandResult::Get { value: Some(Bytes::new()) }));
     }
 
     fn append_request(key: &'static str, value: Vec<u8>) -> Request {
-        request(Command::Append {
-            key: Bytes::from_static(key.as_bytes()),
-            value: value.into(),
-        })
+        request(Command::Append { key: Bytes::from_static(key.as_bytes()), value: value.into() })
     }
 
     fn stored_value(data: &Data, key: &'static str) -> Option<Bytes> {
-        data.get(DEFAULT_CF, &Bytes::from_static(key.as_bytes()))
-            .cloned()
+        data.get(DEFAULT_CF, &Bytes::from_static(key.as_bytes())).cloned()
     }
 
     #[test]
     fn append_extends_value_or_creates_key() {
         let mut data = Data::default();
         for piece in ["ab", "", "cd"] {
-            let done = execute_request(
-                &CORRECT,
-                &region(),
-                &mut data,
-                &append_request("k", piece.into()),
-            );
+            let done =
+                execute_request(&CORRECT, &region(), &mut data, &append_request("k", piece.into()));
             assert_eq!(done, Ok(CommandResult::Append));
         }
         assert_eq!(stored_value(&data, "k"), Some(Bytes::from_static(b"abcd")));
-        execute_request(
-            &CORRECT,
-            &region(),
-            &mut data,
-            &append_request("l", Vec::new()),
-        )
-        .expect("in range");
+        execute_request(&CORRECT, &region(), &mut data, &append_request("l", Vec::new()))
+            .expect("in range");
         assert_eq!(stored_value(&data, "l"), Some(Bytes::new()));
     }
 
@@ -293,12 +248,8 @@ mod tests {
         );
         assert_eq!(filled, Ok(CommandResult::Append));
         let hash = data.hash();
-        let refused = execute_request(
-            &CORRECT,
-            &region(),
-            &mut data,
-            &append_request("k", b"yz".to_vec()),
-        );
+        let refused =
+            execute_request(&CORRECT, &region(), &mut data, &append_request("k", b"yz".to_vec()));
         let (bytes, limit) = (MAX_VALUE_BYTES + 2, MAX_VALUE_BYTES);
         assert_eq!(refused, Err(ReplyError::ValueTooLong { bytes, limit }));
         assert_eq!(data.hash(), hash);
@@ -309,11 +260,8 @@ mod tests {
         let mut data = Data::default();
         let b = |text: &'static str| Bytes::from_static(text.as_bytes());
         let mut swap = |expected: Option<&'static str>, new: &'static str| {
-            let command = Command::CompareAndSet {
-                key: b("k"),
-                expected: expected.map(b),
-                new: b(new),
-            };
+            let command =
+                Command::CompareAndSet { key: b("k"), expected: expected.map(b), new: b(new) };
             match execute_request(&CORRECT, &region(), &mut data, &request(command)) {
                 Ok(CommandResult::CompareAndSet { swapped, found }) => (swapped, found),
                 other => panic!("{other:?}"),
@@ -338,19 +286,10 @@ mod tests {
         };
         let (value, start, limit) = (Bytes::from_static(b"lock"), key.clone(), 9);
         run(Command::put("k", "value")).expect("in range");
-        let locked = Command::Put {
-            cf,
-            key: key.clone(),
-            value: value.clone(),
-        };
+        let locked = Command::Put { cf, key: key.clone(), value: value.clone() };
         run(locked).expect("in range");
         assert_eq!(run(Command::get("k")), get_result(Some("value")));
-        let scan = Command::Scan {
-            cf,
-            start,
-            end: Bytes::new(),
-            limit,
-        };
+        let scan = Command::Scan { cf, start, end: Bytes::new(), limit };
         let pairs = vec![(key.clone(), value)];
         assert_eq!(run(scan), Ok(CommandResult::Scan { pairs }));
         run(Command::delete("k")).expect("in range");
@@ -377,9 +316,7 @@ mod tests {
             let changes = changes.to_vec();
             let batch = request(Command::Batch { changes });
             let result = execute_request(&CORRECT, &region(), &mut data, &batch);
-            let pairs = data
-                .iter()
-                .map(|(_, key, value)| [key, value].map(|text| text.to_vec()));
+            let pairs = data.iter().map(|(_, key, value)| [key, value].map(|text| text.to_vec()));
             (result, pairs.collect::<Vec<_>>())
         };
         changes.push(change(ColumnFamily::Lock, "z", Some("4")));

@@ -40,11 +40,8 @@ const LEASE_DIVISOR: u64 = 4;
 /// Flow control limits for appends from one region to one follower. All regions share the links
 /// between stores, and an overloaded link drops messages. At typical latencies, these limits allow
 /// 4 MB/s.
-const FLOW_CONTROL_LIMITS: Limits = Limits {
-    append_bytes: 64 << 10,
-    in_flight_bytes: 256 << 10,
-    ..Limits::DEFAULT
-};
+const FLOW_CONTROL_LIMITS: Limits =
+    Limits { append_bytes: 64 << 10, in_flight_bytes: 256 << 10, ..Limits::DEFAULT };
 
 impl Store {
     /// Starts a store from its disk image. Clears `output` first.
@@ -113,14 +110,8 @@ impl Store {
     }
 
     fn bootstrap(&mut self, config: &BootConfig) -> Result<DiskWrite, Stop> {
-        let ident = StoreIdent {
-            version: DISK_VERSION,
-            store: self.id,
-        };
-        let mut ops = vec![storage::put_row_op(
-            RowKey::StoreIdent,
-            &Content::StoreIdent(ident),
-        )];
+        let ident = StoreIdent { version: DISK_VERSION, store: self.id };
+        let mut ops = vec![storage::put_row_op(RowKey::StoreIdent, &Content::StoreIdent(ident))];
         let region = &config.first_region;
         if let Some(meta) = region.peer_on(self.id) {
             let state = InitialState {
@@ -130,19 +121,13 @@ impl Store {
                 sessions: Sessions::default(),
             };
             let peer = make_peer(self, meta, state, Vec::new(), None)?;
-            ops.extend(
-                peer.storage
-                    .bootstrap_ops(peer.region_state(PeerState::Normal)),
-            );
+            ops.extend(peer.storage.bootstrap_ops(peer.region_state(PeerState::Normal)));
             self.ranges.insert(region);
             self.peers.insert(region.id, peer);
         }
         let cycle = Cycle::new(1);
         self.begin_bootstrap_write(cycle);
-        ops.push(storage::put_row_op(
-            RowKey::LastCycle,
-            &Content::LastCycle(cycle),
-        ));
+        ops.push(storage::put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
         Ok(DiskWrite { cycle, ops })
     }
 
@@ -153,10 +138,7 @@ impl Store {
             reason: "the store ident row is missing".to_owned(),
         })?;
         if ident.store != self.id {
-            return Err(Stop::ForeignDisk {
-                found: ident.store,
-                expected: self.id,
-            });
+            return Err(Stop::ForeignDisk { found: ident.store, expected: self.id });
         }
         self.written = rows::last_cycle(image)?;
         self.durable = self.written;
@@ -178,10 +160,7 @@ impl Store {
             let region = &state.region;
             let mut others = self.ranges.overlapping(&region.start, &region.end);
             if let Some(other) = others.next() {
-                return Err(inconsistency_error(
-                    region.id,
-                    format!("it overlaps {other}"),
-                ));
+                return Err(inconsistency_error(region.id, format!("it overlaps {other}")));
             }
             drop(others);
             self.ranges.insert(region);
@@ -192,10 +171,7 @@ impl Store {
     fn group_data_by_region(&self, contents: &Contents) -> Result<SortedMap<RegionId, Data>, Stop> {
         let mut region_data: SortedMap<RegionId, Data> = SortedMap::new();
         for ((cf, key), value) in &contents.data {
-            let region = self
-                .ranges
-                .find(key)
-                .ok_or_else(|| stray_key_error(*cf, key))?;
+            let region = self.ranges.find(key).ok_or_else(|| stray_key_error(*cf, key))?;
             let data = region_data.entry(region).or_default();
             data.load(*cf, key, value.clone());
         }
@@ -221,10 +197,7 @@ impl Store {
         for (client, session) in rows.sessions {
             sessions.load(client, session);
         }
-        let meta = row
-            .region
-            .peer_on(self.id)
-            .filter(|_| row.state.has_range());
+        let meta = row.region.peer_on(self.id).filter(|_| row.state.has_range());
         let (meta, conf_state) = match (meta, row.state) {
             (Some(meta), _) => (meta, Some(row.conf_state)),
             (None, PeerState::Uninitialized) => {
@@ -233,12 +206,7 @@ impl Store {
             }
             (None, _) => return Err(missing_peer_error(id, self.id)),
         };
-        let state = InitialState {
-            region: row.region,
-            storage,
-            data,
-            sessions,
-        };
+        let state = InitialState { region: row.region, storage, data, sessions };
         let mut peer = make_peer(self, meta, state, entries, conf_state)?;
         if let PeerState::Merging { prepare } = row.state {
             peer.merge.prepared = Some(prepare);
@@ -287,12 +255,7 @@ impl Store {
             entries: entries.map(EntryBrief::from).collect(),
             applied: peer.applied,
         };
-        output.facts.push(Fact {
-            cause: self.last_event,
-            waited_for: None,
-            region,
-            body,
-        });
+        output.facts.push(Fact { cause: self.last_event, waited_for: None, region, body });
     }
 
     fn start_peers(&mut self, output: &mut Output) -> Result<(), Stop> {
@@ -332,27 +295,17 @@ impl StoredSnapshot {
         }
         let Some(origin) = rows.snapshot.clone() else {
             let is_empty = rows.chunks.is_empty();
-            return Ok(if is_empty {
-                Self::None
-            } else {
-                Self::Inconsistent
-            });
+            return Ok(if is_empty { Self::None } else { Self::Inconsistent });
         };
         let receiving = Receiving::from_rows(origin, &rows.chunks);
-        Ok(receiving.map_or(Self::Inconsistent, |receiving| {
-            Self::Receiving(Box::new(receiving))
-        }))
+        Ok(receiving.map_or(Self::Inconsistent, |receiving| Self::Receiving(Box::new(receiving))))
     }
 }
 
 fn stray_key_error(cf: ColumnFamily, key: &Bytes) -> Stop {
     Stop::CorruptRow {
         table: Table::Data,
-        reason: format!(
-            "{}_{} is in no region of this store",
-            cf.name(),
-            rows::escape_bytes(key)
-        ),
+        reason: format!("{}_{} is in no region of this store", cf.name(), rows::escape_bytes(key)),
     }
 }
 
@@ -380,10 +333,8 @@ pub(crate) fn make_peer(
     let from_voters = || ConfState::from_voters(voters.clone());
     let conf_state = (!voters.is_empty()).then(|| conf_state.unwrap_or_else(from_voters));
     let refusal_us = u64::from(options.election_ticks) * options.tick_us;
-    let lease = needs_lease(options.read_mode).then_some(Lease {
-        duration_us: refusal_us / LEASE_DIVISOR,
-        refusal_us,
-    });
+    let lease = needs_lease(options.read_mode)
+        .then_some(Lease { duration_us: refusal_us / LEASE_DIVISOR, refusal_us });
     let raft_config = Config {
         election_ticks: options.election_ticks,
         heartbeat_ticks: options.heartbeat_ticks,
@@ -408,10 +359,7 @@ pub(crate) fn make_peer(
         applied,
         conf_state,
     };
-    let instrumentation = Instrumented {
-        rules: rules.raft,
-        ..Instrumented::TRACED
-    };
+    let instrumentation = Instrumented { rules: rules.raft, ..Instrumented::TRACED };
     let raft = RawNode::with_instrumentation(raft_config, restored, instrumentation)
         .map_err(|error| inconsistency_error(region, error.to_string()))?;
     let since = (applied, store.ticks());

@@ -112,19 +112,13 @@ pub(crate) enum Inconsistency {
     Gap { from: LogIndex, to: LogIndex },
     /// The log does not end at the position recorded in the Raft state.
     #[error("the log ends at {found}, but the raft state has {expected}")]
-    End {
-        found: LogPosition,
-        expected: LogPosition,
-    },
+    End { found: LogPosition, expected: LogPosition },
     /// An entry has a lower term than its predecessor.
     #[error("the term decreases at entry {0}")]
     TermDecreases(LogIndex),
     /// The last entry has a higher term than the hard state.
     #[error("the log ends in {last}, but the hard state has {term}")]
-    TermAhead {
-        last: types::raft::Term,
-        term: types::raft::Term,
-    },
+    TermAhead { last: types::raft::Term, term: types::raft::Term },
     #[error("applied {applied} is above last index {last}")]
     AppliedAboveLast { applied: LogIndex, last: LogIndex },
     #[error("applied {applied} is above commit {commit}")]
@@ -133,10 +127,7 @@ pub(crate) enum Inconsistency {
     CommitAboveLast { commit: LogIndex, last: LogIndex },
     /// The truncated index is beyond the applied index.
     #[error("truncated {truncated} is above applied {applied}")]
-    TruncatedAboveApplied {
-        truncated: LogIndex,
-        applied: LogIndex,
-    },
+    TruncatedAboveApplied { truncated: LogIndex, applied: LogIndex },
 }
 
 /// Rebuilds the log after `truncated` from its rows, each of which holds a run of consecutive
@@ -168,21 +159,11 @@ pub(crate) fn join_log_runs(
             if entry.term < end.term {
                 return Err(Inconsistency::TermDecreases(entry.index));
             }
-            end = LogPosition {
-                index: entry.index,
-                term: entry.term,
-            };
+            end = LogPosition { index: entry.index, term: entry.term };
             entries.push(entry.clone());
         }
     }
-    if end == last {
-        Ok(entries)
-    } else {
-        Err(Inconsistency::End {
-            found: end,
-            expected: last,
-        })
-    }
+    if end == last { Ok(entries) } else { Err(Inconsistency::End { found: end, expected: last }) }
 }
 
 /// Cross-checks the indexes and terms in the Raft and apply states. Returns every inconsistency.

@@ -99,11 +99,7 @@ impl Data {
     /// Panics if there are dirty keys. A split must flush first, because the rows of both regions
     /// must be on disk.
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
-        assert!(
-            self.dirty.is_empty(),
-            "split with {} dirty keys",
-            self.dirty.len()
-        );
+        assert!(self.dirty.is_empty(), "split with {} dirty keys", self.dirty.len());
         let mut right = Self::default();
         for (cf, family) in self.families.iter_mut() {
             let moved = family.split_off(key);
@@ -226,11 +222,7 @@ impl Data {
         if !end.is_empty() && end <= start {
             return Vec::new();
         }
-        let upper = if end.is_empty() {
-            Bound::Unbounded
-        } else {
-            Bound::Excluded(end)
-        };
+        let upper = if end.is_empty() { Bound::Unbounded } else { Bound::Excluded(end) };
         family
             .range(Bound::Included(start), upper)
             .take(limit as usize)
@@ -283,20 +275,10 @@ pub(crate) fn clear_range_ops(
     start: &Bytes,
     end: &Bytes,
 ) -> Vec<RowOp> {
-    let end = if end.is_empty() {
-        max_key_bound()
-    } else {
-        end.clone()
-    };
+    let end = if end.is_empty() { max_key_bound() } else { end.clone() };
     let range = |cf: ColumnFamily| {
-        let key = |key: &Bytes| RowKey::Data {
-            cf,
-            key: key.clone(),
-        };
-        RowOp::DeleteRange {
-            from: key(start),
-            to: key(&end),
-        }
+        let key = |key: &Bytes| RowKey::Data { cf, key: key.clone() };
+        RowOp::DeleteRange { from: key(start), to: key(&end) }
     };
     families.into_iter().map(range).collect()
 }
@@ -348,11 +330,7 @@ mod tests {
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &static_bytes(key), static_bytes("123"));
         }
-        data.put(
-            ColumnFamily::Write,
-            &static_bytes("a"),
-            static_bytes("a long value of its own"),
-        );
+        data.put(ColumnFamily::Write, &static_bytes("a"), static_bytes("a long value of its own"));
         let (mut keys, mut sizes, mut after) = (Vec::new(), Vec::new(), None);
         loop {
             let batch = data.encode_next_batch(after.as_ref(), 9);
@@ -367,10 +345,7 @@ mod tests {
             }
         }
         assert_eq!(sizes, [2, 2, 1]);
-        let all = data.iter().map(|(cf, key, _)| RowKey::Data {
-            cf,
-            key: key.clone(),
-        });
+        let all = data.iter().map(|(cf, key, _)| RowKey::Data { cf, key: key.clone() });
         assert_eq!(keys, all.collect::<Vec<_>>());
         assert!(Data::default().encode_next_batch(None, 9).is_last);
     }
@@ -381,17 +356,11 @@ mod tests {
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &static_bytes(key), static_bytes("1"));
         }
-        assert_eq!(
-            data.find_split_key(data.bytes() / 2),
-            Some(static_bytes("c"))
-        );
+        assert_eq!(data.find_split_key(data.bytes() / 2), Some(static_bytes("c")));
         for key in ["m", "n", "o", "p"] {
             data.put(ColumnFamily::Lock, &static_bytes(key), static_bytes("123"));
         }
-        assert_eq!(
-            data.find_split_key(data.bytes() / 2),
-            Some(static_bytes("o"))
-        );
+        assert_eq!(data.find_split_key(data.bytes() / 2), Some(static_bytes("o")));
         assert_eq!(Data::default().find_split_key(0), None);
     }
 

@@ -54,12 +54,7 @@ impl MemoryDisk {
     /// Panics if `write` does not have the next sequence number (cycle) or does not end with the
     /// [`RowKey::LastCycle`] row.
     pub fn apply_owned(&mut self, write: DiskWrite) {
-        assert_eq!(
-            write.cycle,
-            self.cycle.next(),
-            "write does not follow cycle {}",
-            self.cycle
-        );
+        assert_eq!(write.cycle, self.cycle.next(), "write does not follow cycle {}", self.cycle);
         assert!(
             matches!(write.ops.last(), Some(RowOp::Put(row)) if row.key == RowKey::LastCycle),
             "write {} does not end with its cycle row",
@@ -116,13 +111,9 @@ impl MemoryDisk {
     /// A copy of all rows.
     #[must_use]
     pub fn image(&self) -> DiskImage {
-        let rows = self.rows.iter().map(|(key, value)| Row {
-            key: key.clone(),
-            value: value.clone(),
-        });
-        DiskImage {
-            rows: rows.collect(),
-        }
+        let rows =
+            self.rows.iter().map(|(key, value)| Row { key: key.clone(), value: value.clone() });
+        DiskImage { rows: rows.collect() }
     }
 
     /// The hash of all rows. Equal to [`hash`] of this disk's image.

@@ -21,11 +21,7 @@ struct Pair {
 
 impl Pair {
     const fn sums(&self) -> Sums {
-        Sums {
-            len: 1,
-            bytes: (self.key.len() + self.value.len()) as u64,
-            hash: self.hash,
-        }
+        Sums { len: 1, bytes: (self.key.len() + self.value.len()) as u64, hash: self.hash }
     }
 }
 
@@ -278,11 +274,7 @@ mod tests {
         assert_eq!(pairs.sums(), sums);
         let blocks = pairs.blocks.values();
         assert!(blocks.clone().all(|block| !block.pairs.is_empty()));
-        assert!(
-            blocks
-                .clone()
-                .all(|block| block.pairs.len() <= MAX_BLOCK_PAIRS)
-        );
+        assert!(blocks.clone().all(|block| block.pairs.len() <= MAX_BLOCK_PAIRS));
     }
 
     /// Applies the same random changes to a `Pairs` and to a reference `BTreeMap`.

@@ -20,11 +20,7 @@ impl Ranges {
     /// Panics if it overlaps another range. Callers must check with [`Ranges::overlapping`] first.
     pub(crate) fn insert(&mut self, region: &Region) {
         let overlapping: Vec<RegionId> = self.overlapping(&region.start, &region.end).collect();
-        assert!(
-            overlapping.is_empty(),
-            "{} overlaps {overlapping:?}",
-            region.id
-        );
+        assert!(overlapping.is_empty(), "{} overlaps {overlapping:?}", region.id);
         let value = (region.end.clone(), region.id);
         self.by_start.insert(region.start.clone(), value);
     }
@@ -54,11 +50,7 @@ impl Ranges {
     /// Returns the regions that overlap `[start, end)`, in key order.
     pub(crate) fn overlapping(&self, start: &Bytes, end: &Bytes) -> impl Iterator<Item = RegionId> {
         let first = self.find(start);
-        let upper = if end.is_empty() {
-            Bound::Unbounded
-        } else {
-            Bound::Excluded(end)
-        };
+        let upper = if end.is_empty() { Bound::Unbounded } else { Bound::Excluded(end) };
         let is_nonempty = end.is_empty() || start < end;
         let lower = Bound::Excluded(start);
         let later = is_nonempty.then(|| self.by_start.range::<Bytes, _>((lower, upper)));

@@ -65,11 +65,7 @@ impl Sessions {
     /// Adds the sessions of a merged region, keeping each client's later operation.
     pub(crate) fn absorb(&mut self, other: &Self) {
         for (client, session) in other.iter() {
-            if self
-                .last
-                .get(&client)
-                .is_none_or(|own| own.seq < session.seq)
-            {
+            if self.last.get(&client).is_none_or(|own| own.seq < session.seq) {
                 self.record(client, session.seq, session.result.clone());
             }
         }
@@ -100,12 +96,6 @@ impl Sessions {
 
 /// The operation that deletes all sessions of a region.
 pub(crate) fn delete_all_op(region: RegionId) -> RowOp {
-    let key = |region| RowKey::Session {
-        region,
-        client: ClientId::ZERO,
-    };
-    RowOp::DeleteRange {
-        from: key(region),
-        to: key(region.next()),
-    }
+    let key = |region| RowKey::Session { region, client: ClientId::ZERO };
+    RowOp::DeleteRange { from: key(region), to: key(region.next()) }
 }

@@ -48,10 +48,7 @@ impl Header {
             bytes: payload.bytes(),
             chunk_bytes: payload.chunk_bytes(),
             crc: payload.crc(),
-            inline: payload
-                .single_chunk()
-                .filter(|bytes| bytes.len() <= MAX_INLINE_BYTES)
-                .cloned(),
+            inline: payload.single_chunk().filter(|bytes| bytes.len() <= MAX_INLINE_BYTES).cloned(),
         }
     }
 
@@ -133,12 +130,9 @@ mod tests {
 
     #[test]
     fn chunk_with_wrong_index_or_length_is_invalid() {
-        for (bytes, chunk_bytes, lengths) in [
-            (1, 1, vec![1]),
-            (10, 4, vec![4, 4, 2]),
-            (8, 4, vec![4, 4]),
-            (3, 4, vec![3]),
-        ] {
+        for (bytes, chunk_bytes, lengths) in
+            [(1, 1, vec![1]), (10, 4, vec![4, 4, 2]), (8, 4, vec![4, 4]), (3, 4, vec![3])]
+        {
             let header = header(bytes, chunk_bytes);
             assert_eq!(header.chunk_count() as usize, lengths.len());
             for nth in 0..5 {

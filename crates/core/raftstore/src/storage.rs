@@ -26,10 +26,8 @@ use crate::{
 /// A new region's log starts after this position, as if 5 entries of term 5 had been compacted
 /// (TinyKV's `RaftInitLogIndex` and `RaftInitLogTerm`). This forces any peer that joins later to
 /// start from a snapshot.
-pub(crate) const INITIAL_LOG_POSITION: LogPosition = LogPosition {
-    index: LogIndex::new(5),
-    term: Term::new(5),
-};
+pub(crate) const INITIAL_LOG_POSITION: LogPosition =
+    LogPosition { index: LogIndex::new(5), term: Term::new(5) };
 
 /// The changes batched for the next write.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -132,10 +130,7 @@ impl PeerStorage {
 
     /// Creates the storage for a peer created by a message, which has only a term and a vote.
     pub(crate) fn uninitialized(region: RegionId, vote_state: HardState) -> Self {
-        let hard_state = HardState {
-            commit: LogIndex::ZERO,
-            ..vote_state
-        };
+        let hard_state = HardState { commit: LogIndex::ZERO, ..vote_state };
         Self {
             rules: &CORRECT,
             region,
@@ -155,11 +150,7 @@ impl PeerStorage {
 
     /// Returns the operations that write a new region's initial rows.
     pub(crate) fn bootstrap_ops(&self, state: RegionState) -> Vec<RowOp> {
-        vec![
-            self.raft_state_op(),
-            self.apply_state_op(),
-            self.region_state_op(state),
-        ]
+        vec![self.raft_state_op(), self.apply_state_op(), self.region_state_op(state)]
     }
 
     /// Returns the operations that delete the peer's non-data rows and write its tombstone.
@@ -167,34 +158,21 @@ impl PeerStorage {
         let region = self.region;
         let candidates = [
             (PeerRow::RaftLog, self.delete_log_op()),
-            (
-                PeerRow::RaftState,
-                RowOp::Delete(RowKey::RaftState { region }),
-            ),
-            (
-                PeerRow::ApplyState,
-                RowOp::Delete(RowKey::ApplyState { region }),
-            ),
+            (PeerRow::RaftState, RowOp::Delete(RowKey::RaftState { region })),
+            (PeerRow::ApplyState, RowOp::Delete(RowKey::ApplyState { region })),
             (PeerRow::Session, sessions::delete_all_op(region)),
             (PeerRow::Snapshot, snapshot::delete_rows_op(region)),
         ];
-        let deleted = candidates
-            .into_iter()
-            .filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row));
+        let deleted =
+            candidates.into_iter().filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row));
         let mut ops: Vec<RowOp> = deleted.map(|(_, op)| op).collect();
         ops.push(self.region_state_op(tombstone));
         ops
     }
 
     fn delete_log_op(&self) -> RowOp {
-        let key = |region| RowKey::RaftLog {
-            region,
-            first: LogIndex::ZERO,
-        };
-        RowOp::DeleteRange {
-            from: key(self.region),
-            to: key(self.region.next()),
-        }
+        let key = |region| RowKey::RaftLog { region, first: LogIndex::ZERO };
+        RowOp::DeleteRange { from: key(self.region), to: key(self.region.next()) }
     }
 
     /// Resets the log to a snapshot, discarding any batched entries.
@@ -202,22 +180,15 @@ impl PeerStorage {
         self.pending.entries.clear();
         self.runs.clear();
         self.last = last;
-        self.apply = ApplyState {
-            applied: last.index,
-            truncated: last,
-            truncated_hash: prefix_hash,
-        };
+        self.apply =
+            ApplyState { applied: last.index, truncated: last, truncated_hash: prefix_hash };
         self.is_compacted = false;
     }
 
     /// Returns the operations that start a snapshot installation by deleting the old log and
     /// sessions. The caller adds the new rows.
     pub(crate) fn snapshot_reset_ops(&self) -> Vec<RowOp> {
-        vec![
-            self.delete_log_op(),
-            sessions::delete_all_op(self.region),
-            self.apply_state_op(),
-        ]
+        vec![self.delete_log_op(), sessions::delete_all_op(self.region), self.apply_state_op()]
     }
 
     /// Compacts the log up to `truncated`. The next flush atomically deletes the rows and persists
@@ -231,11 +202,7 @@ impl PeerStorage {
     /// Adds `ops` to the next write as a barrier, which blocks the peer until they are durable.
     /// `applied` is the applied index that they persist.
     pub(crate) fn stage_barrier(&mut self, applied: LogIndex, ops: Vec<RowOp>, event: EventId) {
-        assert!(
-            self.pending.barrier.is_none(),
-            "{}: a barrier is already staged",
-            self.region
-        );
+        assert!(self.pending.barrier.is_none(), "{}: a barrier is already staged", self.region);
         if self.pending.number == 0 {
             self.pending.cause = event;
         }
@@ -262,10 +229,7 @@ impl PeerStorage {
             let first_kept = keep.unwrap_or(after);
             if self.runs.first().is_some_and(|first| *first < first_kept) {
                 self.runs.retain(|first| *first >= first_kept);
-                let key = |first| RowKey::RaftLog {
-                    region: self.region,
-                    first,
-                };
+                let key = |first| RowKey::RaftLog { region: self.region, first };
                 let (from, to) = (key(LogIndex::ZERO), key(first_kept));
                 ops.push(RowOp::DeleteRange { from, to });
             }
@@ -279,10 +243,8 @@ impl PeerStorage {
     ///
     /// [`Stop::InconsistentDisk`] if rows are missing or contradict each other.
     pub(crate) fn load(region: RegionId, rows: &RegionRows) -> Result<(Self, Vec<Entry>), Stop> {
-        let stop = |reason: Inconsistency| Stop::InconsistentDisk {
-            region,
-            reason: reason.to_string(),
-        };
+        let stop =
+            |reason: Inconsistency| Stop::InconsistentDisk { region, reason: reason.to_string() };
         let missing = |name| stop(Inconsistency::Missing(name));
         let state = rows.region.as_ref().map(|state| state.state);
         if state == Some(PeerState::Uninitialized) {
@@ -293,9 +255,7 @@ impl PeerStorage {
         let apply = rows.apply.ok_or_else(|| missing("apply state"))?;
         let entries =
             contents::join_log_runs(&rows.runs, apply.truncated, raft.last).map_err(stop)?;
-        if let Some(reason) = contents::find_state_inconsistencies(&raft, &apply)
-            .into_iter()
-            .next()
+        if let Some(reason) = contents::find_state_inconsistencies(&raft, &apply).into_iter().next()
         {
             return Err(stop(reason));
         }
@@ -370,9 +330,7 @@ impl PeerStorage {
             self.last.index
         );
         self.last = (self.rules.last_position_after_append)(self.last, last.position());
-        let keep = pending
-            .entries
-            .partition_point(|entry| entry.index < first.index);
+        let keep = pending.entries.partition_point(|entry| entry.index < first.index);
         pending.entries.truncate(keep);
         pending.entries.extend(entries);
     }
@@ -410,10 +368,7 @@ impl PeerStorage {
     pub(crate) fn unstage_pairs(&mut self, region: &Region) {
         if let Some((_, ops)) = &mut self.pending.barrier {
             ops.retain(|op| match op {
-                RowOp::Put(Row {
-                    key: RowKey::Data { key, .. },
-                    ..
-                }) => !region.contains(key),
+                RowOp::Put(Row { key: RowKey::Data { key, .. }, .. }) => !region.contains(key),
                 _ => true,
             });
         }
@@ -490,11 +445,7 @@ impl PeerStorage {
             number: pending.number,
             messages: pending.messages,
             flushes,
-            cause: if has_no_ready && !is_barrier {
-                event
-            } else {
-                pending.cause
-            },
+            cause: if has_no_ready && !is_barrier { event } else { pending.cause },
             is_barrier,
         };
         Some((ops, in_flight))
@@ -508,14 +459,8 @@ impl PeerStorage {
         if self.runs.last().is_some_and(|last| *last >= from) {
             self.runs.retain(|first| *first < from);
             ops.push(RowOp::DeleteRange {
-                from: RowKey::RaftLog {
-                    region,
-                    first: from,
-                },
-                to: RowKey::RaftLog {
-                    region: region.next(),
-                    first: LogIndex::ZERO,
-                },
+                from: RowKey::RaftLog { region, first: from },
+                to: RowKey::RaftLog { region: region.next(), first: LogIndex::ZERO },
             });
         }
         self.runs.insert(first);
@@ -524,27 +469,18 @@ impl PeerStorage {
     }
 
     fn raft_state_op(&self) -> RowOp {
-        let state = RaftState {
-            hard_state: self.hard_state,
-            last: self.last,
-        };
-        let key = RowKey::RaftState {
-            region: self.region,
-        };
+        let state = RaftState { hard_state: self.hard_state, last: self.last };
+        let key = RowKey::RaftState { region: self.region };
         put_row_op(key, &Content::RaftState(state))
     }
 
     pub(crate) fn region_state_op(&self, state: RegionState) -> RowOp {
-        let key = RowKey::RegionState {
-            region: self.region,
-        };
+        let key = RowKey::RegionState { region: self.region };
         put_row_op(key, &Content::RegionState(Box::new(state)))
     }
 
     fn apply_state_op(&self) -> RowOp {
-        let key = RowKey::ApplyState {
-            region: self.region,
-        };
+        let key = RowKey::ApplyState { region: self.region };
         put_row_op(key, &Content::ApplyState(self.apply))
     }
 }

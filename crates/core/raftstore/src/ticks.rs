@@ -16,11 +16,7 @@ pub(crate) struct TickCounter {
 impl TickCounter {
     /// Creates a counter that starts at time 0.
     pub(crate) const fn new(length_us: u64) -> Self {
-        Self {
-            counted: 0,
-            since: StoreTime::new(0),
-            length_us,
-        }
+        Self { counted: 0, since: StoreTime::new(0), length_us }
     }
 
     /// The number of ticks elapsed at `now`.
@@ -43,11 +39,7 @@ impl TickCounter {
     /// Changes the tick length starting at `now`, which restarts the current tick.
     pub(crate) const fn set_tick_length(&mut self, length_us: u64, now: StoreTime) {
         if length_us != self.length_us {
-            *self = Self {
-                counted: self.count_at(now),
-                since: now,
-                length_us,
-            };
+            *self = Self { counted: self.count_at(now), since: now, length_us };
         }
     }
 }
@@ -60,23 +52,11 @@ mod tests {
     fn tick_count_is_continuous_when_tick_length_changes() {
         let time = StoreTime::new;
         let mut ticks = TickCounter::new(10);
-        assert_eq!(
-            (ticks.count_at(time(99)), ticks.time_of_tick(9)),
-            (9, time(90))
-        );
+        assert_eq!((ticks.count_at(time(99)), ticks.time_of_tick(9)), (9, time(90)));
         ticks.set_tick_length(50, time(99));
-        assert_eq!(
-            (ticks.count_at(time(148)), ticks.count_at(time(149))),
-            (9, 10)
-        );
-        assert_eq!(
-            (ticks.time_of_tick(10), ticks.time_of_tick(8)),
-            (time(149), time(49))
-        );
+        assert_eq!((ticks.count_at(time(148)), ticks.count_at(time(149))), (9, 10));
+        assert_eq!((ticks.time_of_tick(10), ticks.time_of_tick(8)), (time(149), time(49)));
         ticks.set_tick_length(1, time(149));
-        assert_eq!(
-            (ticks.count_at(time(149)), ticks.count_at(time(159))),
-            (10, 20)
-        );
+        assert_eq!((ticks.count_at(time(149)), ticks.count_at(time(159))), (10, 20));
     }
 }

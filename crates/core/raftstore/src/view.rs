@@ -67,18 +67,12 @@ fn peer_view(peer: &Peer, heartbeat_ticks: u32) -> PeerView {
         progress: raft.progress().map(progress_view).collect(),
         votes: raft.votes().collect(),
         log: newest.map(entry_view).collect(),
-        data: data
-            .map(|(cf, key, value)| (cf, key.clone(), value.clone()))
-            .collect(),
+        data: data.map(|(cf, key, value)| (cf, key.clone(), value.clone())).collect(),
         data_len: peer.data.len(),
         snapshot: peer.snapshot_state(),
     }
 }
 
 fn progress_view(progress: &raft::progress::Progress) -> ProgressView {
-    ProgressView {
-        peer: progress.id(),
-        matched: progress.matched(),
-        next: progress.next(),
-    }
+    ProgressView { peer: progress.id(), matched: progress.matched(), next: progress.next() }
 }

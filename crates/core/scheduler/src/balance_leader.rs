@@ -37,19 +37,19 @@ pub fn plan_transfer(
     }
     let stores = ctx.cluster.stores().iter();
     let stores = stores.filter(|store| store.can_be_target(ctx.options, ctx.now));
-    let mut stores: Vec<(u64, StoreId)> = stores
-        .map(|store| (store.status.leaders, store.id))
-        .collect();
+    let mut stores: Vec<(u64, StoreId)> =
+        stores.map(|store| (store.status.leaders, store.id)).collect();
     sort::ascending(&mut stores);
     let ends = stores.iter().rev().zip(stores.iter());
-    ends.flat_map(|(most, fewest)| [(most.1, true), (fewest.1, false)])
-        .find_map(|(store, is_source)| {
+    ends.flat_map(|(most, fewest)| [(most.1, true), (fewest.1, false)]).find_map(
+        |(store, is_source)| {
             if is_source {
                 plan_transfer_from(ctx, rules, operators, rng, store)
             } else {
                 plan_transfer_to(ctx, rules, operators, rng, store)
             }
-        })
+        },
+    )
 }
 
 fn plan_transfer_from(
@@ -62,18 +62,13 @@ fn plan_transfer_from(
     let led: Vec<RegionId> = ctx.cluster.map().regions_on(from)?.leaders().collect();
     let info = pick_region(ctx, operators, rng, led)?;
     let mut followers: Vec<PeerMeta> = info.followers().collect();
-    sort::by_key(&mut followers, |peer| {
-        (leader_count(ctx, peer.store), peer.store)
-    });
+    sort::by_key(&mut followers, |peer| (leader_count(ctx, peer.store), peer.store));
     let mut targets = followers.into_iter().filter(|to| {
         let should_transfer =
             (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to.store));
         should_transfer && ctx.can_lead(info, *to)
     });
-    targets.next().map(|to| Transfer {
-        region: info.id(),
-        to,
-    })
+    targets.next().map(|to| Transfer { region: info.id(), to })
 }
 
 fn plan_transfer_to(
@@ -89,10 +84,7 @@ fn plan_transfer_to(
     let should_transfer =
         (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to));
     let to = info.region.peer_on(to)?;
-    (should_transfer && ctx.can_lead(info, to)).then_some(Transfer {
-        region: info.id(),
-        to,
-    })
+    (should_transfer && ctx.can_lead(info, to)).then_some(Transfer { region: info.id(), to })
 }
 
 fn leader_count(ctx: &PlanContext<'_>, store: StoreId) -> u64 {

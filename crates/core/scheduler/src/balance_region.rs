@@ -56,17 +56,9 @@ pub fn plan_move(
         let is_target =
             |store: StoreId| info.region.peer_on(store).is_none() && ctx.can_be_target(store);
         let (target, to) = stores.iter().find(|(_, store)| is_target(*store))?;
-        let check = MoveCheck {
-            source: *source,
-            target: *target,
-            region: info.balance_size(),
-        };
+        let check = MoveCheck { source: *source, target: *target, region: info.balance_size() };
         let should_move = (rules.check_replica_move)(&check) == MoveVerdict::Worth;
-        should_move.then_some(Move {
-            region: info.id(),
-            from: *from,
-            to: *to,
-        })
+        should_move.then_some(Move { region: info.id(), from: *from, to: *to })
     })
 }
 

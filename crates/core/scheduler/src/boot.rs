@@ -118,32 +118,20 @@ impl Scheduler {
     fn bootstrap(&mut self, region: &Region) -> RowOp {
         self.skip_ids_used_by_region(region);
         self.ids = Ids::starting_at(self.ids.next_id());
-        self.cluster
-            .put(RegionInfo::without_heartbeat(region.clone()), self.now);
+        self.cluster.put(RegionInfo::without_heartbeat(region.clone()), self.now);
         self.changed_regions.insert(region.id);
-        let ident = StoreIdent {
-            version: DISK_VERSION,
-            store: self.id,
-        };
+        let ident = StoreIdent { version: DISK_VERSION, store: self.id };
         rows::put_meta_op(RowKey::StoreIdent, &Content::StoreIdent(ident))
     }
 
     fn load_image(&mut self, config: &BootConfig, image: &DiskImage) -> Result<(), Stop> {
-        let LoadedRows {
-            ident,
-            ids,
-            stores,
-            regions,
-        } = rows::decode_image(image)?;
+        let LoadedRows { ident, ids, stores, regions } = rows::decode_image(image)?;
         let ident = ident.ok_or_else(|| Stop::CorruptRow {
             table: Table::Meta,
             reason: "the store ident row is missing".to_owned(),
         })?;
         if ident.store != config.store {
-            return Err(Stop::ForeignDisk {
-                found: ident.store,
-                expected: config.store,
-            });
+            return Err(Stop::ForeignDisk { found: ident.store, expected: config.store });
         }
         let reason = "the reserved IDs row is missing";
         let ids = ids.ok_or_else(|| rows::corrupt_row_error(reason.to_owned()))?;

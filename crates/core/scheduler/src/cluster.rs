@@ -21,18 +21,10 @@ use crate::{
 pub enum Stale {
     /// A region with a newer epoch is known for this key range.
     #[error("{region} reports epoch {found}, older than {newer}")]
-    Epoch {
-        region: RegionId,
-        found: RegionEpoch,
-        newer: RegionEpoch,
-    },
+    Epoch { region: RegionId, found: RegionEpoch, newer: RegionEpoch },
     /// A leader with a higher term has already sent a heartbeat.
     #[error("{region} was reported by its leader in {found}, older than {newer}")]
-    Term {
-        region: RegionId,
-        found: Term,
-        newer: Term,
-    },
+    Term { region: RegionId, found: Term, newer: Term },
 }
 
 /// All regions and stores (TinyKV: `RaftCluster`).
@@ -104,19 +96,11 @@ impl Cluster {
             HeartbeatVerdict::Fresh => {}
             HeartbeatVerdict::Stale { newer } => {
                 let found = info.epoch();
-                return Err(Stale::Epoch {
-                    region,
-                    found,
-                    newer,
-                });
+                return Err(Stale::Epoch { region, found, newer });
             }
             HeartbeatVerdict::Deposed { by: newer } => {
                 let found = term;
-                return Err(Stale::Term {
-                    region,
-                    found,
-                    newer,
-                });
+                return Err(Stale::Term { region, found, newer });
             }
         }
         self.leader_terms.insert(region, term);
@@ -131,15 +115,8 @@ impl Cluster {
         let mut touched: SortedSet<StoreId> = stores_of(&info).into_iter().collect();
         let epoch = info.epoch();
         let displaced = self.map.put(info);
-        let resized = displaced
-            .before
-            .iter()
-            .filter(|old| old.epoch().version != epoch.version);
-        self.replaced.extend(
-            resized
-                .chain(&displaced.evicted)
-                .map(|old| old.region.clone()),
-        );
+        let resized = displaced.before.iter().filter(|old| old.epoch().version != epoch.version);
+        self.replaced.extend(resized.chain(&displaced.evicted).map(|old| old.region.clone()));
         self.replaced.retain(|old| self.map.has_gap_in(old));
         for evicted in &displaced.evicted {
             self.leader_terms.remove(&evicted.id());
@@ -167,8 +144,6 @@ impl Cluster {
             }
         }
         is_enough(self.leader_terms.len() as u64, self.map.len() as u64)
-            && per_store
-                .values()
-                .all(|(reported, total)| is_enough(*reported, *total))
+            && per_store.values().all(|(reported, total)| is_enough(*reported, *total))
     }
 }

@@ -131,9 +131,7 @@ impl ClusterMap {
     /// A store's region counts and total sizes in bytes. All zero for an unknown store.
     #[must_use]
     pub fn store_status(&self, store: StoreId) -> StoreStatus {
-        self.regions_on(store)
-            .map(StoreRegions::status)
-            .unwrap_or_default()
+        self.regions_on(store).map(StoreRegions::status).unwrap_or_default()
     }
 
     /// Returns all known regions that overlap the key range of `region`, including a known version
@@ -192,13 +190,11 @@ impl ClusterMap {
             store_regions.pending.remove(&id);
             store_regions.learners.remove(&id);
             store_regions.followers.remove(&id);
-            store_regions.region_size = store_regions
-                .region_size
-                .saturating_sub(info.balance_size());
+            store_regions.region_size =
+                store_regions.region_size.saturating_sub(info.balance_size());
             if store_regions.leaders.remove(&id) {
-                store_regions.leader_size = store_regions
-                    .leader_size
-                    .saturating_sub(info.balance_size());
+                store_regions.leader_size =
+                    store_regions.leader_size.saturating_sub(info.balance_size());
             }
             if store_regions.is_empty() {
                 self.by_store.remove(&peer.store);
@@ -211,14 +207,12 @@ impl ClusterMap {
         let id = info.id();
         for peer in &info.region.peers {
             let store_regions = self.by_store.entry(peer.store).or_default();
-            store_regions.region_size = store_regions
-                .region_size
-                .saturating_add(info.balance_size());
+            store_regions.region_size =
+                store_regions.region_size.saturating_add(info.balance_size());
             if info.leader.map(|leader| leader.id) == Some(peer.id) {
                 store_regions.leaders.insert(id);
-                store_regions.leader_size = store_regions
-                    .leader_size
-                    .saturating_add(info.balance_size());
+                store_regions.leader_size =
+                    store_regions.leader_size.saturating_add(info.balance_size());
             } else if info.is_learner(peer.id) {
                 store_regions.learners.insert(id);
             } else {

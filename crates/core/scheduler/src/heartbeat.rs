@@ -23,13 +23,7 @@ pub fn validate_heartbeat(
     from: StoreId,
     max_id: u64,
 ) -> Result<(), Refused> {
-    let RegionHeartbeat {
-        region,
-        leader,
-        pending,
-        learners,
-        ..
-    } = heartbeat;
+    let RegionHeartbeat { region, leader, pending, learners, .. } = heartbeat;
     validate_region(region, max_id)?;
     if leader.store != from || region.peer(leader.id) != Some(*leader) {
         return Err(Refused::BadLeader);

@@ -27,11 +27,7 @@ impl Ids {
     /// persisted.
     #[must_use]
     pub const fn starting_at(next: u64) -> Self {
-        Self {
-            next,
-            reserved_to: next,
-            pending_reserved_to: next,
-        }
+        Self { next, reserved_to: next, pending_reserved_to: next }
     }
 
     /// The next ID to allocate.
@@ -132,9 +128,6 @@ mod tests {
         ids.on_durable();
         assert_eq!(ids.allocate(&CORRECT, 2), None);
         assert_eq!(ids.allocate(&CORRECT, 1), Some(MAX_SAFE - 1));
-        assert_eq!(
-            (ids.allocate(&CORRECT, 1), ids.reserve_next_block()),
-            (None, None)
-        );
+        assert_eq!((ids.allocate(&CORRECT, 1), ids.reserve_next_block()), (None, None));
     }
 }

@@ -79,8 +79,5 @@ pub fn plan_steps(
 /// Whether `request` adds a peer and therefore needs a new peer ID.
 #[must_use]
 pub const fn needs_peer_id(request: &OperatorRequest) -> bool {
-    matches!(
-        request,
-        OperatorRequest::AddPeer { .. } | OperatorRequest::MovePeer { .. }
-    )
+    matches!(request, OperatorRequest::AddPeer { .. } | OperatorRequest::MovePeer { .. })
 }

@@ -50,9 +50,7 @@ impl Scheduler {
         let mut plan = Vec::new();
         let mut added = None;
         if let Some(store) = only_in(&right, source) {
-            let id = self
-                .allocate_peer_id()
-                .ok_or(AdminError::SchedulerNotReady)?;
+            let id = self.allocate_peer_id().ok_or(AdminError::SchedulerNotReady)?;
             added = Some(PeerMeta { id, store });
             plan = steps::plan_add_peer(&self.options, PeerMeta { id, store });
         }
@@ -89,15 +87,11 @@ impl Scheduler {
         match self.plan_merge(info, target) {
             Ok(plan) => {
                 let requests: Vec<EventId> = self.operators.take_requests(info.id());
-                self.operators
-                    .end_operator(info.id(), OperatorEnd::Finished);
+                self.operators.end_operator(info.id(), OperatorEnd::Finished);
                 let next = Operator::new(info, reason, plan, &self.options, self.now);
                 self.register_and_dispatch_operator(info, next.with_requests(requests), output);
             }
-            Err(_) => drop(
-                self.operators
-                    .end_operator(info.id(), OperatorEnd::Superseded),
-            ),
+            Err(_) => drop(self.operators.end_operator(info.id(), OperatorEnd::Superseded)),
         }
     }
 
@@ -115,15 +109,8 @@ impl Scheduler {
             };
             region.is_healthy()
                 && self.cluster.has_heartbeat_from(region.id())
-                && region
-                    .region
-                    .peers
-                    .iter()
-                    .all(|peer| ctx.can_be_target(peer.store))
-                && !self
-                    .recently_resized
-                    .iter()
-                    .any(|(id, _)| *id == region.id())
+                && region.region.peers.iter().all(|peer| ctx.can_be_target(peer.store))
+                && !self.recently_resized.iter().any(|(id, _)| *id == region.id())
                 && !self.operators.running().any(is_involved)
         };
         let should_merge = info.approximate_size + right.approximate_size <= limit
@@ -138,9 +125,7 @@ impl Scheduler {
     /// Records a heartbeat for the merge cooldown. `before` is the region's previous state.
     pub(crate) fn track_resize(&mut self, before: Option<&RegionInfo>, info: &RegionInfo) {
         let (now, interval) = (self.now, self.options.split_merge_interval_us);
-        let expired = self
-            .recently_resized
-            .partition_point(|(_, at)| now.since(*at) >= interval);
+        let expired = self.recently_resized.partition_point(|(_, at)| now.since(*at) >= interval);
         self.recently_resized.drain(..expired);
         if before.is_none_or(|before| before.epoch().version != info.epoch().version) {
             self.recently_resized.push((info.id(), now));
@@ -149,13 +134,9 @@ impl Scheduler {
 
     /// Finishes the merge operator of `evicted` if `info` is its target, which now covers it.
     pub(crate) fn finish_merge(&mut self, evicted: &RegionInfo, info: &RegionInfo) {
-        let target = self
-            .operators
-            .get(evicted.id())
-            .and_then(Operator::merge_target);
+        let target = self.operators.get(evicted.id()).and_then(Operator::merge_target);
         if target == Some(info.id()) && info.region.contains(&evicted.region.start) {
-            self.operators
-                .end_operator(evicted.id(), OperatorEnd::Finished);
+            self.operators.end_operator(evicted.id(), OperatorEnd::Finished);
         }
     }
 }

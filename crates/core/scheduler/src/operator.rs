@@ -116,9 +116,7 @@ impl Operator {
                 OperatorStep::TransferLeader { .. }
                 | OperatorStep::Split { .. }
                 | OperatorStep::Merge { .. },
-            ) => self
-                .overall_deadline
-                .min(now.saturating_plus(self.leader_step_us)),
+            ) => self.overall_deadline.min(now.saturating_plus(self.leader_step_us)),
             _ => self.overall_deadline,
         };
     }
@@ -208,11 +206,7 @@ impl Operator {
     /// Advances past the steps that a new region heartbeat shows as complete, and returns the next
     /// action.
     pub fn next_action(&mut self, info: &RegionInfo, rules: &Rules, now: StoreTime) -> NextAction {
-        while self
-            .remaining_steps()
-            .first()
-            .is_some_and(|it| self.is_step_done(it, info))
-        {
+        while self.remaining_steps().first().is_some_and(|it| self.is_step_done(it, info)) {
             self.done += 1;
             self.reset_step_deadline(now);
         }

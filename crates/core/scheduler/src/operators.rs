@@ -117,8 +117,7 @@ impl Operators {
             }
         };
         let requests = operator.take_requests().into_iter();
-        self.replies
-            .extend(requests.map(|request| AdminReply { request, state }));
+        self.replies.extend(requests.map(|request| AdminReply { request, state }));
         if self.ended.len() == MAX_ENDED_OPERATORS {
             self.ended.pop_front();
         }
@@ -149,11 +148,7 @@ impl Operators {
         operator.set_awaits_split_report(false);
         match operator.next_action(info, rules, now) {
             NextAction::Send(step) => {
-                let message = FromScheduler::Step {
-                    region: info.id(),
-                    epoch: info.epoch(),
-                    step,
-                };
+                let message = FromScheduler::Step { region: info.id(), epoch: info.epoch(), step };
                 info.leader_store().map(|store| (store, message))
             }
             // Do not end a timed-out operator here. The periodic patrol cancels it and also removes

@@ -62,16 +62,8 @@ pub(crate) struct PatrolTimers {
 
 impl PatrolTimers {
     pub(crate) const fn starting_at(now: StoreTime) -> Self {
-        let timer = BalancerTimer {
-            at: now,
-            interval_us: MIN_BALANCE_INTERVAL_US,
-        };
-        Self {
-            regions: timer,
-            leaders: timer,
-            repair_at: now,
-            last_checked: RegionId::ZERO,
-        }
+        let timer = BalancerTimer { at: now, interval_us: MIN_BALANCE_INTERVAL_US };
+        Self { regions: timer, leaders: timer, repair_at: now, last_checked: RegionId::ZERO }
     }
 }
 
@@ -128,15 +120,8 @@ impl Scheduler {
         let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
             return;
         };
-        let peers = self
-            .cluster
-            .map()
-            .get(region)
-            .map(|info| &info.region.peers);
-        let others = peers
-            .into_iter()
-            .flatten()
-            .filter(|peer| **peer != added_peer);
+        let peers = self.cluster.map().get(region).map(|info| &info.region.peers);
+        let others = peers.into_iter().flatten().filter(|peer| **peer != added_peer);
         if others.count() >= self.max_replicas() {
             self.orphan_peers.insert(region, added_peer);
         }
@@ -157,8 +142,7 @@ impl Scheduler {
         if is_aborted {
             let added_peer = inherit::find_inherited_peer(&steps, child);
             let added_peer = added_peer.filter(|_| child.region.peers.len() > self.max_replicas());
-            self.orphan_peers
-                .extend(added_peer.map(|it| (child.id(), it)));
+            self.orphan_peers.extend(added_peer.map(|it| (child.id(), it)));
         } else if let Some(steps) = inherit::plan_child_steps(&self.plan_context(), &steps, child) {
             self.start_operator(child, reason, steps, output);
         }
@@ -203,18 +187,13 @@ impl Scheduler {
         } else {
             Some(self.started.saturating_plus(INITIAL_HEARTBEAT_TIMEOUT_US))
         };
-        next_patrol
-            .into_iter()
-            .chain(self.operators.next_deadline(&self.plan_context()))
-            .min()
+        next_patrol.into_iter().chain(self.operators.next_deadline(&self.plan_context())).min()
     }
 
     /// Checks the next batch of regions for repair, resuming where the last run stopped.
     fn repair_next_batch(&mut self, output: &mut Output) {
         let map = self.cluster.map();
-        let next = map
-            .regions_after(self.timers.last_checked)
-            .take(repair::SCAN_BATCH_SIZE);
+        let next = map.regions_after(self.timers.last_checked).take(repair::SCAN_BATCH_SIZE);
         let mut regions: Vec<RegionId> = next.map(RegionInfo::id).collect();
         if regions.len() < repair::SCAN_BATCH_SIZE {
             let wrapped = map.iter().map(RegionInfo::id);

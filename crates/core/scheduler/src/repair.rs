@@ -26,18 +26,11 @@ pub const REPAIR_REASONS: [OperatorReason; 5] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Repair {
     /// Move a replica off a store that is down or offline.
-    Replace {
-        from: StoreId,
-        to: StoreId,
-        reason: OperatorReason,
-    },
+    Replace { from: StoreId, to: StoreId, reason: OperatorReason },
     /// Add a replica to an under-replicated region.
     Add { to: StoreId },
     /// Remove a replica from an over-replicated region.
-    Remove {
-        from: StoreId,
-        reason: OperatorReason,
-    },
+    Remove { from: StoreId, reason: OperatorReason },
     /// Promote a learner to a voter.
     Promote { peer: PeerMeta },
 }
@@ -124,10 +117,7 @@ fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair
         let is_pending = info.is_pending(peer.id);
         (is_unreachable, is_pending, size, is_follower, peer.store)
     })?;
-    Some(Repair::Remove {
-        from: worst.store,
-        reason: OperatorReason::RemoveExtra,
-    })
+    Some(Repair::Remove { from: worst.store, reason: OperatorReason::RemoveExtra })
 }
 
 /// The reachable store with the least data that has no replica of the region.

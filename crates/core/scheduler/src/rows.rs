@@ -51,15 +51,8 @@ pub fn fields(row: &Row) -> Vec<Field> {
 /// Decodes all rows of a disk for display.
 #[must_use]
 pub fn rows_view(store: StoreId, image: DiskImage) -> RowsView {
-    let view = |row: Row| RowView {
-        key: rows::tinykv_key(&row.key),
-        fields: fields(&row),
-        row,
-    };
-    RowsView {
-        store,
-        rows: image.rows.into_iter().map(view).collect(),
-    }
+    let view = |row: Row| RowView { key: rows::tinykv_key(&row.key), fields: fields(&row), row };
+    RowsView { store, rows: image.rows.into_iter().map(view).collect() }
 }
 
 fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
@@ -179,14 +172,9 @@ fn decode_value<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Stop> {
 
 fn check_key_matches(matches: bool) -> Result<(), Stop> {
     let reason = "the value does not match the key";
-    matches
-        .then_some(())
-        .ok_or_else(|| corrupt_row_error(reason.to_owned()))
+    matches.then_some(()).ok_or_else(|| corrupt_row_error(reason.to_owned()))
 }
 
 pub(crate) const fn corrupt_row_error(reason: String) -> Stop {
-    Stop::CorruptRow {
-        table: Table::Scheduler,
-        reason,
-    }
+    Stop::CorruptRow { table: Table::Scheduler, reason }
 }

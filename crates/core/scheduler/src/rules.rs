@@ -82,17 +82,11 @@ pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
         }
         None => {
             let order = |epoch: RegionEpoch| (epoch.version, epoch.conf_ver);
-            check
-                .overlapped
-                .iter()
-                .copied()
-                .find(|it| order(check.epoch) < order(*it))
+            check.overlapped.iter().copied().find(|it| order(check.epoch) < order(*it))
         }
     };
     let is_recovered = |known: RegionEpoch| known.generation() < check.epoch.generation();
-    let known_term = check
-        .known_term
-        .filter(|_| !check.known.is_some_and(is_recovered));
+    let known_term = check.known_term.filter(|_| !check.known.is_some_and(is_recovered));
     let successor = known_term.filter(|known| check.term < *known);
     match (newer, successor) {
         (Some(newer), _) => HeartbeatVerdict::Stale { newer },
@@ -171,8 +165,7 @@ pub fn is_operator_superseded(check: &ChangeCheck) -> bool {
 /// `reserved_to`), or the scheduler could allocate them again after a crash.
 #[must_use]
 pub fn can_allocate_ids(next: u64, count: u64, reserved_to: u64) -> bool {
-    next.checked_add(count)
-        .is_some_and(|end| end <= reserved_to)
+    next.checked_add(count).is_some_and(|end| end <= reserved_to)
 }
 
 #[cfg(test)]
@@ -264,11 +257,7 @@ mod tests {
     #[test]
     fn move_must_leave_source_larger_than_target() {
         let worth = |source, target, region| {
-            let check = MoveCheck {
-                source,
-                target,
-                region,
-            };
+            let check = MoveCheck { source, target, region };
             check_replica_move(&check) == MoveVerdict::Worth
         };
         assert!(worth(121, 100, 10) && !worth(120, 100, 10));

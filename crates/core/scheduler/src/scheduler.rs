@@ -183,9 +183,7 @@ impl Scheduler {
     /// Switches to the named rules, or to the correct ones if `name` is `None`.
     pub(crate) fn select_rules(&mut self, name: Option<&str>) -> Result<(), Refused> {
         let find = |name| self.rule_registry.find(name);
-        self.table = name
-            .map_or(Some(&CORRECT), find)
-            .ok_or(Refused::UnknownRules)?;
+        self.table = name.map_or(Some(&CORRECT), find).ok_or(Refused::UnknownRules)?;
         self.rules = name.map(str::to_owned);
         Ok(())
     }
@@ -233,11 +231,7 @@ impl Scheduler {
                 Ok(())
             }
             ToScheduler::AskPeerIds(change) => self.handle_ask_peer_ids(from, change, output),
-            ToScheduler::ValidatePeer {
-                region,
-                epoch,
-                peer,
-            } => {
+            ToScheduler::ValidatePeer { region, epoch, peer } => {
                 if peer.store != from {
                     return Err(Refused::UnknownMember);
                 }
@@ -269,10 +263,7 @@ impl Scheduler {
             known.epoch.conf_ver > epoch.conf_ver && known.peer(peer.id).is_none()
         };
         if let Some(known) = known.filter(excludes_peer) {
-            let message = FromScheduler::Removed {
-                region: known.clone(),
-                peer: peer.id,
-            };
+            let message = FromScheduler::Removed { region: known.clone(), peer: peer.id };
             output.from_scheduler.push((peer.store, message));
         }
     }
@@ -304,8 +295,7 @@ impl Scheduler {
         let info = RegionInfo::from(report);
         let (rules, now) = (self.table, self.now);
         let displaced =
-            self.cluster
-                .process_region_heartbeat(rules, info.clone(), report.term, now);
+            self.cluster.process_region_heartbeat(rules, info.clone(), report.term, now);
         let Ok(displaced) = displaced else {
             // A leader that was removed while partitioned keeps sending stale heartbeats. Respond
             // with a removal notice so that it can destroy itself.
@@ -315,10 +305,7 @@ impl Scheduler {
             return Err(Refused::StaleHeartbeat);
         };
         self.track_resize(displaced.before.as_ref(), &info);
-        if !displaced
-            .before
-            .is_some_and(|it| it.has_same_persisted_state(&info))
-        {
+        if !displaced.before.is_some_and(|it| it.has_same_persisted_state(&info)) {
             self.changed_regions.insert(info.id());
         }
         let parent = self.split_parents.remove(&info.id());
@@ -408,14 +395,8 @@ impl Scheduler {
 
     fn find_route(&self, request: &RouteRequest) -> RouteReply {
         let info = self.cluster.map().find(&request.key);
-        let route = info.map(|info| Route {
-            region: info.region.clone(),
-            leader: info.leader,
-        });
-        RouteReply {
-            id: request.id,
-            route,
-        }
+        let route = info.map(|info| Route { region: info.region.clone(), leader: info.leader });
+        RouteReply { id: request.id, route }
     }
 
     /// Handles a user's request and responds with whether it was accepted. If the request starts an
@@ -434,10 +415,9 @@ impl Scheduler {
             OperatorRequest::Cancel { region } => self.handle_cancel_request(region, output),
             _ => self.start_manual_operator(event, request, output),
         };
-        output.admin_replies.push(AdminReply {
-            request: event,
-            state: result.unwrap_or_else(AdminState::Failed),
-        });
+        output
+            .admin_replies
+            .push(AdminReply { request: event, state: result.unwrap_or_else(AdminState::Failed) });
         result.map(drop).map_err(|_| Refused::InvalidRequest)
     }
 
@@ -474,9 +454,7 @@ impl Scheduler {
             // A split does not cancel a running replica move. The move continues in both regions
             // after the split.
             let running = self.operators.get(region);
-            let moves = running
-                .filter(|it| it.merge_target().is_none())
-                .map(Operator::steps);
+            let moves = running.filter(|it| it.merge_target().is_none()).map(Operator::steps);
             let moves = moves.into_iter().flatten();
             let moves = moves.filter(|step| !matches!(step, OperatorStep::Split { .. }));
             steps.extend(moves.cloned());
@@ -484,13 +462,7 @@ impl Scheduler {
                 requests.extend(self.operators.take_requests(region));
             }
         }
-        let operator = Operator::new(
-            &info,
-            OperatorReason::Manual,
-            steps,
-            &self.options,
-            self.now,
-        );
+        let operator = Operator::new(&info, OperatorReason::Manual, steps, &self.options, self.now);
         self.register_and_dispatch_operator(&info, operator.with_requests(requests), output);
         Ok(AdminState::Pending)
     }
@@ -534,11 +506,7 @@ impl Scheduler {
     /// The cluster state, the options and the local time that planning uses.
     #[must_use]
     pub const fn plan_context(&self) -> PlanContext<'_> {
-        PlanContext {
-            cluster: &self.cluster,
-            options: &self.options,
-            now: self.now,
-        }
+        PlanContext { cluster: &self.cluster, options: &self.options, now: self.now }
     }
 
     /// Adds the next disk write, the next wake-up time and any operator responses to `output`.
@@ -562,22 +530,14 @@ impl Scheduler {
         }
         for id in std::mem::take(&mut self.changed_stores) {
             let store = self.cluster.stores().get(id);
-            ops.extend(store.map(|it| {
-                rows::put_store_op(StoreRow {
-                    store: id,
-                    state: it.state,
-                })
-            }));
+            ops.extend(store.map(|it| rows::put_store_op(StoreRow { store: id, state: it.state })));
         }
         if ops.is_empty() {
             return None;
         }
         self.written = self.written.next();
         let cycle = self.written;
-        ops.push(rows::put_meta_op(
-            RowKey::LastCycle,
-            &Content::LastCycle(cycle),
-        ));
+        ops.push(rows::put_meta_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
         Some(DiskWrite { cycle, ops })
     }
 }

@@ -48,10 +48,8 @@ impl PlanContext<'_> {
 #[must_use]
 pub fn plan_add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep> {
     if options.via_learner {
-        let (learner, promotion) = (
-            OperatorStep::AddLearner { peer },
-            OperatorStep::PromoteLearner { peer },
-        );
+        let (learner, promotion) =
+            (OperatorStep::AddLearner { peer }, OperatorStep::PromoteLearner { peer });
         vec![learner, promotion]
     } else {
         vec![OperatorStep::AddPeer { peer }]

@@ -21,10 +21,8 @@ use crate::{
 };
 
 /// An injected bug that accepts every heartbeat (pitfall X21 in `docs/reference/pitfalls.md`).
-static ACCEPTS_EVERY_HEARTBEAT: Rules = Rules {
-    check_heartbeat: |_| HeartbeatVerdict::Fresh,
-    ..CORRECT
-};
+static ACCEPTS_EVERY_HEARTBEAT: Rules =
+    Rules { check_heartbeat: |_| HeartbeatVerdict::Fresh, ..CORRECT };
 
 /// An injected bug in which any size difference triggers a replica move (pitfall X22).
 static NO_MARGIN: Rules = Rules {
@@ -38,20 +36,12 @@ static NO_MARGIN: Rules = Rules {
     ..CORRECT
 };
 
-static NO_LEADER_MARGIN: Rules = Rules {
-    should_transfer_leader: |source, target| source > target,
-    ..CORRECT
-};
+static NO_LEADER_MARGIN: Rules =
+    Rules { should_transfer_leader: |source, target| source > target, ..CORRECT };
 
-static NO_CONF_VER_CHECK: Rules = Rules {
-    is_operator_superseded: |_| false,
-    ..CORRECT
-};
+static NO_CONF_VER_CHECK: Rules = Rules { is_operator_superseded: |_| false, ..CORRECT };
 
-static ALLOCATES_UNRESERVED_IDS: Rules = Rules {
-    can_allocate_ids: |_, _, _| true,
-    ..CORRECT
-};
+static ALLOCATES_UNRESERVED_IDS: Rules = Rules { can_allocate_ids: |_, _, _| true, ..CORRECT };
 
 /// Sends heartbeats for both halves of a split, and then a stale heartbeat from before the split.
 /// Returns the region that key `z` routes to.
@@ -72,10 +62,7 @@ fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
 #[test]
 fn stale_heartbeat_overwrites_map_without_epoch_check() {
     assert_eq!(route_after_stale_heartbeat(&CORRECT), Some(9));
-    assert_eq!(
-        route_after_stale_heartbeat(&ACCEPTS_EVERY_HEARTBEAT),
-        Some(1)
-    );
+    assert_eq!(route_after_stale_heartbeat(&ACCEPTS_EVERY_HEARTBEAT), Some(1));
 }
 
 /// Runs a nearly balanced cluster, and counts the operator steps sent between 100 s and 200 s.
@@ -94,10 +81,7 @@ fn count_steady_state_steps(rules: &'static Rules, options: SchedulerOptions) ->
 
 #[test]
 fn replicas_oscillate_without_size_margin() {
-    let options = SchedulerOptions {
-        balance_region: true,
-        ..passive_options()
-    };
+    let options = SchedulerOptions { balance_region: true, ..passive_options() };
     assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
     let steps = count_steady_state_steps(&NO_MARGIN, options);
     assert!(steps > 50, "only {steps} steps");
@@ -105,10 +89,7 @@ fn replicas_oscillate_without_size_margin() {
 
 #[test]
 fn leaders_oscillate_without_leader_count_margin() {
-    let options = SchedulerOptions {
-        balance_leader: true,
-        ..passive_options()
-    };
+    let options = SchedulerOptions { balance_leader: true, ..passive_options() };
     assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
     let steps = count_steady_state_steps(&NO_LEADER_MARGIN, options);
     assert!(steps > 50, "only {steps} steps");
@@ -121,27 +102,15 @@ fn stale_operator_continues_without_conf_ver_check() {
         rig.send_store_heartbeats(&[4]);
         rig.send_heartbeat(&heartbeat(&first_region()));
         let (region, to) = (first_region().id, store(4));
-        rig.request_operator(OperatorRequest::MovePeer {
-            region,
-            from: store(3),
-            to,
-        });
+        rig.request_operator(OperatorRequest::MovePeer { region, from: store(3), to });
         let mut message = heartbeat(&first_region());
         message.region.peers.pop();
         message.region.epoch.conf_ver += 1;
         let sent = rig.send_heartbeat(&message).len();
-        let end = rig
-            .scheduler
-            .operators()
-            .ended()
-            .last()
-            .and_then(|it| it.end);
+        let end = rig.scheduler.operators().ended().last().and_then(|it| it.end);
         (sent, end)
     };
-    assert_eq!(
-        run_with_concurrent_change(&CORRECT),
-        (0, Some(OperatorEnd::Superseded))
-    );
+    assert_eq!(run_with_concurrent_change(&CORRECT), (0, Some(OperatorEnd::Superseded)));
     assert_eq!(run_with_concurrent_change(&NO_CONF_VER_CHECK), (1, None));
 }
 
@@ -175,10 +144,7 @@ fn rules_are_selected_by_name_from_registry() {
         Scheduler::boot_with_registry(&config, registry, &image, now, EVENT, &mut output);
     let mut scheduler = scheduler.expect("empty disk should boot");
     let mut deliver = |input: Input| {
-        let inputs = vec![Delivered {
-            event: EVENT,
-            input,
-        }];
+        let inputs = vec![Delivered { event: EVENT, input }];
         scheduler.handle(&Envelope { now, inputs }, &mut output);
         scheduler.clone()
     };

@@ -19,11 +19,7 @@ use crate::support::{
 /// Returns the newly allocated IDs in `message`.
 fn allocated_ids(message: &FromScheduler) -> Vec<u64> {
     match message {
-        FromScheduler::SplitIds {
-            new_region,
-            new_peers,
-            ..
-        } => {
+        FromScheduler::SplitIds { new_region, new_peers, .. } => {
             let peers = new_peers.iter().map(|peer| peer.get());
             peers.chain([new_region.get()]).collect()
         }
@@ -47,17 +43,12 @@ fn ids_are_not_allocated_before_reservation() {
     rig.send_heartbeat(&heartbeat(&first_region()));
     assert_eq!(rig.request_split(&first_region(), "m"), None);
     rig.send_store_heartbeats(&[4]);
-    let request = OperatorRequest::AddPeer {
-        region: first_region().id,
-        store: store(4),
-    };
+    let request = OperatorRequest::AddPeer { region: first_region().id, store: store(4) };
     assert_eq!(rig.request_operator(request.clone()), []);
     assert_eq!(rig.scheduler.refusal_counts()[&Refused::NoIds], 1);
     assert_eq!(rig.scheduler.refusal_counts()[&Refused::InvalidRequest], 1);
     rig.complete_write();
-    let message = rig
-        .request_split(&first_region(), "m")
-        .expect("IDs should be reserved");
+    let message = rig.request_split(&first_region(), "m").expect("IDs should be reserved");
     // IDs up to 4 are already used by stores 1 to 4, peers 1 to 3 and region 1.
     assert_eq!(allocated_ids(&message), [6, 7, 8, 5]);
     assert_eq!(rig.request_operator(request).len(), 1);
@@ -71,12 +62,7 @@ fn allocate_ids_with_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
     let (mut writes, mut crashes) = (0, 0);
     for round in 0..900 {
         let output = rig.deliver(vec![ask_split_input(&first_region(), "m")]);
-        ids.extend(
-            output
-                .from_scheduler
-                .iter()
-                .flat_map(|(_, message)| allocated_ids(message)),
-        );
+        ids.extend(output.from_scheduler.iter().flat_map(|(_, message)| allocated_ids(message)));
         if rig.pending_write.is_none() || round % 3 == 1 {
             continue;
         }
@@ -102,11 +88,7 @@ fn ids_are_unique_after_crash_at_any_write() {
         for is_durable in [false, true] {
             let ids = allocate_ids_with_crash(crash_at, is_durable);
             let distinct: BTreeSet<u64> = ids.iter().copied().collect();
-            assert_eq!(
-                distinct.len(),
-                ids.len(),
-                "crash at {crash_at}, {is_durable}"
-            );
+            assert_eq!(distinct.len(), ids.len(), "crash at {crash_at}, {is_durable}");
             assert!(ids.len() > 1_000, "only {} ids", ids.len());
             assert!(distinct.iter().all(|id| *id > 3));
         }
@@ -121,35 +103,20 @@ fn ids_start_above_bootstrap_region_ids() {
             crate::support::region(region, ("", ""), epoch(1, 1), &[peer(peer_id, on)]);
         let rig = Harness::with_rules(config.clone(), &CORRECT);
         let ids = rig.scheduler.ids();
-        assert_eq!(
-            (ids.next_id(), ids.reserved_to()),
-            (next, next + ID_BLOCK_SIZE)
-        );
+        assert_eq!((ids.next_id(), ids.reserved_to()), (next, next + ID_BLOCK_SIZE));
     }
 }
 
 #[test]
 fn ids_in_use_are_never_allocated() {
     let mut rig = Harness::new(passive_options());
-    let existing = region(
-        2_000,
-        ("", ""),
-        epoch(2, 2),
-        &[peer(3_000, 1), peer(2_500, 2)],
-    );
+    let existing = region(2_000, ("", ""), epoch(2, 2), &[peer(3_000, 1), peer(2_500, 2)]);
     rig.send_heartbeat(&heartbeat(&existing));
-    let message = rig
-        .request_split(&existing, "m")
-        .expect("IDs should be reserved again");
+    let message = rig.request_split(&existing, "m").expect("IDs should be reserved again");
     assert_eq!(allocated_ids(&message), [3_002, 3_003, 3_001]);
     rig.restart().expect("restart should succeed");
-    let message = rig
-        .request_split(&existing, "m")
-        .expect("a new block should be reserved");
-    assert_eq!(
-        *allocated_ids(&message).last().expect("no IDs"),
-        3_001 + ID_BLOCK_SIZE
-    );
+    let message = rig.request_split(&existing, "m").expect("a new block should be reserved");
+    assert_eq!(*allocated_ids(&message).last().expect("no IDs"), 3_001 + ID_BLOCK_SIZE);
 }
 
 #[test]
@@ -176,10 +143,7 @@ fn restart_restores_stores_and_regions() {
 
 #[test]
 fn repair_waits_for_heartbeats_after_restart() {
-    let mut rig = Harness::new(SchedulerOptions {
-        repair: true,
-        ..passive_options()
-    });
+    let mut rig = Harness::new(SchedulerOptions { repair: true, ..passive_options() });
     let small = region(1, ("", ""), epoch(1, 1), &[peer(1, 1)]);
     rig.send_store_heartbeats(&[1, 2, 3]);
     assert_eq!(rig.send_heartbeat(&heartbeat(&small)).len(), 1);
@@ -193,10 +157,7 @@ fn repair_waits_for_heartbeats_after_restart() {
 #[test]
 fn changes_are_batched_while_write_is_pending() {
     let mut rig = Harness::with_manual_disk(config(passive_options()), &CORRECT);
-    let first = rig
-        .pending_write
-        .clone()
-        .expect("expected a bootstrap write");
+    let first = rig.pending_write.clone().expect("expected a bootstrap write");
     rig.send_heartbeat(&heartbeat(&first_region()));
     rig.send_store_heartbeats(&[4]);
     assert_eq!(rig.pending_write.as_ref(), Some(&first));
@@ -205,13 +166,7 @@ fn changes_are_batched_while_write_is_pending() {
     assert_eq!((first.cycle.get(), second.cycle.get()), (1, 2));
     rig.complete_write();
     assert_eq!(rig.pending_write, None);
-    let keys: Vec<RowKey> = rig
-        .disk
-        .image()
-        .rows
-        .into_iter()
-        .map(|row| row.key)
-        .collect();
+    let keys: Vec<RowKey> = rig.disk.image().rows.into_iter().map(|row| row.key).collect();
     let row = RowKey::Scheduler;
     let region = first_region().id;
     let expected = [
@@ -222,12 +177,7 @@ fn changes_are_batched_while_write_is_pending() {
         row(SchedulerKey::Store { store: store(4) }),
         row(SchedulerKey::Region { region }),
     ];
-    assert!(
-        expected
-            .iter()
-            .all(|key| keys.contains(key) || *key == expected[3]),
-        "{keys:?}"
-    );
+    assert!(expected.iter().all(|key| keys.contains(key) || *key == expected[3]), "{keys:?}");
 }
 
 #[test]
@@ -258,33 +208,20 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
     let image = rig.disk.image();
     assert!(try_boot(&image, StoreId::SCHEDULER).is_ok());
     let foreign = try_boot(&image, store(1)).map(|_| ());
-    assert!(
-        matches!(foreign, Err(Stop::ForeignDisk { .. })),
-        "{foreign:?}"
-    );
+    assert!(matches!(foreign, Err(Stop::ForeignDisk { .. })), "{foreign:?}");
     for at in 0..image.rows.len() {
         let mut flipped = image.clone();
         let mut bytes = flipped.rows[at].value.bytes.to_vec();
         bytes[0] ^= 1;
         flipped.rows[at].value.bytes = bytes.into();
         let found = try_boot(&flipped, StoreId::SCHEDULER).map(|_| ());
-        assert!(
-            matches!(found, Err(Stop::CorruptRow { .. })),
-            "row {at}: {found:?}"
-        );
+        assert!(matches!(found, Err(Stop::CorruptRow { .. })), "row {at}: {found:?}");
     }
-    for key in [
-        RowKey::StoreIdent,
-        RowKey::LastCycle,
-        RowKey::Scheduler(SchedulerKey::Ids),
-    ] {
+    for key in [RowKey::StoreIdent, RowKey::LastCycle, RowKey::Scheduler(SchedulerKey::Ids)] {
         let mut without = image.clone();
         without.rows.retain(|row| row.key != key);
         let found = try_boot(&without, StoreId::SCHEDULER).map(|_| ());
-        assert!(
-            matches!(found, Err(Stop::CorruptRow { .. })),
-            "{key:?}: {found:?}"
-        );
+        assert!(matches!(found, Err(Stop::CorruptRow { .. })), "{key:?}: {found:?}");
     }
 }
 
@@ -296,14 +233,8 @@ fn boot_fails_when_row_does_not_match_its_key() {
     let key = |key| RowKey::Scheduler(key);
     let (r1, s4) = (first_region().id, store(4));
     let moves = [
-        (
-            SchedulerKey::Region { region: r1 },
-            SchedulerKey::Region { region: r1.next() },
-        ),
-        (
-            SchedulerKey::Store { store: s4 },
-            SchedulerKey::Store { store: s4.next() },
-        ),
+        (SchedulerKey::Region { region: r1 }, SchedulerKey::Region { region: r1.next() }),
+        (SchedulerKey::Store { store: s4 }, SchedulerKey::Store { store: s4.next() }),
         (SchedulerKey::Store { store: s4 }, SchedulerKey::Ids),
     ];
     for (from, to) in moves {
@@ -311,14 +242,9 @@ fn boot_fails_when_row_does_not_match_its_key() {
         let bytes = row.expect("row should exist").value.bytes.clone();
         let mut other = image.clone();
         other.rows.retain(|row| row.key != key(to));
-        other
-            .rows
-            .push(rows::encode(key(to), &Content::Scheduler(bytes)));
+        other.rows.push(rows::encode(key(to), &Content::Scheduler(bytes)));
         let found = try_boot(&other, StoreId::SCHEDULER).map(|_| ());
-        assert!(
-            matches!(found, Err(Stop::CorruptRow { .. })),
-            "{to:?}: {found:?}"
-        );
+        assert!(matches!(found, Err(Stop::CorruptRow { .. })), "{to:?}: {found:?}");
     }
 }
 
@@ -331,18 +257,10 @@ fn boot_fails_on_overlapping_regions() {
     rig.send_heartbeat(&heartbeat(&other));
     let is_other =
         |key: &RowKey| *key == RowKey::Scheduler(SchedulerKey::Region { region: other.id });
-    let more = rig
-        .disk
-        .image()
-        .rows
-        .into_iter()
-        .filter(|row| is_other(&row.key));
+    let more = rig.disk.image().rows.into_iter().filter(|row| is_other(&row.key));
     image.rows.extend(more);
     let found = try_boot(&image, StoreId::SCHEDULER).map(|_| ());
-    assert!(
-        matches!(found, Err(Stop::InconsistentDisk { .. })),
-        "{found:?}"
-    );
+    assert!(matches!(found, Err(Stop::InconsistentDisk { .. })), "{found:?}");
 }
 
 #[test]
@@ -365,9 +283,7 @@ fn allocation_continues_above_max_observed_id() {
     let last = MAX_SAFE / 2;
     let huge = region(last, ("", ""), epoch(2, 2), &[peer(last - 1, 1)]);
     rig.send_heartbeat(&heartbeat(&huge));
-    let message = rig
-        .request_split(&huge, "m")
-        .expect("allocation should succeed");
+    let message = rig.request_split(&huge, "m").expect("allocation should succeed");
     assert_eq!(allocated_ids(&message), [last + 2, last + 1]);
     // IDs above `MAX_OBSERVED_ID` are accepted because this scheduler allocated them.
     let right = region(last + 1, ("m", ""), epoch(2, 3), &[peer(last + 2, 1)]);

@@ -96,21 +96,13 @@ fn invalid_split_requests_are_rejected() {
     rig.send_heartbeat(&heartbeat(&current));
     let mut unknown = current.clone();
     unknown.id = RegionId::new(9);
-    assert_rejected(
-        &mut rig,
-        &ask_split_input(&unknown, "m"),
-        Refused::UnknownRegion,
-    );
+    assert_rejected(&mut rig, &ask_split_input(&unknown, "m"), Refused::UnknownRegion);
     for old in [epoch(1, 2), epoch(2, 1)] {
         let mut stale = current.clone();
         stale.epoch = old;
         assert_rejected(&mut rig, &ask_split_input(&stale, "m"), Refused::StaleEpoch);
     }
-    assert_rejected(
-        &mut rig,
-        &ask_split_input(&current, ""),
-        Refused::BadSplitKey,
-    );
+    assert_rejected(&mut rig, &ask_split_input(&current, ""), Refused::BadSplitKey);
     let mut part = current.clone();
     part.end = b"m".to_vec().into();
     assert_rejected(&mut rig, &ask_split_input(&part, "m"), Refused::BadSplitKey);
@@ -123,27 +115,16 @@ fn invalid_split_requests_are_rejected() {
         key: b"m".to_vec().into(),
     };
     let from = store(1);
-    assert_rejected(
-        &mut rig,
-        &Input::ToScheduler { from, message },
-        Refused::NoPeers,
-    );
+    assert_rejected(&mut rig, &Input::ToScheduler { from, message }, Refused::NoPeers);
     assert!(rig.request_split(&current, "m").is_some());
 }
 
 #[test]
 fn unexpected_inputs_are_rejected() {
     let mut rig = Harness::new(passive_options());
-    let message = ToScheduler::Store(StoreHeartbeat {
-        regions: 0,
-        leaders: 0,
-        size: 0,
-    });
+    let message = ToScheduler::Store(StoreHeartbeat { regions: 0, leaders: 0, size: 0 });
     for from in [StoreId::SCHEDULER, store(MAX_SAFE)] {
-        let input = Input::ToScheduler {
-            from,
-            message: message.clone(),
-        };
+        let input = Input::ToScheduler { from, message: message.clone() };
         assert_rejected(&mut rig, &input, Refused::OutOfRange);
     }
     let step = FromScheduler::Step {
@@ -152,16 +133,8 @@ fn unexpected_inputs_are_rejected() {
         step: OperatorStep::Split { key: None },
     };
     assert_rejected(&mut rig, &Input::FromScheduler(step), Refused::StoreInput);
-    assert_rejected(
-        &mut rig,
-        &Input::Durable(Cycle::new(77)),
-        Refused::UnknownCycle,
-    );
-    assert_rejected(
-        &mut rig,
-        &Input::Durable(Cycle::new(1)),
-        Refused::UnknownCycle,
-    );
+    assert_rejected(&mut rig, &Input::Durable(Cycle::new(77)), Refused::UnknownCycle);
+    assert_rejected(&mut rig, &Input::Durable(Cycle::new(1)), Refused::UnknownCycle);
     let rules = Input::Rules(Some("no such rules".to_owned()));
     assert_rejected(&mut rig, &rules, Refused::UnknownRules);
 }
@@ -194,25 +167,12 @@ fn random_input(rng: &mut Rng) -> Input {
     match number(rng) {
         0 => Input::ToScheduler {
             from,
-            message: ToScheduler::AskSplit {
-                region,
-                key: key(rng).as_bytes().to_vec().into(),
-            },
+            message: ToScheduler::AskSplit { region, key: key(rng).as_bytes().to_vec().into() },
         },
         1 => Input::Operator(match number(rng) % 4 {
-            0 => OperatorRequest::AddPeer {
-                region: id,
-                store: from,
-            },
-            1 => OperatorRequest::MovePeer {
-                region: id,
-                from,
-                to: store(number(rng)),
-            },
-            2 => OperatorRequest::RemovePeer {
-                region: id,
-                store: from,
-            },
+            0 => OperatorRequest::AddPeer { region: id, store: from },
+            1 => OperatorRequest::MovePeer { region: id, from, to: store(number(rng)) },
+            2 => OperatorRequest::RemovePeer { region: id, store: from },
             _ => OperatorRequest::TakeOffline { store: from },
         }),
         _ => {
@@ -222,14 +182,8 @@ fn random_input(rng: &mut Rng) -> Input {
                 region,
                 leader,
                 term: Term::new(number(rng)),
-                pending: random_peer(rng)
-                    .filter(|id| id.get() % 2 == 0)
-                    .into_iter()
-                    .collect(),
-                learners: random_peer(rng)
-                    .filter(|id| id.get() % 3 == 0)
-                    .into_iter()
-                    .collect(),
+                pending: random_peer(rng).filter(|id| id.get() % 2 == 0).into_iter().collect(),
+                learners: random_peer(rng).filter(|id| id.get() % 3 == 0).into_iter().collect(),
                 approximate_size: Some(number(rng) * 100),
             };
             heartbeat_input(&message)

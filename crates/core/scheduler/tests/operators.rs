@@ -20,10 +20,7 @@ use crate::support::{
 const R1: RegionId = RegionId::new(1);
 
 fn add_peer_request(on: u64) -> OperatorRequest {
-    OperatorRequest::AddPeer {
-        region: R1,
-        store: store(on),
-    }
+    OperatorRequest::AddPeer { region: R1, store: store(on) }
 }
 
 /// Returns a scheduler that has received heartbeats from region 1 and from stores 1 to 5.
@@ -86,20 +83,13 @@ fn step_is_sent_to_current_leader() {
     let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&message)),
-        (store(2), step)
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)), (store(2), step));
 }
 
 #[test]
 fn moving_leader_replica_transfers_leadership_first() {
     let mut rig = scheduler_with_five_stores(passive_options());
-    let request = OperatorRequest::MovePeer {
-        region: R1,
-        from: store(1),
-        to: store(4),
-    };
+    let request = OperatorRequest::MovePeer { region: R1, from: store(1), to: store(4) };
     let (_, step) = expect_single_step(&rig.request_operator(request));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
@@ -107,16 +97,10 @@ fn moving_leader_replica_transfers_leadership_first() {
     };
     let mut message = heartbeat_with_peer(added);
     let transfer = OperatorStep::TransferLeader { to: peer(2, 2) };
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&message)),
-        (store(1), transfer)
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)), (store(1), transfer));
     message.leader = peer(2, 2);
     let removal = OperatorStep::RemovePeer { peer: peer(1, 1) };
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&message)),
-        (store(2), removal)
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&message)), (store(2), removal));
     message.region.peers.remove(0);
     message.region.epoch.conf_ver += 1;
     assert_eq!(rig.send_heartbeat(&message), []);
@@ -125,10 +109,7 @@ fn moving_leader_replica_transfers_leadership_first() {
 
 #[test]
 fn transferee_must_be_up_to_date_and_reachable() {
-    let request = OperatorRequest::RemovePeer {
-        region: R1,
-        store: store(1),
-    };
+    let request = OperatorRequest::RemovePeer { region: R1, store: store(1) };
     let transfer_to = |rig: &mut Harness| match rig.request_operator(request.clone()).as_slice() {
         [] => None,
         messages => Some(expect_single_step(messages).1),
@@ -150,10 +131,8 @@ fn transferee_must_be_up_to_date_and_reachable() {
 
 #[test]
 fn learner_is_promoted_after_catching_up() {
-    let mut rig = scheduler_with_five_stores(SchedulerOptions {
-        via_learner: true,
-        ..passive_options()
-    });
+    let mut rig =
+        scheduler_with_five_stores(SchedulerOptions { via_learner: true, ..passive_options() });
     let (_, step) = expect_single_step(&rig.request_operator(add_peer_request(4)));
     let added = match step {
         OperatorStep::AddLearner { peer } => peer,
@@ -181,10 +160,9 @@ fn operator_timeout_depends_on_its_kind() {
     });
     let to = store(2);
     let transfer = OperatorRequest::TransferLeader { region: R1, to };
-    for (request, timeout_us) in [
-        (transfer, 10 * SECOND_US),
-        (add_peer_request(4), 600 * SECOND_US),
-    ] {
+    for (request, timeout_us) in
+        [(transfer, 10 * SECOND_US), (add_peer_request(4), 600 * SECOND_US)]
+    {
         assert_eq!(rig.request_operator(request).len(), 1);
         assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
         assert_eq!(rig.advance_us(timeout_us - 1), []);
@@ -213,10 +191,7 @@ fn add_peer_is_canceled_when_target_disconnects() {
     assert_eq!(rig.send_heartbeat(&message).len(), 1);
     // The new replica has already joined the region, so the scheduler must remove it.
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(
-        expect_single_step(&rig.advance_us(1)),
-        (store(1), removal.clone())
-    );
+    assert_eq!(expect_single_step(&rig.advance_us(1)), (store(1), removal.clone()));
     assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
     assert_eq!(expect_single_step(&rig.send_heartbeat(&message)).1, removal);
     let mut message = heartbeat(&first_region());
@@ -235,10 +210,7 @@ fn replica_added_after_operator_ended_is_removed() {
     assert_eq!(last_operator_outcome(&rig), Some(OperatorEnd::Unreachable));
     assert_eq!(rig.send_heartbeat(&heartbeat(&first_region())), []);
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1,
-        removal
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1, removal);
     // The removal is attempted only once, because a user may later want this replica.
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.send_heartbeat(&heartbeat_with_peer(added)), []);
@@ -268,15 +240,8 @@ fn user_request_for_unreachable_store_is_rejected() {
     rig.advance_us(passive_options().disconnected_us - 1);
     rig.send_store_heartbeats(&[1, 2, 5]);
     rig.advance_us(1);
-    let moved = OperatorRequest::MovePeer {
-        region: R1,
-        from: store(2),
-        to: store(4),
-    };
-    let transfer = OperatorRequest::TransferLeader {
-        region: R1,
-        to: store(3),
-    };
+    let moved = OperatorRequest::MovePeer { region: R1, from: store(2), to: store(4) };
+    let transfer = OperatorRequest::TransferLeader { region: R1, to: store(3) };
     for request in [add_peer_request(4), moved, transfer] {
         assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
@@ -291,21 +256,13 @@ fn move_is_canceled_when_transferee_disconnects() {
         ..passive_options()
     });
     let (from, to) = (store(1), store(4));
-    let moved = OperatorRequest::MovePeer {
-        region: R1,
-        from,
-        to,
-    };
+    let moved = OperatorRequest::MovePeer { region: R1, from, to };
     let (_, step) = expect_single_step(&rig.request_operator(moved));
-    let OperatorStep::AddPeer { peer: added } = step else {
-        panic!("unexpected step: {step:?}")
-    };
+    let OperatorStep::AddPeer { peer: added } = step else { panic!("unexpected step: {step:?}") };
     // The new replica is ready, so the next step transfers leadership away from the old one.
     let message = heartbeat_with_peer(added);
     let (_, step) = expect_single_step(&rig.send_heartbeat(&message));
-    let OperatorStep::TransferLeader { to } = step else {
-        panic!("unexpected step: {step:?}")
-    };
+    let OperatorStep::TransferLeader { to } = step else { panic!("unexpected step: {step:?}") };
     rig.advance_us(passive_options().disconnected_us - 1);
     let others = (1..=5).filter(|other| store(*other) != to.store);
     rig.send_store_heartbeats(&others.collect::<Vec<_>>());
@@ -367,10 +324,7 @@ fn split_does_not_cancel_operator() {
 fn manual_split_finishes_when_version_increases() {
     let mut rig = scheduler_with_five_stores(passive_options());
     for key in [None, Some(b"m".to_vec().into())] {
-        let split = OperatorRequest::Split {
-            region: R1,
-            key: key.clone(),
-        };
+        let split = OperatorRequest::Split { region: R1, key: key.clone() };
         let sent = expect_single_step(&rig.request_operator(split));
         assert_eq!(sent, (store(1), OperatorStep::Split { key }));
     }
@@ -405,20 +359,15 @@ fn late_step_of_replaced_operator_does_not_cancel_new_one() {
     let OperatorStep::AddPeer { peer } = first else {
         panic!("{first:?}");
     };
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(peer))).1,
-        second
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(peer))).1, second);
 }
 
 /// Returns the heartbeats of both halves of region 1 after a split at `m`. Each half has a replica
 /// on every store in `peers`.
 fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) {
     let build = |id: u64, range, first: u64| {
-        let renumber = |(nth, it): (u64, &PeerMeta)| PeerMeta {
-            id: PeerId::new(first + nth),
-            ..*it
-        };
+        let renumber =
+            |(nth, it): (u64, &PeerMeta)| PeerMeta { id: PeerId::new(first + nth), ..*it };
         let peers: Vec<PeerMeta> = (0..).zip(peers).map(renumber).collect();
         region(id, range, epoch(conf_ver, 2), &peers)
     };
@@ -431,11 +380,7 @@ fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, Regi
 fn child_region_inherits_move_after_split() {
     for parent_first in [true, false] {
         let mut rig = scheduler_with_five_stores(passive_options());
-        let moves = OperatorRequest::MovePeer {
-            region: R1,
-            from: store(3),
-            to: store(4),
-        };
+        let moves = OperatorRequest::MovePeer { region: R1, from: store(3), to: store(4) };
         let (_, step) = expect_single_step(&rig.request_operator(moves));
         let OperatorStep::AddPeer { peer: added } = step else {
             panic!("{step:?}");
@@ -460,11 +405,9 @@ fn child_region_inherits_move_after_split() {
             messages.extend(rig.send_heartbeat(&parent));
         }
         let removed = messages.iter().filter_map(|(_, message)| match message {
-            FromScheduler::Step {
-                region,
-                step: OperatorStep::RemovePeer { peer },
-                ..
-            } => Some((*region, peer.store)),
+            FromScheduler::Step { region, step: OperatorStep::RemovePeer { peer }, .. } => {
+                Some((*region, peer.store))
+            }
             _ => None,
         });
         let removed: std::collections::BTreeSet<_> = removed.collect();
@@ -479,26 +422,17 @@ fn extra_replica_is_removed_after_cancel() {
     let added = request_new_peer(&mut rig);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     let removal = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(
-        expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1,
-        removal
-    );
+    assert_eq!(expect_single_step(&rig.send_heartbeat(&heartbeat_with_peer(added))).1, removal);
 }
 
 #[test]
 fn split_step_uses_short_timeout() {
     let mut rig = scheduler_with_five_stores(passive_options());
-    let split = OperatorRequest::Split {
-        region: R1,
-        key: None,
-    };
+    let split = OperatorRequest::Split { region: R1, key: None };
     rig.request_operator(split);
     let operator = rig.scheduler.operators().running().next().cloned();
     let deadline = operator.map(|operator| operator.deadline().get());
-    assert_eq!(
-        deadline,
-        Some(rig.now.get() + passive_options().leader_operator_us)
-    );
+    assert_eq!(deadline, Some(rig.now.get() + passive_options().leader_operator_us));
 }
 
 #[test]
@@ -514,23 +448,11 @@ fn operator_ends_when_region_disappears() {
 fn invalid_requests_are_rejected() {
     let mut rig = scheduler_with_five_stores(passive_options());
     let (r1, r9) = (R1, RegionId::new(9));
-    let remove = |on| OperatorRequest::RemovePeer {
-        region: r1,
-        store: store(on),
-    };
-    let move_peer = |from, to| OperatorRequest::MovePeer {
-        region: r1,
-        from: store(from),
-        to: store(to),
-    };
-    let lead = |on| OperatorRequest::TransferLeader {
-        region: r1,
-        to: store(on),
-    };
-    let split = |key: &[u8]| OperatorRequest::Split {
-        region: r1,
-        key: Some(key.to_vec().into()),
-    };
+    let remove = |on| OperatorRequest::RemovePeer { region: r1, store: store(on) };
+    let move_peer =
+        |from, to| OperatorRequest::MovePeer { region: r1, from: store(from), to: store(to) };
+    let lead = |on| OperatorRequest::TransferLeader { region: r1, to: store(on) };
+    let split = |key: &[u8]| OperatorRequest::Split { region: r1, key: Some(key.to_vec().into()) };
     let impossible = [
         add_peer_request(1),
         add_peer_request(42),
@@ -548,17 +470,8 @@ fn invalid_requests_are_rejected() {
     for request in impossible {
         assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
-    assert_eq!(
-        rig.request_operator(OperatorRequest::Split {
-            region: r9,
-            key: None
-        }),
-        []
-    );
-    assert_eq!(
-        rig.scheduler.refusal_counts()[&Refused::InvalidRequest],
-        count + 1
-    );
+    assert_eq!(rig.request_operator(OperatorRequest::Split { region: r9, key: None }), []);
+    assert_eq!(rig.scheduler.refusal_counts()[&Refused::InvalidRequest], count + 1);
     assert_eq!(rig.scheduler.operators().running().count(), 0);
 }
 
@@ -570,20 +483,11 @@ fn last_voter_is_never_removed() {
     message.region.peers.truncate(2);
     message.learners = vec![PeerId::new(2)];
     rig.send_heartbeat(&message);
-    let request = OperatorRequest::RemovePeer {
-        region: R1,
-        store: store(1),
-    };
+    let request = OperatorRequest::RemovePeer { region: R1, store: store(1) };
     assert_eq!(rig.request_operator(request), []);
-    let request = OperatorRequest::RemovePeer {
-        region: R1,
-        store: store(2),
-    };
+    let request = OperatorRequest::RemovePeer { region: R1, store: store(2) };
     let removal = OperatorStep::RemovePeer { peer: peer(2, 2) };
-    assert_eq!(
-        expect_single_step(&rig.request_operator(request)),
-        (store(1), removal)
-    );
+    assert_eq!(expect_single_step(&rig.request_operator(request)), (store(1), removal));
 }
 
 #[test]

@@ -22,10 +22,7 @@ use crate::support::{
 };
 
 fn repair_only_options() -> SchedulerOptions {
-    SchedulerOptions {
-        repair: true,
-        ..passive_options()
-    }
+    SchedulerOptions { repair: true, ..passive_options() }
 }
 
 /// Simulated regions whose leaders execute each step immediately.
@@ -40,15 +37,8 @@ pub(crate) struct MockLeaders {
 
 impl MockLeaders {
     pub(crate) fn new(rig: Harness, heartbeats: Vec<RegionHeartbeat>) -> Self {
-        let heartbeats = heartbeats
-            .into_iter()
-            .map(|message| (message.region.id, message));
-        Self {
-            rig,
-            heartbeats: heartbeats.collect(),
-            steps: 0,
-            silent: Vec::new(),
-        }
+        let heartbeats = heartbeats.into_iter().map(|message| (message.region.id, message));
+        Self { rig, heartbeats: heartbeats.collect(), steps: 0, silent: Vec::new() }
     }
 
     /// Simulates one second: stores and leaders send heartbeats, and leaders execute their steps.
@@ -56,16 +46,11 @@ impl MockLeaders {
         self.rig.now = self.rig.now.plus(SECOND_US);
         let silent = &self.silent;
         let is_reporting = |id: &StoreId| !silent.contains(id);
-        let stores: Vec<u64> = stores
-            .iter()
-            .copied()
-            .filter(|id| is_reporting(&store(*id)))
-            .collect();
+        let stores: Vec<u64> =
+            stores.iter().copied().filter(|id| is_reporting(&store(*id))).collect();
         let mut sent = self.rig.send_store_heartbeats(&stores);
-        let heartbeats = self
-            .heartbeats
-            .values()
-            .filter(|message| is_reporting(&message.leader.store));
+        let heartbeats =
+            self.heartbeats.values().filter(|message| is_reporting(&message.leader.store));
         let inputs: Vec<Input> = heartbeats.map(heartbeat_input).collect();
         sent.extend(self.rig.deliver(inputs).from_scheduler);
         for (to, message) in sent {
@@ -74,12 +59,7 @@ impl MockLeaders {
     }
 
     fn handle_scheduler_message(&mut self, to: StoreId, message: &FromScheduler) {
-        let FromScheduler::Step {
-            region,
-            epoch,
-            step,
-        } = message
-        else {
+        let FromScheduler::Step { region, epoch, step } = message else {
             return;
         };
         let Some(known) = self.heartbeats.get_mut(region) else {
@@ -113,12 +93,7 @@ impl MockLeaders {
     /// The stores that have a replica of a region, sorted.
     pub(crate) fn replica_stores(&self, region: u64) -> Vec<u64> {
         let message = &self.heartbeats[&RegionId::new(region)];
-        let mut stores: Vec<u64> = message
-            .region
-            .peers
-            .iter()
-            .map(|it| it.store.get())
-            .collect();
+        let mut stores: Vec<u64> = message.region.peers.iter().map(|it| it.store.get()).collect();
         stores.sort_unstable();
         stores
     }
@@ -134,25 +109,12 @@ impl MockLeaders {
 pub(crate) fn regions_on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
     let build = |at: u64| {
         let key = |at: u64| {
-            if at == 0 || at == count {
-                String::new()
-            } else {
-                format!("{at:03}")
-            }
+            if at == 0 || at == count { String::new() } else { format!("{at:03}") }
         };
-        let peers = [
-            peer(at * 10 + 1, 1),
-            peer(at * 10 + 2, 2),
-            peer(at * 10 + 3, 3),
-        ];
+        let peers = [peer(at * 10 + 1, 1), peer(at * 10 + 2, 2), peer(at * 10 + 3, 3)];
         RegionHeartbeat {
             approximate_size: Some(100),
-            ..heartbeat(&region(
-                at + 1,
-                (&key(at), &key(at + 1)),
-                epoch(1, 2),
-                &peers,
-            ))
+            ..heartbeat(&region(at + 1, (&key(at), &key(at + 1)), epoch(1, 2), &peers))
         }
     };
     (0..count).map(build).collect()
@@ -170,18 +132,12 @@ fn replica_is_replaced_only_after_store_is_down() {
     for _ in 0..1_799 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
-    assert_eq!(
-        (cluster.replica_stores(1), cluster.steps),
-        (vec![1, 2, 3], 0)
-    );
+    assert_eq!((cluster.replica_stores(1), cluster.steps), (vec![1, 2, 3], 0));
     for _ in 0..5 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [1, 2, 4]);
-    assert_eq!(
-        cluster.finished_operator_reasons(),
-        [OperatorReason::ReplaceDown]
-    );
+    assert_eq!(cluster.finished_operator_reasons(), [OperatorReason::ReplaceDown]);
     assert_eq!(cluster.steps, 2);
 }
 
@@ -210,24 +166,16 @@ fn partitioned_scheduler_does_not_mark_stores_down() {
 fn offline_store_transfers_leader_before_removal() {
     let mut cluster = one_region_cluster(repair_only_options());
     cluster.run_one_second(&[1, 2, 3, 4]);
-    cluster
-        .rig
-        .request_operator(OperatorRequest::TakeOffline { store: store(1) });
+    cluster.rig.request_operator(OperatorRequest::TakeOffline { store: store(1) });
     for _ in 0..5 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
     assert_eq!(cluster.replica_stores(1), [2, 3, 4]);
-    assert_eq!(
-        cluster.finished_operator_reasons(),
-        [OperatorReason::ReplaceOffline]
-    );
+    assert_eq!(cluster.finished_operator_reasons(), [OperatorReason::ReplaceOffline]);
     assert_eq!(cluster.steps, 3);
     let stores = cluster.rig.scheduler.cluster().stores();
     let emptied = stores.iter().next().expect("no stores are known");
-    assert_eq!(
-        (emptied.state, emptied.status.regions),
-        (StoreState::Offline, 0)
-    );
+    assert_eq!((emptied.state, emptied.status.regions), (StoreState::Offline, 0));
 }
 
 #[test]
@@ -236,12 +184,7 @@ fn missing_replicas_go_to_emptiest_stores() {
     rig.send_store_heartbeats(&[1, 2, 3]);
     let full = RegionHeartbeat {
         approximate_size: Some(1_000),
-        ..heartbeat(&region(
-            2,
-            ("m", ""),
-            epoch(1, 2),
-            &[peer(21, 3), peer(22, 2), peer(23, 1)],
-        ))
+        ..heartbeat(&region(2, ("m", ""), epoch(1, 2), &[peer(21, 3), peer(22, 2), peer(23, 1)]))
     };
     let lone = heartbeat(&region(1, ("", "m"), epoch(1, 2), &[peer(1, 1)]));
     let mut cluster = MockLeaders::new(rig, vec![lone, full]);
@@ -250,10 +193,7 @@ fn missing_replicas_go_to_emptiest_stores() {
     }
     assert_eq!(cluster.replica_stores(1), [1, 4, 5]);
     assert_eq!(cluster.replica_stores(2), [1, 2, 3]);
-    assert_eq!(
-        cluster.finished_operator_reasons(),
-        [OperatorReason::AddMissing; 2]
-    );
+    assert_eq!(cluster.finished_operator_reasons(), [OperatorReason::AddMissing; 2]);
 }
 
 #[test]
@@ -269,10 +209,7 @@ fn extra_follower_is_removed_from_fullest_store() {
     // Stores 1, 2 and 4 are the same size. Store 1 is skipped because it has the leader. Of the
     // other two, the store with the higher ID loses its replica.
     assert_eq!(cluster.replica_stores(1), [1, 2, 3]);
-    assert_eq!(
-        cluster.finished_operator_reasons(),
-        [OperatorReason::RemoveExtra]
-    );
+    assert_eq!(cluster.finished_operator_reasons(), [OperatorReason::RemoveExtra]);
 }
 
 /// Gives region 1 four replicas, applies `change` to the cluster, and runs repair. Returns the
@@ -305,12 +242,7 @@ fn removal_prefers_unreachable_then_pending_replica() {
     assert_eq!(planned_removal(led_by_4), (remove(2, 2), extra));
     let pending = |cluster: &mut MockLeaders| {
         for message in cluster.heartbeats.values_mut() {
-            message.pending = message
-                .region
-                .peer(peer(3, 3).id)
-                .iter()
-                .map(|it| it.id)
-                .collect();
+            message.pending = message.region.peer(peer(3, 3).id).iter().map(|it| it.id).collect();
         }
     };
     assert_eq!(planned_removal(pending), (remove(3, 3), extra));
@@ -339,10 +271,7 @@ fn extra_learner_is_not_promoted() {
     for _ in 0..3 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
-    assert_eq!(
-        (cluster.steps, cluster.replica_stores(1)),
-        (0, vec![1, 2, 3, 4])
-    );
+    assert_eq!((cluster.steps, cluster.replica_stores(1)), (0, vec![1, 2, 3, 4]));
 }
 
 #[test]
@@ -353,16 +282,8 @@ fn leftover_learner_is_promoted() {
     for _ in 0..3 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
-    assert!(
-        cluster
-            .heartbeats
-            .values()
-            .all(|message| message.learners.is_empty())
-    );
-    assert_eq!(
-        cluster.finished_operator_reasons(),
-        [OperatorReason::PromoteLearner]
-    );
+    assert!(cluster.heartbeats.values().all(|message| message.learners.is_empty()));
+    assert_eq!(cluster.finished_operator_reasons(), [OperatorReason::PromoteLearner]);
 }
 
 #[test]
@@ -377,17 +298,11 @@ fn only_enabled_patrol_tasks_run() {
     for (on, reason) in [
         (repair_only_options(), OperatorReason::AddMissing),
         (
-            SchedulerOptions {
-                balance_leader: true,
-                ..passive_options()
-            },
+            SchedulerOptions { balance_leader: true, ..passive_options() },
             OperatorReason::BalanceLeader,
         ),
         (
-            SchedulerOptions {
-                balance_region: true,
-                ..passive_options()
-            },
+            SchedulerOptions { balance_region: true, ..passive_options() },
             OperatorReason::BalanceRegion,
         ),
     ] {
@@ -396,28 +311,18 @@ fn only_enabled_patrol_tasks_run() {
         let running = cluster.rig.scheduler.operators().running();
         let reasons: Vec<OperatorReason> = running.map(Operator::reason).collect();
         assert!(reasons.contains(&reason), "{reason:?}: {reasons:?}");
-        assert!(
-            reasons.iter().all(|it| *it == reason),
-            "{reason:?}: {reasons:?}"
-        );
-        cluster
-            .rig
-            .deliver(vec![Input::SchedulerOptions(passive_options())]);
+        assert!(reasons.iter().all(|it| *it == reason), "{reason:?}: {reasons:?}");
+        cluster.rig.deliver(vec![Input::SchedulerOptions(passive_options())]);
         for id in 1..=40 {
             let region = RegionId::new(id);
-            cluster
-                .rig
-                .request_operator(OperatorRequest::Cancel { region });
+            cluster.rig.request_operator(OperatorRequest::Cancel { region });
         }
     }
 }
 
 fn leader_counts(cluster: &MockLeaders) -> [u64; 3] {
     let count = |id| {
-        let led = cluster
-            .heartbeats
-            .values()
-            .filter(|message| message.leader.store == store(id));
+        let led = cluster.heartbeats.values().filter(|message| message.leader.store == store(id));
         led.count() as u64
     };
     [count(1), count(2), count(3)]
@@ -425,10 +330,7 @@ fn leader_counts(cluster: &MockLeaders) -> [u64; 3] {
 
 #[test]
 fn leader_balancing_stops_once_counts_are_within_margin() {
-    let balance_leader = SchedulerOptions {
-        balance_leader: true,
-        ..passive_options()
-    };
+    let balance_leader = SchedulerOptions { balance_leader: true, ..passive_options() };
     let mut cluster = MockLeaders::new(
         Harness::new(balance_leader),
         regions_on_three_stores(LEADER_COUNT_MARGIN - 1),
@@ -462,10 +364,7 @@ fn leader_balancing_stops_once_counts_are_within_margin() {
 
 #[test]
 fn leaders_move_to_reachable_store_with_fewest_leaders() {
-    let balance_leader = SchedulerOptions {
-        balance_leader: true,
-        ..passive_options()
-    };
+    let balance_leader = SchedulerOptions { balance_leader: true, ..passive_options() };
     let mut heartbeats = regions_on_three_stores(45);
     for message in &mut heartbeats[30..] {
         message.leader = message.region.peers[1];
@@ -488,9 +387,7 @@ fn leaders_move_to_reachable_store_with_fewest_leaders() {
     for _ in 0..21 {
         cluster.run_one_second(&[1, 2]);
     }
-    cluster
-        .rig
-        .deliver(vec![Input::SchedulerOptions(balance_leader)]);
+    cluster.rig.deliver(vec![Input::SchedulerOptions(balance_leader)]);
     let running: Vec<&Operator> = cluster.rig.scheduler.operators().running().collect();
     let targets: Vec<StoreId> = running.iter().map(|it| to(it.steps()[0].clone())).collect();
     assert_eq!(targets, [store(2)]);
@@ -498,17 +395,9 @@ fn leaders_move_to_reachable_store_with_fewest_leaders() {
 
 #[test]
 fn balancer_accounts_for_running_moves() {
-    let balance_region = SchedulerOptions {
-        balance_region: true,
-        ..passive_options()
-    };
+    let balance_region = SchedulerOptions { balance_region: true, ..passive_options() };
     let mut rig = Harness::new(balance_region);
-    rig.deliver(
-        regions_on_three_stores(20)
-            .iter()
-            .map(heartbeat_input)
-            .collect(),
-    );
+    rig.deliver(regions_on_three_stores(20).iter().map(heartbeat_input).collect());
     rig.send_store_heartbeats(&[1, 2, 3, 4]);
     // The leaders never execute any steps.
     for _ in 0..300 {
@@ -537,13 +426,8 @@ fn balancer_ignores_down_store() {
     for _ in 0..1_801 {
         cluster.run_one_second(&[1, 2, 4]);
     }
-    let balance_region = SchedulerOptions {
-        balance_region: true,
-        ..passive_options()
-    };
-    cluster
-        .rig
-        .deliver(vec![Input::SchedulerOptions(balance_region)]);
+    let balance_region = SchedulerOptions { balance_region: true, ..passive_options() };
+    cluster.rig.deliver(vec![Input::SchedulerOptions(balance_region)]);
     for _ in 0..50 {
         cluster.run_one_second(&[1, 2, 4]);
     }
@@ -556,18 +440,14 @@ fn store_sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
     let size = |id| {
         let heartbeats = cluster.heartbeats.values();
         let here = heartbeats.filter(|message| message.region.peer_on(store(id)).is_some());
-        here.map(|message| message.approximate_size.unwrap_or(0))
-            .sum()
+        here.map(|message| message.approximate_size.unwrap_or(0)).sum()
     };
     (1..=stores).map(size).collect()
 }
 
 #[test]
 fn region_balancing_converges() {
-    let balance_region = SchedulerOptions {
-        balance_region: true,
-        ..passive_options()
-    };
+    let balance_region = SchedulerOptions { balance_region: true, ..passive_options() };
     let mut cluster = MockLeaders::new(Harness::new(balance_region), regions_on_three_stores(20));
     for _ in 0..200 {
         cluster.run_one_second(&[1, 2, 3, 4, 5]);
@@ -577,43 +457,27 @@ fn region_balancing_converges() {
     let difference = most.expect("no stores") - least.expect("no stores");
     assert!(difference <= 200, "{even:?}");
     // 24 of 60 replicas must move. Running moves are taken into account, so none moves twice.
-    let moved = cluster
-        .heartbeats
-        .values()
-        .map(|message| message.region.epoch.conf_ver - 1)
-        .sum::<u64>()
-        / 2;
+    let moved =
+        cluster.heartbeats.values().map(|message| message.region.epoch.conf_ver - 1).sum::<u64>()
+            / 2;
     assert!((20..=26).contains(&moved), "{moved} moves");
     let steps = cluster.steps;
     for _ in 0..200 {
         cluster.run_one_second(&[1, 2, 3, 4, 5]);
     }
     assert_eq!(cluster.steps, steps, "region balancing did not converge");
-    assert!(
-        cluster
-            .heartbeats
-            .keys()
-            .all(|id| cluster.replica_stores(id.get()).len() == 3)
-    );
+    assert!(cluster.heartbeats.keys().all(|id| cluster.replica_stores(id.get()).len() == 3));
 }
 
 #[test]
 fn unreachable_store_receives_no_replicas() {
-    let options = SchedulerOptions {
-        balance_region: true,
-        balance_leader: true,
-        ..repair_only_options()
-    };
+    let options =
+        SchedulerOptions { balance_region: true, balance_leader: true, ..repair_only_options() };
     let mut cluster = MockLeaders::new(Harness::new(options), regions_on_three_stores(20));
     cluster.rig.send_store_heartbeats(&[4]);
     cluster.silent = vec![store(4)];
-    let held_back = SchedulerOptions {
-        balance_region: false,
-        ..options
-    };
-    cluster
-        .rig
-        .deliver(vec![Input::SchedulerOptions(held_back)]);
+    let held_back = SchedulerOptions { balance_region: false, ..options };
+    cluster.rig.deliver(vec![Input::SchedulerOptions(held_back)]);
     for _ in 0..21 {
         cluster.run_one_second(&[1, 2, 3, 4]);
     }
@@ -633,10 +497,7 @@ fn unreachable_store_receives_no_replicas() {
 fn scheduling_waits_for_heartbeats_or_timeout() {
     // Each region is missing one replica.
     let heartbeats = regions_on_three_stores(10);
-    let mut rig = Harness::new(SchedulerOptions {
-        max_replicas: 4,
-        ..repair_only_options()
-    });
+    let mut rig = Harness::new(SchedulerOptions { max_replicas: 4, ..repair_only_options() });
     rig.deliver(heartbeats.iter().map(heartbeat_input).collect());
     for reported in [7_usize, 8] {
         rig.restart().expect("restart should succeed");
@@ -644,10 +505,7 @@ fn scheduling_waits_for_heartbeats_or_timeout() {
         rig.deliver(heartbeats[..reported].iter().map(heartbeat_input).collect());
         let running = rig.scheduler.operators().running().count();
         let (is_prepared, operator_count) = if reported == 8 { (true, 8) } else { (false, 0) };
-        assert_eq!(
-            (rig.scheduler.is_prepared(), running),
-            (is_prepared, operator_count)
-        );
+        assert_eq!((rig.scheduler.is_prepared(), running), (is_prepared, operator_count));
         assert_eq!(rig.scheduler.cluster().map().len(), 10);
     }
     rig.restart().expect("restart should succeed");
@@ -671,15 +529,8 @@ fn repair_skips_region_without_heartbeat() {
     assert!(rig.scheduler.is_prepared());
     assert_eq!(rig.advance_us(SECOND_US), []);
     let sent = rig.send_heartbeat(&lone[9]);
-    let sent = if sent.is_empty() {
-        rig.advance_us(SECOND_US)
-    } else {
-        sent
-    };
-    assert!(matches!(
-        expect_single_step(&sent).1,
-        OperatorStep::AddPeer { .. }
-    ));
+    let sent = if sent.is_empty() { rig.advance_us(SECOND_US) } else { sent };
+    assert!(matches!(expect_single_step(&sent).1, OperatorStep::AddPeer { .. }));
 }
 
 #[test]
@@ -710,11 +561,8 @@ fn scheduling_is_deterministic() {
         for _ in 0..50 {
             cluster.run_one_second(&[1, 2, 3, 4]);
         }
-        let regions: Vec<Region> = cluster
-            .heartbeats
-            .into_values()
-            .map(|message| message.region)
-            .collect();
+        let regions: Vec<Region> =
+            cluster.heartbeats.into_values().map(|message| message.region).collect();
         (cluster.rig.scheduler.state_hash(), cluster.steps, regions)
     };
     let first = run();
@@ -724,10 +572,7 @@ fn scheduling_is_deterministic() {
 
 #[test]
 fn idle_balancer_backs_off() {
-    let balance_region = SchedulerOptions {
-        balance_region: true,
-        ..passive_options()
-    };
+    let balance_region = SchedulerOptions { balance_region: true, ..passive_options() };
     let mut rig = Harness::new(balance_region);
     rig.send_heartbeat(&heartbeat(&first_region()));
     let mut waits = Vec::new();

@@ -21,10 +21,7 @@ fn region_after_replacement() -> Region {
 /// Returns a scheduler that has received a heartbeat in which peer 4 has replaced peer 3.
 fn scheduler_after_replacement() -> Harness {
     let mut rig = Harness::new(passive_options());
-    assert_eq!(
-        rig.send_heartbeat(&heartbeat(&region_after_replacement())),
-        []
-    );
+    assert_eq!(rig.send_heartbeat(&heartbeat(&region_after_replacement())), []);
     rig
 }
 
@@ -72,10 +69,7 @@ fn current_or_joining_peer_gets_no_response() {
     assert_eq!(responses_to(&mut rig, from_member), []);
     // Peer 5 may have joined in a change that the scheduler has not seen yet.
     for at in [epoch(3, 1), epoch(3, 2), epoch(4, 1)] {
-        assert_eq!(
-            responses_to(&mut rig, validate_peer_input(1, at, peer(5, 5))),
-            []
-        );
+        assert_eq!(responses_to(&mut rig, validate_peer_input(1, at, peer(5, 5))), []);
     }
     assert_eq!(rig.scheduler.refusal_counts().len(), 0);
 }
@@ -93,10 +87,7 @@ fn unknown_region_is_referred_and_wrong_store_is_rejected() {
         unreachable!()
     };
     let from = store(2);
-    assert_eq!(
-        responses_to(&mut rig, Input::ToScheduler { from, message }),
-        []
-    );
+    assert_eq!(responses_to(&mut rig, Input::ToScheduler { from, message }), []);
     let refused = rig.scheduler.refusal_counts().get(&Refused::UnknownMember);
     assert_eq!(refused, Some(&1));
 }
@@ -106,10 +97,7 @@ fn stale_leader_is_notified_only_if_removed() {
     let mut rig = scheduler_after_replacement();
     let mut message = heartbeat(&first_region());
     message.leader = peer(3, 3);
-    assert_eq!(
-        rig.send_heartbeat(&message),
-        [removal_notice(message.leader)]
-    );
+    assert_eq!(rig.send_heartbeat(&message), [removal_notice(message.leader)]);
     message.leader = peer(2, 2);
     assert_eq!(rig.send_heartbeat(&message), []);
     let refused = rig.scheduler.refusal_counts().get(&Refused::StaleHeartbeat);

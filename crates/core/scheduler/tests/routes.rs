@@ -8,9 +8,7 @@ use crate::support::{Harness, epoch, first_region, heartbeat, passive_options, p
 #[test]
 fn bootstrap_region_routes_all_keys_without_leader() {
     let mut rig = Harness::new(passive_options());
-    let route = rig
-        .find_route("k")
-        .expect("bootstrap region should have a route");
+    let route = rig.find_route("k").expect("bootstrap region should have a route");
     assert_eq!((route.region, route.leader), (first_region(), None));
 }
 
@@ -19,16 +17,10 @@ fn route_returns_last_reported_leader() {
     let mut rig = Harness::new(passive_options());
     let mut message = heartbeat(&first_region());
     rig.send_heartbeat(&message);
-    assert_eq!(
-        rig.find_route("k").and_then(|it| it.leader),
-        Some(peer(1, 1))
-    );
+    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(1, 1)));
     message.leader = peer(3, 3);
     rig.send_heartbeat(&message);
-    assert_eq!(
-        rig.find_route("k").and_then(|it| it.leader),
-        Some(peer(3, 3))
-    );
+    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(3, 3)));
 }
 
 #[test]
@@ -40,27 +32,18 @@ fn deposed_leader_heartbeat_does_not_change_route() {
     (new.leader, new.term) = (peer(2, 2), new.term.next());
     rig.send_heartbeat(&new);
     rig.send_heartbeat(&old);
-    assert_eq!(
-        rig.find_route("k").and_then(|it| it.leader),
-        Some(peer(2, 2))
-    );
+    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(2, 2)));
     assert_eq!(rig.scheduler.refusal_counts()[&Refused::StaleHeartbeat], 1);
     // The old leader can have a higher `conf_ver` if it changed the membership before its successor
     // was elected. Its heartbeat must still be rejected.
     let mut grown = old;
     grown.region.epoch.conf_ver += 1;
     rig.send_heartbeat(&grown);
-    assert_eq!(
-        rig.find_route("k").map(|it| it.region),
-        Some(first_region())
-    );
+    assert_eq!(rig.find_route("k").map(|it| it.region), Some(first_region()));
     // Store 1 is elected again, in a later term.
     (new.leader, new.term) = (peer(1, 1), new.term.next());
     rig.send_heartbeat(&new);
-    assert_eq!(
-        rig.find_route("k").and_then(|it| it.leader),
-        Some(peer(1, 1))
-    );
+    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(1, 1)));
 }
 
 #[test]
@@ -88,13 +71,7 @@ fn stale_leader_does_not_restore_evicted_region() {
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
     rig.send_heartbeat(&heartbeat(&right));
     let cluster = rig.scheduler.cluster();
-    assert_eq!(
-        (
-            cluster.map().len(),
-            cluster.has_heartbeat_from(old.region.id)
-        ),
-        (1, false)
-    );
+    assert_eq!((cluster.map().len(), cluster.has_heartbeat_from(old.region.id)), (1, false));
     assert_eq!(rig.find_route("a"), None);
     rig.send_heartbeat(&old);
     assert_eq!(rig.find_route("a"), None);
@@ -103,10 +80,7 @@ fn stale_leader_does_not_restore_evicted_region() {
     let mut grown = old;
     grown.region.epoch.conf_ver = 9;
     rig.send_heartbeat(&grown);
-    assert_eq!(
-        (rig.find_route("a"), rig.scheduler.refusal_counts().len()),
-        (None, 1)
-    );
+    assert_eq!((rig.find_route("a"), rig.scheduler.refusal_counts().len()), (None, 1));
 }
 
 #[test]
@@ -132,23 +106,10 @@ fn merged_source_cannot_fill_gap_in_map() {
     let mut rig = Harness::new(passive_options());
     let source = region(1, ("", "m"), epoch(9, 3), &[peer(1, 1)]);
     rig.send_heartbeat(&heartbeat(&source));
-    rig.send_heartbeat(&heartbeat(&region(
-        2,
-        ("", ""),
-        epoch(1, 4),
-        &[peer(11, 1)],
-    )));
-    rig.send_heartbeat(&heartbeat(&region(
-        3,
-        ("t", ""),
-        epoch(1, 5),
-        &[peer(21, 1)],
-    )));
+    rig.send_heartbeat(&heartbeat(&region(2, ("", ""), epoch(1, 4), &[peer(11, 1)])));
+    rig.send_heartbeat(&heartbeat(&region(3, ("t", ""), epoch(1, 5), &[peer(21, 1)])));
     assert_eq!(rig.find_route("a"), None);
     let responses = rig.send_heartbeat(&heartbeat(&source));
     assert_eq!(rig.find_route("a"), None);
-    assert!(matches!(
-        responses[..],
-        [(_, FromScheduler::RegionUnknown { .. })]
-    ));
+    assert!(matches!(responses[..], [(_, FromScheduler::RegionUnknown { .. })]));
 }

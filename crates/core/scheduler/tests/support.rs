@@ -31,10 +31,7 @@ pub(crate) const fn store(id: u64) -> StoreId {
 }
 
 pub(crate) const fn peer(id: u64, on: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: store(on),
-    }
+    PeerMeta { id: PeerId::new(id), store: store(on) }
 }
 
 pub(crate) const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
@@ -69,29 +66,16 @@ pub(crate) fn options() -> SchedulerOptions {
 
 /// Returns options that disable repair and balancing.
 pub(crate) fn passive_options() -> SchedulerOptions {
-    SchedulerOptions {
-        balance_region: false,
-        balance_leader: false,
-        repair: false,
-        ..options()
-    }
+    SchedulerOptions { balance_region: false, balance_leader: false, repair: false, ..options() }
 }
 
 /// The bootstrap region for all tests. It covers all keys, with peers 1 to 3 on stores 1 to 3.
 pub(crate) fn first_region() -> Region {
-    region(
-        1,
-        ("", ""),
-        epoch(1, 1),
-        &[peer(1, 1), peer(2, 2), peer(3, 3)],
-    )
+    region(1, ("", ""), epoch(1, 1), &[peer(1, 1), peer(2, 2), peer(3, 3)])
 }
 
 pub(crate) fn config(scheduler: SchedulerOptions) -> BootConfig {
-    let settings = Settings {
-        scheduler: true,
-        ..Settings::default()
-    };
+    let settings = Settings { scheduler: true, ..Settings::default() };
     BootConfig {
         store: StoreId::SCHEDULER,
         incarnation: Incarnation::new(1),
@@ -151,14 +135,8 @@ impl Harness {
     /// Delivers `inputs`. Also completes any resulting writes, unless `is_disk_manual` is set.
     pub(crate) fn deliver(&mut self, inputs: Vec<Input>) -> Output {
         let inputs = inputs.into_iter();
-        let inputs = inputs.map(|input| Delivered {
-            event: EVENT,
-            input,
-        });
-        let envelope = Envelope {
-            now: self.now,
-            inputs: inputs.collect(),
-        };
+        let inputs = inputs.map(|input| Delivered { event: EVENT, input });
+        let envelope = Envelope { now: self.now, inputs: inputs.collect() };
         let mut output = Output::default();
         self.scheduler.handle(&envelope, &mut output);
         self.wake_at = output.wake_at;
@@ -221,11 +199,7 @@ impl Harness {
     ) -> Vec<(StoreId, FromScheduler)> {
         let messages = stores.iter().map(|id| Input::ToScheduler {
             from: store(*id),
-            message: ToScheduler::Store(StoreHeartbeat {
-                regions: 0,
-                leaders: 0,
-                size: 0,
-            }),
+            message: ToScheduler::Store(StoreHeartbeat { regions: 0, leaders: 0, size: 0 }),
         });
         self.deliver(messages.collect()).from_scheduler
     }
@@ -239,18 +213,11 @@ impl Harness {
 
     pub(crate) fn request_split(&mut self, region: &Region, key: &str) -> Option<FromScheduler> {
         let output = self.deliver(vec![ask_split_input(region, key)]);
-        output
-            .from_scheduler
-            .into_iter()
-            .next()
-            .map(|(_, message)| message)
+        output.from_scheduler.into_iter().next().map(|(_, message)| message)
     }
 
     pub(crate) fn find_route(&mut self, key: &str) -> Option<Route> {
-        let id = RequestId {
-            client: ClientId::new(1),
-            seq: 1,
-        };
+        let id = RequestId { client: ClientId::new(1), seq: 1 };
         let key = key.as_bytes().to_vec().into();
         let output = self.deliver(vec![Input::FindRoute(RouteRequest { id, key })]);
         let reply = output.routes.into_iter().next();
@@ -261,10 +228,7 @@ impl Harness {
 pub(crate) const EVENT: EventId = EventId { segment: 1, seq: 1 };
 
 pub(crate) fn heartbeat_input(message: &RegionHeartbeat) -> Input {
-    Input::ToScheduler {
-        from: message.leader.store,
-        message: ToScheduler::Region(message.clone()),
-    }
+    Input::ToScheduler { from: message.leader.store, message: ToScheduler::Region(message.clone()) }
 }
 
 pub(crate) fn ask_split_input(region: &Region, key: &str) -> Input {

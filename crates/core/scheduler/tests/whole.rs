@@ -46,11 +46,7 @@ impl TestCluster {
     }
 
     fn start_store(&mut self, id: StoreId) {
-        let config = BootConfig {
-            store: id,
-            seed: id.get(),
-            ..self.rig.config.clone()
-        };
+        let config = BootConfig { store: id, seed: id.get(), ..self.rig.config.clone() };
         let (image, now, mut output) = (DiskImage::default(), self.rig.now, Output::default());
         let booted = Store::boot(&config, &image, now, EVENT, &mut output);
         let booted = booted.expect("empty disk should boot");
@@ -67,8 +63,7 @@ impl TestCluster {
             self.queue.push_back((id, Input::Durable(write.cycle)));
         }
         for message in output.messages {
-            self.queue
-                .push_back((message.to.store, Input::Message(message)));
+            self.queue.push_back((message.to.store, Input::Message(message)));
         }
         for message in output.to_scheduler {
             let input = Input::ToScheduler { from: id, message };
@@ -83,18 +78,14 @@ impl TestCluster {
         if to == StoreId::SCHEDULER {
             let sent = self.rig.deliver(vec![input]).from_scheduler;
             let sent = sent.into_iter();
-            self.queue
-                .extend(sent.map(|(to, message)| (to, Input::FromScheduler(message))));
+            self.queue.extend(sent.map(|(to, message)| (to, Input::FromScheduler(message))));
             return;
         }
         let Some((store, _)) = self.stores.get_mut(&to) else {
             return;
         };
         let (now, mut output) = (self.rig.now, Output::default());
-        let inputs = vec![Delivered {
-            event: EVENT,
-            input,
-        }];
+        let inputs = vec![Delivered { event: EVENT, input }];
         store.handle(&Envelope { now, inputs }, &mut output);
         self.handle_output(to, output);
     }
@@ -106,8 +97,7 @@ impl TestCluster {
             self.rig.now = StoreTime::new(self.rig.now.get() + tick_us);
             self.queue.push_back((StoreId::SCHEDULER, Input::Wake));
             let ids: Vec<StoreId> = self.stores.keys().copied().collect();
-            self.queue
-                .extend(ids.into_iter().map(|id| (id, Input::Wake)));
+            self.queue.extend(ids.into_iter().map(|id| (id, Input::Wake)));
             while let Some((to, input)) = self.queue.pop_front() {
                 self.deliver(to, input);
             }
@@ -122,10 +112,7 @@ impl TestCluster {
             let route = self.rig.find_route(&key);
             if let Some((region, leader)) = route.and_then(|it| Some((it.region, it.leader?))) {
                 self.last_seq += 1;
-                let id = RequestId {
-                    client: ClientId::new(1),
-                    seq: self.last_seq,
-                };
+                let id = RequestId { client: ClientId::new(1), seq: self.last_seq };
                 let request = Request {
                     id,
                     region: region.id,
@@ -133,8 +120,7 @@ impl TestCluster {
                     command: command.clone(),
                     session: None,
                 };
-                self.queue
-                    .push_back((leader.store, Input::Request(request)));
+                self.queue.push_back((leader.store, Input::Request(request)));
             }
             self.run_seconds(1);
             if let Some(Ok(result)) = self.replies.remove(&self.last_seq) {
@@ -147,10 +133,7 @@ impl TestCluster {
     fn put_keys(&mut self, count: u64) {
         for at in 0..count {
             let (key, value) = key_value_pair(at);
-            assert_eq!(
-                self.execute_command(&Command::put(key, value)),
-                CommandResult::Put
-            );
+            assert_eq!(self.execute_command(&Command::put(key, value)), CommandResult::Put);
         }
     }
 
@@ -158,10 +141,7 @@ impl TestCluster {
         for at in 0..count {
             let (key, value) = key_value_pair(at);
             let value = Some(value);
-            assert_eq!(
-                self.execute_command(&Command::get(key)),
-                CommandResult::Get { value }
-            );
+            assert_eq!(self.execute_command(&Command::get(key)), CommandResult::Get { value });
         }
     }
 
@@ -177,15 +157,9 @@ impl TestCluster {
         }
         let peers = regions.iter().flat_map(|it| &it.region.peers);
         let ids: Vec<u64> = peers.map(|it| it.id.get()).collect();
-        assert_eq!(
-            ids.iter().collect::<BTreeSet<_>>().len(),
-            ids.len(),
-            "{ids:?}"
-        );
+        assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "{ids:?}");
         let region_stores = regions.iter().map(|it| it.region.peers.iter());
-        region_stores
-            .map(|it| it.map(|peer| peer.store.get()).collect())
-            .collect()
+        region_stores.map(|it| it.map(|peer| peer.store.get()).collect()).collect()
     }
 }
 
@@ -207,42 +181,20 @@ fn large_regions_split_using_scheduler_allocated_ids() {
 #[test]
 fn manual_move_preserves_data() {
     for via_learner in [false, true] {
-        let mut cluster = TestCluster::new(
-            4,
-            SchedulerOptions {
-                via_learner,
-                ..passive_options()
-            },
-        );
+        let mut cluster =
+            TestCluster::new(4, SchedulerOptions { via_learner, ..passive_options() });
         cluster.put_keys(30);
-        let route = cluster
-            .rig
-            .find_route("k020")
-            .expect("region should be known");
+        let route = cluster.rig.find_route("k020").expect("region should be known");
         let from = route.leader.expect("region should have a leader").store;
         let (region, to) = (route.region.id, store(4));
-        cluster
-            .rig
-            .request_operator(OperatorRequest::MovePeer { region, from, to });
+        cluster.rig.request_operator(OperatorRequest::MovePeer { region, from, to });
         cluster.run_seconds(10);
-        let moved = cluster
-            .rig
-            .scheduler
-            .cluster()
-            .map()
-            .get(region)
-            .expect("region should be known");
+        let moved =
+            cluster.rig.scheduler.cluster().map().get(region).expect("region should be known");
         let stores: Vec<StoreId> = moved.region.peers.iter().map(|it| it.store).collect();
         assert!(stores.len() == 3 && stores.contains(&to), "{stores:?}");
-        assert!(
-            !stores.contains(&from) && moved.learners.is_empty(),
-            "{stores:?}"
-        );
-        let others = cluster
-            .region_stores()
-            .iter()
-            .filter(|it| it.contains(&4))
-            .count();
+        assert!(!stores.contains(&from) && moved.learners.is_empty(), "{stores:?}");
+        let others = cluster.region_stores().iter().filter(|it| it.contains(&4)).count();
         assert_eq!(others, 1);
         cluster.assert_keys_readable(30);
     }
@@ -267,36 +219,21 @@ fn down_store_replicas_are_replaced_without_data_loss() {
     cluster.run_seconds(40);
     let region_stores = cluster.region_stores();
     assert!(region_stores.len() >= 3, "{} regions", region_stores.len());
-    assert!(
-        region_stores.iter().all(|it| it.iter().eq(&[1, 3, 4])),
-        "{region_stores:?}"
-    );
+    assert!(region_stores.iter().all(|it| it.iter().eq(&[1, 3, 4])), "{region_stores:?}");
     cluster.assert_keys_readable(40);
 }
 
 #[test]
 fn regions_are_rebalanced_onto_new_store() {
-    let mut cluster = TestCluster::new(
-        3,
-        SchedulerOptions {
-            balance_region: true,
-            ..passive_options()
-        },
-    );
+    let mut cluster =
+        TestCluster::new(3, SchedulerOptions { balance_region: true, ..passive_options() });
     cluster.put_keys(80);
     cluster.start_store(store(4));
     cluster.run_seconds(60);
     let region_stores = cluster.region_stores();
     let share = region_stores.iter().filter(|it| it.contains(&4)).count();
-    assert!(
-        share * 4 >= region_stores.len() * 2,
-        "{share} of {}",
-        region_stores.len()
-    );
-    assert!(
-        region_stores.iter().all(|it| it.len() == 3),
-        "{region_stores:?}"
-    );
+    assert!(share * 4 >= region_stores.len() * 2, "{share} of {}", region_stores.len());
+    assert!(region_stores.iter().all(|it| it.len() == 3), "{region_stores:?}");
     let moved = cluster.rig.scheduler.operators().running().count();
     assert_eq!(moved, 0, "balancing did not converge");
     cluster.assert_keys_readable(80);

@@ -59,10 +59,7 @@ pub enum Action {
     },
     /// Sends an admin command to a store. [`Frame::admin`](crate::frame::Frame::admin) reports the
     /// outcome.
-    Admin {
-        store: StoreId,
-        request: AdminRequest,
-    },
+    Admin { store: StoreId, request: AdminRequest },
     /// Sends a request to the scheduler. [`Frame::admin`](crate::frame::Frame::admin) reports the
     /// outcome.
     Operator {

@@ -156,18 +156,12 @@ pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, Dec
             .trim_end_matches(['>', ')', ']'])
             .to_owned()
     };
-    let (value, rest) =
-        postcard::take_from_bytes(bytes).map_err(|error| DecodeError::Malformed {
-            what: what(),
-            reason: error.to_string(),
-        })?;
+    let (value, rest) = postcard::take_from_bytes(bytes)
+        .map_err(|error| DecodeError::Malformed { what: what(), reason: error.to_string() })?;
     if rest.is_empty() {
         Ok(value)
     } else {
-        Err(DecodeError::TrailingBytes {
-            what: what(),
-            left: rest.len(),
-        })
+        Err(DecodeError::TrailingBytes { what: what(), left: rest.len() })
     }
 }
 
@@ -197,10 +191,7 @@ mod tests {
         let mut bytes = encode(&7_u64);
         assert_eq!(decode::<u64>(&bytes), Ok(7));
         bytes.push(0);
-        assert!(matches!(
-            decode::<u64>(&bytes),
-            Err(DecodeError::TrailingBytes { left: 1, .. })
-        ));
+        assert!(matches!(decode::<u64>(&bytes), Err(DecodeError::TrailingBytes { left: 1, .. })));
     }
 
     #[test]

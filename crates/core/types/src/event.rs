@@ -20,10 +20,7 @@ impl EventId {
     /// The event after this one.
     #[must_use]
     pub const fn next(self) -> Self {
-        Self {
-            segment: self.segment,
-            seq: self.seq + 1,
-        }
+        Self { segment: self.segment, seq: self.seq + 1 }
     }
 }
 

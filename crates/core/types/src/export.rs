@@ -70,10 +70,7 @@ mod tests {
 
     #[test]
     fn export_round_trips() {
-        assert_eq!(
-            decode(&encode(&single_empty_disk_fixture())),
-            Ok(single_empty_disk_fixture())
-        );
+        assert_eq!(decode(&encode(&single_empty_disk_fixture())), Ok(single_empty_disk_fixture()));
         assert_eq!(decode(&encode(&[])), Ok(Vec::new()));
     }
 

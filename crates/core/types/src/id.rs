@@ -142,12 +142,7 @@ mod tests {
     #[test]
     fn values_above_max_safe_are_rejected() {
         assert_eq!(StoreId::try_from(MAX_SAFE).map(StoreId::get), Ok(MAX_SAFE));
-        assert_eq!(
-            StoreId::try_from(MAX_SAFE + 1),
-            Err(OutOfRange {
-                value: MAX_SAFE + 1
-            })
-        );
+        assert_eq!(StoreId::try_from(MAX_SAFE + 1), Err(OutOfRange { value: MAX_SAFE + 1 }));
     }
 
     #[test]

@@ -184,11 +184,7 @@ pub enum Stop {
     },
     /// Committed entries arrived out of order. Applying them would make the replicas diverge.
     #[error("{region}: tried to apply entry {found}, but {expected} is next")]
-    EntriesSkipped {
-        region: RegionId,
-        expected: LogIndex,
-        found: LogIndex,
-    },
+    EntriesSkipped { region: RegionId, expected: LogIndex, found: LogIndex },
     /// The store panicked, which is a bug in the playground.
     #[error("panic: {message}")]
     Panic { message: String },

@@ -26,9 +26,8 @@ impl JointVoters {
             let stores: SortedSet<StoreId> = peers.iter().filter_map(store_of).collect();
             stores.into_iter().collect()
         };
-        members.is_joint().then(|| Self {
-            old: stores(&members.outgoing),
-            new: stores(&members.voters),
-        })
+        members
+            .is_joint()
+            .then(|| Self { old: stores(&members.outgoing), new: stores(&members.voters) })
     }
 }

@@ -128,11 +128,9 @@ mod tests {
     #[test]
     fn link_plan_inherits_cluster_settings() {
         let mut settings = Settings::default();
-        for (name, text) in [
-            ("latency_shape", "long-tail"),
-            ("bytes_per_ms", "7"),
-            ("loss_permille", "8"),
-        ] {
+        for (name, text) in
+            [("latency_shape", "long-tail"), ("bytes_per_ms", "7"), ("loss_permille", "8")]
+        {
             assert_eq!(settings.set(name, text), Ok(()), "{name}");
         }
         let plan = LinkPlan::from_settings(&settings);

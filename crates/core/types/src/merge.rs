@@ -26,15 +26,9 @@ pub struct Merge {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MergeMessage {
     /// The leader asks whether the receiver's store has persisted both regions' current epochs.
-    Check {
-        target: RegionId,
-        epoch: RegionEpoch,
-    },
+    Check { target: RegionId, epoch: RegionEpoch },
     /// The positive response to `Check`. There is no negative one.
-    Ready {
-        target: RegionId,
-        epoch: RegionEpoch,
-    },
+    Ready { target: RegionId, epoch: RegionEpoch },
     /// The sender's store has proof that the merge prepared at this index can never commit.
     WantRollback { prepare: LogIndex },
     /// The merge has committed, and the sender's peer no longer exists.

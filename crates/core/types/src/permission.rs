@@ -69,8 +69,6 @@ impl Permission {
         }
         let find = |name| PERMISSIONS.iter().find(|(known, _)| *known == name);
         let permissions = text.split_whitespace().map(|name| Some(find(name)?.1));
-        permissions
-            .collect::<Option<Vec<Self>>>()
-            .filter(|permissions| !permissions.is_empty())
+        permissions.collect::<Option<Vec<Self>>>().filter(|permissions| !permissions.is_empty())
     }
 }

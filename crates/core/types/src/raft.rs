@@ -57,10 +57,7 @@ pub struct Entry {
 impl Entry {
     #[must_use]
     pub const fn position(&self) -> LogPosition {
-        LogPosition {
-            index: self.index,
-            term: self.term,
-        }
+        LogPosition { index: self.index, term: self.term }
     }
 }
 
@@ -116,11 +113,7 @@ pub struct EntryBrief {
 
 impl From<&Entry> for EntryBrief {
     fn from(entry: &Entry) -> Self {
-        Self {
-            index: entry.index,
-            term: entry.term,
-            kind: entry.kind,
-        }
+        Self { index: entry.index, term: entry.term, kind: entry.kind }
     }
 }
 

@@ -52,20 +52,10 @@ impl Command {
     pub fn with_consistency(self, consistency: Consistency) -> Self {
         let (cf, key, scan) = match self {
             Self::Get { cf, key } => (cf, key, None),
-            Self::Scan {
-                cf,
-                start,
-                end,
-                limit,
-            } => (cf, start, Some((end, limit))),
+            Self::Scan { cf, start, end, limit } => (cf, start, Some((end, limit))),
             other => return other,
         };
-        Self::ReplicaRead {
-            consistency,
-            cf,
-            key,
-            scan,
-        }
+        Self::ReplicaRead { consistency, cf, key, scan }
     }
 
     /// The get or scan that a replica read executes. Any other command is returned unchanged.
@@ -77,12 +67,7 @@ impl Command {
         let (cf, key) = (*cf, key.clone());
         Cow::Owned(match scan.clone() {
             None => Self::Get { cf, key },
-            Some((end, limit)) => Self::Scan {
-                cf,
-                start: key,
-                end,
-                limit,
-            },
+            Some((end, limit)) => Self::Scan { cf, start: key, end, limit },
         })
     }
 

@@ -141,11 +141,7 @@ pub struct VoterChange {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromScheduler {
     /// One step of an operator, for the leader of a region.
-    Step {
-        region: RegionId,
-        epoch: RegionEpoch,
-        step: OperatorStep,
-    },
+    Step { region: RegionId, epoch: RegionEpoch, step: OperatorStep },
     /// The response to [`ToScheduler::AskSplit`].
     SplitIds {
         /// The region to split.
@@ -167,10 +163,7 @@ pub enum FromScheduler {
     PeerIds { change: VoterChange, first: PeerId },
     /// The scheduler has no record of a peer's region, which may have been merged. The peer asks
     /// `stores` whether it was removed.
-    RegionUnknown {
-        region: RegionId,
-        stores: Vec<StoreId>,
-    },
+    RegionUnknown { region: RegionId, stores: Vec<StoreId> },
 }
 
 /// One step of an operator, executed by the region's leader.

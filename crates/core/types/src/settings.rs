@@ -182,9 +182,7 @@ impl SettingSpec {
     ///
     /// Returns [`SettingError::Unknown`] if there is no such setting.
     pub fn by_name(name: &str) -> Result<&'static Self, SettingError> {
-        let unknown = || SettingError::Unknown {
-            name: name.to_owned(),
-        };
+        let unknown = || SettingError::Unknown { name: name.to_owned() };
         let row = TABLE.iter().find(|spec| spec.name == name);
         row.ok_or_else(unknown)
     }
@@ -230,12 +228,7 @@ impl SettingSpec {
         let Domain { min, max, .. } = self.domain;
         if !(min..=max).contains(&value) {
             let name = self.name.to_owned();
-            return Err(SettingError::OutOfRange {
-                name,
-                value,
-                min,
-                max,
-            });
+            return Err(SettingError::OutOfRange { name, value, min, max });
         }
         (self.set)(settings, value);
         Ok(())
@@ -263,11 +256,7 @@ impl SettingSpec {
                 return SettingError::NotANumber { name, text };
             }
             let choices = self.option_names().join(", ");
-            SettingError::NoSuchChoice {
-                name,
-                text,
-                choices,
-            }
+            SettingError::NoSuchChoice { name, text, choices }
         })
     }
 
@@ -403,11 +392,7 @@ impl Settings {
             log_gc_entries: self.log_gc_entries,
             max_raft_state_bytes: self.max_raft_state_bytes,
             // Without a scheduler, regions split only at a user's request.
-            region_max_bytes: if self.scheduler {
-                self.region_max_bytes
-            } else {
-                0
-            },
+            region_max_bytes: if self.scheduler { self.region_max_bytes } else { 0 },
             region_split_bytes: self.region_split_bytes,
             split_check_ticks: ticks(self.split_check_ticks),
             region_heartbeat_ticks: ticks(self.region_heartbeat_ticks),
@@ -465,26 +450,11 @@ mod tests {
     #[test]
     fn invalid_value_leaves_settings_unchanged() {
         let mut settings = Settings::default();
-        assert!(matches!(
-            settings.set("stroes", "3"),
-            Err(SettingError::Unknown { .. })
-        ));
-        assert!(matches!(
-            settings.set("stores", "x"),
-            Err(SettingError::NotANumber { .. })
-        ));
-        assert!(matches!(
-            settings.set("stores", "10"),
-            Err(SettingError::OutOfRange { .. })
-        ));
-        assert!(matches!(
-            settings.set("latency_ms_min", "26"),
-            Err(SettingError::Order { .. })
-        ));
-        assert!(matches!(
-            settings.set("heartbeat_ticks", "10"),
-            Err(SettingError::Order { .. })
-        ));
+        assert!(matches!(settings.set("stroes", "3"), Err(SettingError::Unknown { .. })));
+        assert!(matches!(settings.set("stores", "x"), Err(SettingError::NotANumber { .. })));
+        assert!(matches!(settings.set("stores", "10"), Err(SettingError::OutOfRange { .. })));
+        assert!(matches!(settings.set("latency_ms_min", "26"), Err(SettingError::Order { .. })));
+        assert!(matches!(settings.set("heartbeat_ticks", "10"), Err(SettingError::Order { .. })));
         assert_eq!(settings, Settings::default());
         assert_eq!(settings.set("stores", "9"), Ok(()));
         assert_eq!(settings.stores, 9);
@@ -543,36 +513,25 @@ mod tests {
             ("heartbeat_as_append", |dialect| dialect.heartbeat_as_append),
             ("pre_vote", |dialect| dialect.pre_vote),
             ("check_quorum", |dialect| dialect.check_quorum),
-            ("step_down_on_removal", |dialect| {
-                dialect.step_down_on_removal
-            }),
+            ("step_down_on_removal", |dialect| dialect.step_down_on_removal),
             ("fixed_membership", |dialect| dialect.fixed_membership),
             ("own_compaction", |dialect| dialect.own_compaction),
             ("empty_log_at_start", |dialect| dialect.empty_log_at_start),
         ];
-        for (preset, (name, field)) in Preset::ALL
-            .into_iter()
-            .flat_map(|preset| fields.map(|field| (preset, field)))
+        for (preset, (name, field)) in
+            Preset::ALL.into_iter().flat_map(|preset| fields.map(|field| (preset, field)))
         {
-            for (text, expected) in [
-                ("off", false),
-                ("on", true),
-                ("preset", field(&preset.dialect())),
-            ] {
+            for (text, expected) in
+                [("off", false), ("on", true), ("preset", field(&preset.dialect()))]
+            {
                 let mut settings = Settings::default();
-                settings
-                    .set("preset", preset.name())
-                    .expect("invalid preset");
+                settings.set("preset", preset.name()).expect("invalid preset");
                 settings.set(name, text).expect("invalid choice");
                 assert_eq!(field(&settings.dialect()), expected, "{name}={text}");
                 let others = fields.iter().filter(|(other, _)| *other != name);
                 for (other, field) in others {
                     let (actual, default) = (settings.dialect(), preset.dialect());
-                    assert_eq!(
-                        field(&actual),
-                        field(&default),
-                        "{other} changed by {name}={text}"
-                    );
+                    assert_eq!(field(&actual), field(&default), "{other} changed by {name}={text}");
                 }
             }
         }

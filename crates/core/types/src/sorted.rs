@@ -112,8 +112,7 @@ impl<K, V> SortedMap<K, V> {
         &mut self,
         mut predicate: impl FnMut(&K, &mut V) -> bool,
     ) -> impl Iterator<Item = (K, V)> {
-        self.0
-            .extract_if(.., move |(key, value)| predicate(key, value))
+        self.0.extract_if(.., move |(key, value)| predicate(key, value))
     }
 
     /// Keeps only the entries for which `keep` is true.
@@ -127,8 +126,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.0
-            .binary_search_by(|(other, _)| other.borrow().cmp(key))
+        self.0.binary_search_by(|(other, _)| other.borrow().cmp(key))
     }
 
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
@@ -195,11 +193,7 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         let found = self.binary_search(&key);
-        Entry {
-            map: self,
-            key,
-            found,
-        }
+        Entry { map: self, key, found }
     }
 }
 
@@ -494,10 +488,7 @@ mod tests {
         assert_eq!(format!("{map:?}"), format!("{tree:?}"));
         let bytes = codec::encode(&map);
         assert_eq!(bytes, codec::encode(&tree));
-        assert_eq!(
-            codec::decode::<SortedMap<u64, u64>>(&bytes),
-            Ok(map.clone())
-        );
+        assert_eq!(codec::decode::<SortedMap<u64, u64>>(&bytes), Ok(map.clone()));
         assert!(map.into_iter().eq(tree));
     }
 

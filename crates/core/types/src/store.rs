@@ -226,41 +226,26 @@ impl Command {
     /// Creates a command that writes a value to [`ColumnFamily::Default`].
     #[must_use]
     pub fn put(key: impl Into<Bytes>, value: impl Into<Bytes>) -> Self {
-        Self::Put {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-            value: value.into(),
-        }
+        Self::Put { cf: ColumnFamily::Default, key: key.into(), value: value.into() }
     }
 
     /// Creates a command that deletes a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn delete(key: impl Into<Bytes>) -> Self {
-        Self::Delete {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-        }
+        Self::Delete { cf: ColumnFamily::Default, key: key.into() }
     }
 
     /// Creates a command that reads a key from [`ColumnFamily::Default`].
     #[must_use]
     pub fn get(key: impl Into<Bytes>) -> Self {
-        Self::Get {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-        }
+        Self::Get { cf: ColumnFamily::Default, key: key.into() }
     }
 
     /// Creates a command that reads at most `limit` keys in `[start, end)` from
     /// [`ColumnFamily::Default`]. An empty `end` means unbounded.
     #[must_use]
     pub fn scan(start: impl Into<Bytes>, end: impl Into<Bytes>, limit: u32) -> Self {
-        Self::Scan {
-            cf: ColumnFamily::Default,
-            start: start.into(),
-            end: end.into(),
-            limit,
-        }
+        Self::Scan { cf: ColumnFamily::Default, start: start.into(), end: end.into(), limit }
     }
 
     /// The command's keys and their column families. For a scan, only the start key.
@@ -728,10 +713,7 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"d"),
-            epoch: RegionEpoch {
-                conf_ver: 1,
-                version: 1,
-            },
+            epoch: RegionEpoch { conf_ver: 1, version: 1 },
             peers: Vec::new(),
         };
         assert!(!region.contains(b"a") && region.contains(b"b"));

@@ -110,11 +110,7 @@ impl StoreClock {
 
     /// Changes the rate, effective from `now`.
     pub fn set_rate(&mut self, rate: ClockRate, now: VirtualTime) {
-        *self = Self {
-            since: now,
-            reading: self.reading_at(now),
-            rate,
-        };
+        *self = Self { since: now, reading: self.reading_at(now), rate };
     }
 }
 
@@ -124,11 +120,7 @@ fn scale_duration(us: u64, numer: u32, denom: u32, round_up: bool) -> u64 {
         return us;
     }
     let (product, denom) = (u128::from(us) * u128::from(numer), u128::from(denom.max(1)));
-    let quotient = if round_up {
-        product.div_ceil(denom)
-    } else {
-        product / denom
-    };
+    let quotient = if round_up { product.div_ceil(denom) } else { product / denom };
     u64::try_from(quotient).unwrap_or(u64::MAX)
 }
 

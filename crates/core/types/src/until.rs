@@ -74,11 +74,7 @@ impl UntilEvent {
     /// Returns a condition that matches this event on any store and in any region.
     #[must_use]
     pub const fn anywhere(self) -> Until {
-        Until {
-            event: self,
-            store: None,
-            region: None,
-        }
+        Until { event: self, store: None, region: None }
     }
 
     fn matches_fact(self, body: &FactBody, before: (Term, LogIndex)) -> bool {
@@ -86,12 +82,9 @@ impl UntilEvent {
             (Self::Split, FactBody::RegionChanged { by, .. }) => *by == RegionChange::Split,
             (_, FactBody::Raft(fact)) => match (self, fact) {
                 (Self::Leader, RaftFact::RoleChanged { role, .. }) => *role == Role::Leader,
-                (
-                    Self::Vote | Self::AnyVote,
-                    RaftFact::VoteDecided {
-                        verdict, pre_vote, ..
-                    },
-                ) => *verdict == VoteVerdict::Granted && !pre_vote,
+                (Self::Vote | Self::AnyVote, RaftFact::VoteDecided { verdict, pre_vote, .. }) => {
+                    *verdict == VoteVerdict::Granted && !pre_vote
+                }
                 (Self::AnyVote, RaftFact::RoleChanged { role, .. }) => *role == Role::Candidate,
                 (Self::Commit, RaftFact::Committed { evidence, .. }) => {
                     matches!(evidence, CommitEvidence::Quorum { .. })
@@ -157,18 +150,8 @@ mod tests {
 
     fn commit_fact(store: StoreId, to: u64) -> FactFrame {
         let to = LogIndex::new(to);
-        let evidence = CommitEvidence::Leader {
-            leader_commit: to,
-            matched: to,
-        };
-        raft_fact(
-            store,
-            RaftFact::Committed {
-                to,
-                prefix_hash: 0,
-                evidence,
-            },
-        )
+        let evidence = CommitEvidence::Leader { leader_commit: to, matched: to };
+        raft_fact(store, RaftFact::Committed { to, prefix_hash: 0, evidence })
     }
 
     fn term_change_fact(store: StoreId, from: u64, to: u64) -> FactFrame {
@@ -177,11 +160,7 @@ mod tests {
     }
 
     const fn message_occurrence(event: UntilEvent, store: StoreId) -> Occurrence<'static> {
-        Occurrence::Other(Until {
-            event,
-            store: Some(store),
-            region: Some(R1),
-        })
+        Occurrence::Other(Until { event, store: Some(store), region: Some(R1) })
     }
 
     /// Returns the indexes of the first and the last occurrence in `run` that match `until`. A
@@ -249,23 +228,11 @@ mod tests {
 
     #[test]
     fn operation_breakpoint_filters_by_store_but_not_region() {
-        let ended = Until {
-            store: Some(S1),
-            ..UntilEvent::Operation.anywhere()
-        };
+        let ended = Until { store: Some(S1), ..UntilEvent::Operation.anywhere() };
         let run = [Occurrence::Other(ended)];
-        let until_operation_on = |store| Until {
-            event: UntilEvent::Operation,
-            store: Some(store),
-            region: Some(R1),
-        };
-        assert_eq!(
-            first_and_last_match(until_operation_on(S1), &run),
-            (Some(0), Some(0))
-        );
-        assert_eq!(
-            first_and_last_match(until_operation_on(S2), &run),
-            (None, None)
-        );
+        let until_operation_on =
+            |store| Until { event: UntilEvent::Operation, store: Some(store), region: Some(R1) };
+        assert_eq!(first_and_last_match(until_operation_on(S1), &run), (Some(0), Some(0)));
+        assert_eq!(first_and_last_match(until_operation_on(S2), &run), (None, None));
     }
 }

@@ -153,11 +153,7 @@ impl Invariant {
     /// `R` for a single-group invariant, `M` for a multi-region one.
     #[must_use]
     pub const fn label_prefix(self) -> char {
-        if self.multi_region_number().is_some() {
-            'M'
-        } else {
-            'R'
-        }
+        if self.multi_region_number().is_some() { 'M' } else { 'R' }
     }
 
     /// The human-readable name of the invariant, such as "log matching" for R3.
@@ -202,13 +198,7 @@ impl Invariant {
 
 impl fmt::Display for Invariant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{}{} {}",
-            self.label_prefix(),
-            self.number(),
-            self.name()
-        )
+        write!(f, "{}{} {}", self.label_prefix(), self.number(), self.name())
     }
 }
 
@@ -234,9 +224,7 @@ pub struct Violation {
 impl fmt::Debug for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{self}")?;
-        self.trace
-            .iter()
-            .try_for_each(|step| write!(f, "\n  {step}"))
+        self.trace.iter().try_for_each(|step| write!(f, "\n  {step}"))
     }
 }
 
@@ -390,11 +378,7 @@ impl Violation {
     /// Returns the invariant, store and time, without the message and the trace.
     #[must_use]
     pub const fn summary(&self) -> Broken {
-        Broken {
-            invariant: self.invariant,
-            store: self.store,
-            moment: self.moment,
-        }
+        Broken { invariant: self.invariant, store: self.store, moment: self.moment }
     }
 }
 
@@ -486,22 +470,16 @@ mod tests {
 
     #[test]
     fn invariant_numbers_match_specification() {
-        let single_group = Invariant::ALL
-            .into_iter()
-            .filter(|invariant| invariant.label_prefix() == 'R');
+        let single_group =
+            Invariant::ALL.into_iter().filter(|invariant| invariant.label_prefix() == 'R');
         let numbers: Vec<u8> = single_group.map(Invariant::number).collect();
         assert_eq!(numbers, (1..=17).collect::<Vec<u8>>());
-        let multi_region = Invariant::ALL
-            .into_iter()
-            .filter(|it| it.label_prefix() == 'M');
+        let multi_region = Invariant::ALL.into_iter().filter(|it| it.label_prefix() == 'M');
         let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();
         numbers.sort_unstable();
         assert_eq!(numbers, (1..=15).collect::<Vec<u8>>());
         assert_eq!(Invariant::SplitCoverage.to_string(), "M6 split coverage");
-        assert_eq!(
-            Invariant::CommittedOnQuorum.to_string(),
-            "R6 committed on quorum"
-        );
+        assert_eq!(Invariant::CommittedOnQuorum.to_string(), "R6 committed on quorum");
     }
 
     #[test]
@@ -512,13 +490,7 @@ mod tests {
             region: RegionId::new(1),
             term: Term::new(5),
             index: LogIndex::new(17),
-            moment: Moment {
-                at: VirtualTime::new(3_000),
-                event: EventId {
-                    segment: 1,
-                    seq: 42,
-                },
-            },
+            moment: Moment { at: VirtualTime::new(3_000), event: EventId { segment: 1, seq: 42 } },
             message: "two leaders".to_owned(),
             trace: vec![TraceStep {
                 moment: Moment::default(),
@@ -528,10 +500,7 @@ mod tests {
         };
         let line = "R1 election safety: S2 in R1, T5, index 17, event 1.42 at 3000 us: two leaders";
         assert_eq!(violation.to_string(), line);
-        assert_eq!(
-            format!("{violation:?}"),
-            format!("{line}\n  event 0.0 at 0 us S2 went down")
-        );
+        assert_eq!(format!("{violation:?}"), format!("{line}\n  event 0.0 at 0 us S2 went down"));
     }
 
     #[test]
@@ -541,9 +510,6 @@ mod tests {
             store: StoreId::new(3),
             seen: TraceEvent::Disk(Some(Term::new(2)), Some(PeerId::new(1)), None),
         };
-        assert_eq!(
-            step.to_string(),
-            "event 0.0 at 0 us S3 wrote to its disk: T2 vote P1"
-        );
+        assert_eq!(step.to_string(), "event 0.0 at 0 us S3 wrote to its disk: T2 vote P1");
     }
 }

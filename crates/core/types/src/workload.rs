@@ -59,13 +59,7 @@ pub static WORKLOAD_PARAMETERS: [WorkloadParameter; 5] = [
 
 impl Default for Workload {
     fn default() -> Self {
-        Self {
-            clients: 4,
-            per_second: 20,
-            write_percent: 50,
-            keys: 8,
-            value_bytes: 16,
-        }
+        Self { clients: 4, per_second: 20, write_percent: 50, keys: 8, value_bytes: 16 }
     }
 }
 

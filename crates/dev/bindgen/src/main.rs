@@ -39,11 +39,7 @@ impl Options {
 
 fn main() -> anyhow::Result<()> {
     let options = Options::parse();
-    let stem = options
-        .input
-        .file_stem()
-        .unwrap_or_default()
-        .to_string_lossy();
+    let stem = options.input.file_stem().unwrap_or_default().to_string_lossy();
     let name = options.out_name.as_deref().unwrap_or(&stem);
     // Skip unchanged modules, because Trunk runs this for all five programs after every edit.
     let stamp = options.out_dir.join(format!("{name}.stamp"));

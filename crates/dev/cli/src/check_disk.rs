@@ -24,11 +24,7 @@ pub(crate) fn run(options: &CheckDisk) -> Result<()> {
     if report.is_clean() {
         return Ok(());
     }
-    bail!(
-        "{} has {} problems",
-        options.file.display(),
-        report.findings.len()
-    );
+    bail!("{} has {} problems", options.file.display(), report.findings.len());
 }
 
 fn audit_file(options: &CheckDisk) -> Result<Report> {
@@ -69,13 +65,7 @@ fn describe_replica_comparison(report: &Report) -> &'static str {
 }
 
 fn print_store(summary: &StoreSummary) {
-    let StoreSummary {
-        store,
-        rows,
-        cycle,
-        pairs,
-        ..
-    } = summary;
+    let StoreSummary { store, rows, cycle, pairs, .. } = summary;
     println!("  {store}: {rows} rows after cycle {cycle}, {pairs} keys");
     for region in &summary.regions {
         let (hard, last) = (&region.hard_state, &region.last);
@@ -140,10 +130,7 @@ mod tests {
     #[test]
     fn replica_comparison_is_skipped_for_single_disk() {
         let disks = simulated_disks();
-        assert_eq!(
-            describe_replica_comparison(&audit::check(&disks)),
-            "the disks agree"
-        );
+        assert_eq!(describe_replica_comparison(&audit::check(&disks)), "the disks agree");
         assert!(describe_replica_comparison(&audit::check(&disks[..1])).contains("not checked"));
     }
 
@@ -151,22 +138,14 @@ mod tests {
     fn missing_log_row_fails_audit() {
         let mut disks = simulated_disks();
         let rows = &mut disks[0].1.rows;
-        let log = rows
-            .iter()
-            .position(|row| matches!(row.key, RowKey::RaftLog { .. }));
+        let log = rows.iter().position(|row| matches!(row.key, RowKey::RaftLog { .. }));
         rows.remove(log.expect("disk should have a log row"));
         assert!(run_check_disk_on("lost", &types::export::encode(&disks)).is_err());
     }
 
     #[test]
     fn corrupt_row_fails_audit() {
-        let row = Row {
-            key: RowKey::LastCycle,
-            value: RowValue {
-                bytes: vec![1].into(),
-                crc: 7,
-            },
-        };
+        let row = Row { key: RowKey::LastCycle, value: RowValue { bytes: vec![1].into(), crc: 7 } };
         let disks = [(StoreId::new(1), DiskImage { rows: vec![row] })];
         let error =
             run_check_disk_on("damaged", &types::export::encode(&disks)).expect_err("must fail");
@@ -178,9 +157,6 @@ mod tests {
         let error = run_check_disk_on("empty", &types::export::encode(&[])).expect_err("must fail");
         assert!(error.to_string().contains("no disk"), "{error:#}");
         let error = run_check_disk_on("other", b"not an export").expect_err("must fail");
-        assert!(
-            format!("{error:#}").contains("not a disk export file"),
-            "{error:#}"
-        );
+        assert!(format!("{error:#}").contains("not a disk export file"), "{error:#}");
     }
 }

@@ -91,8 +91,7 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let mut rows: Vec<(usize, Row)> = thread::scope(|scope| {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
         let rows = threads.into_iter().map(thread::ScopedJoinHandle::join);
-        rows.flat_map(|rows| rows.expect("worker thread panicked"))
-            .collect()
+        rows.flat_map(|rows| rows.expect("worker thread panicked")).collect()
     });
     rows.sort_by_key(|(index, _)| *index);
     let rows = rows.into_iter().map(|(_, row)| row).collect();

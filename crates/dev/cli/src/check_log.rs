@@ -154,16 +154,11 @@ mod tests {
             let quote = format!("  {line}: {}", vote(4, to));
             assert!(text.contains(&quote), "{text}");
         }
-        for inconclusive in [
-            "S0 becomes leader in term 1\n",
-            &format!("{votes}--- FAIL: TestA\n"),
-        ] {
+        for inconclusive in ["S0 becomes leader in term 1\n", &format!("{votes}--- FAIL: TestA\n")]
+        {
             let (code, text) = run_check_log_on(inconclusive);
             assert_eq!(code, EXIT_INCONCLUSIVE, "{text}");
-            assert!(
-                text.contains("“Run your own Raft” tests your code"),
-                "{text}"
-            );
+            assert!(text.contains("“Run your own Raft” tests your code"), "{text}");
         }
     }
 }

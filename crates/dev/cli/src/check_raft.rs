@@ -155,16 +155,9 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let filter = options.test.as_deref().unwrap_or_default();
     let test = program.tests.iter().position(|name| name.contains(filter));
     let test = test.with_context(|| format!("no test has `{filter}` in its name"))?;
-    let schedule = Schedule {
-        test: u16::try_from(test)?,
-        number,
-    };
-    let request = ToRunner {
-        schedule,
-        include_lines: true,
-        plan: None,
-        shrink: !options.no_shrink,
-    };
+    let schedule = Schedule { test: u16::try_from(test)?, number };
+    let request =
+        ToRunner { schedule, include_lines: true, plan: None, shrink: !options.no_shrink };
     let result = runner.run(&request, None);
     let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
@@ -184,11 +177,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
             .with_context(|| format!("cannot write {}", file.display()))?;
     }
     for (us, line) in result.output() {
-        println!(
-            "{:>9}  {}",
-            format_seconds(us),
-            String::from_utf8_lossy(line)
-        );
+        println!("{:>9}  {}", format_seconds(us), String::from_utf8_lossy(line));
     }
     let verdict = result.verdict();
     println!(
@@ -251,11 +240,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let progress = search.progress();
     print_results(options, &program, progress, runs)?;
     if progress.runs < progress.planned && progress.bugs.is_empty() && !is_expired(deadline) {
-        bail!(
-            "only {} of {} runs finished",
-            progress.runs,
-            progress.planned
-        );
+        bail!("only {} of {} runs finished", progress.runs, progress.planned);
     }
     Ok(progress.verdict())
 }
@@ -276,9 +261,7 @@ fn print_results(
             line: locate_bug(bug, program, locale)
                 .map(|(code, _)| code.known_place().unwrap_or_default()),
             related: related_failures(bug, &progress.bugs, locale),
-            steps: bug
-                .story()
-                .map(|it| it.lines().map(|it| locale.translate(&it)).collect()),
+            steps: bug.story().map(|it| it.lines().map(|it| locale.translate(&it)).collect()),
         };
         let report = JsonReport {
             verdict: progress.verdict(),
@@ -426,15 +409,9 @@ impl CheckRaft {
 
 /// Returns the source line to show for a bug, and its label.
 fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, String)> {
-    let fallback = bug
-        .context
-        .fallback_location(&bug.cause, program, bug.first);
+    let fallback = bug.context.fallback_location(&bug.cause, program, bug.first);
     let fallback = fallback.map(|(code, label)| (code, locale.translate(&label)));
-    fallback.or_else(|| {
-        bug.cause
-            .code()
-            .map(|code| (code.clone(), code.function.clone()))
-    })
+    fallback.or_else(|| bug.cause.code().map(|code| (code.clone(), code.function.clone())))
 }
 
 fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
@@ -470,11 +447,7 @@ fn print_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) {
     }
     for moment in cause.moments() {
         let marker = if moment.is_proof { '!' } else { ' ' };
-        print!(
-            "  {marker} {} s  {}",
-            format_seconds(moment.us),
-            locale.translate(&moment.title())
-        );
+        print!("  {marker} {} s  {}", format_seconds(moment.us), locale.translate(&moment.title()));
         if let Some(code) = &moment.code {
             print!("  ({} {})", code.place(), code.function);
         }

@@ -102,9 +102,6 @@ mod tests {
     fn rejects_invalid_file() {
         let result = with_temp_file("other", b"not one", |options| run(&options));
         let error = result.expect_err("must fail");
-        assert!(
-            format!("{error:#}").contains("not a recording"),
-            "{error:#}"
-        );
+        assert!(format!("{error:#}").contains("not a recording"), "{error:#}");
     }
 }

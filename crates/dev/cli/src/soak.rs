@@ -53,9 +53,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
 }
 
 fn parse_profile(name: &str) -> Result<Profile> {
-    name.parse()
-        .ok()
-        .context("use store, raft, multiraft, page or all")
+    name.parse().ok().context("use store, raft, multiraft, page or all")
 }
 
 fn check_totals(totals: &Totals) -> Result<()> {
@@ -73,13 +71,9 @@ fn check_totals(totals: &Totals) -> Result<()> {
 }
 
 fn parse_seed_range(text: &str) -> Result<Range<u64>> {
-    let (from, to) = text
-        .split_once("..")
-        .context("expected a range such as 0..100")?;
-    let number = |text: &str| {
-        text.parse::<u64>()
-            .with_context(|| format!("`{text}` is not a valid seed"))
-    };
+    let (from, to) = text.split_once("..").context("expected a range such as 0..100")?;
+    let number =
+        |text: &str| text.parse::<u64>().with_context(|| format!("`{text}` is not a valid seed"));
     let (from, to) = (number(from)?, number(to)?);
     if from >= to {
         bail!("the seed range {text} is empty");
@@ -109,15 +103,9 @@ fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
 
 /// Returns the injected bug with this name. Raft bugs also apply to stores.
 fn build_injected_bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find_raft_bug(name).map(|mutant| InjectedRaftBug {
-        preset: mutant.preset,
-        rules: mutant.rules,
-    });
-    InjectedBug {
-        name,
-        raft,
-        rule_registries: RULE_REGISTRIES,
-    }
+    let raft = mutants::find_raft_bug(name)
+        .map(|mutant| InjectedRaftBug { preset: mutant.preset, rules: mutant.rules });
+    InjectedBug { name, raft, rule_registries: RULE_REGISTRIES }
 }
 
 #[cfg(test)]

@@ -23,25 +23,15 @@ fn prints_verdicts_in_input_order_and_sets_exit_code() {
     let dir = tempfile::tempdir().expect("failed to create temp dir");
     let write =
         |name, text| std::fs::write(dir.path().join(name), text).expect("failed to write file");
-    let solved = format!(
-        "Ada,{}\n",
-        share_link("'crash S1', 'leads(S2|S3)', 'run 20 s'")
-    );
-    let (idle, cheated) = (
-        share_link("'run 1 s'"),
-        share_link("'run 100 ms', 'transfer S2', 'leads(S2)'"),
-    );
+    let solved = format!("Ada,{}\n", share_link("'crash S1', 'leads(S2|S3)', 'run 20 s'"));
+    let (idle, cheated) =
+        (share_link("'run 1 s'"), share_link("'run 100 ms', 'transfer S2', 'leads(S2)'"));
     write("week5.toml", format!("{EXERCISE_SETUP}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
     write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
     write("one.csv", solved);
     for (list, goal, code, verdicts) in [
-        (
-            "all.csv",
-            "leads(S2|S3)",
-            1,
-            "Goal,Reached,Not reached,Does not count",
-        ),
+        ("all.csv", "leads(S2|S3)", 1, "Goal,Reached,Not reached,Does not count"),
         ("one.csv", "leads(S2|S3)", 0, "Goal,Reached"),
         ("cut.csv", "leads(S2|S3)", 2, "Goal,Reached,Not checked"),
         ("one.csv", "leads(", 2, ""),
@@ -49,14 +39,7 @@ fn prints_verdicts_in_input_order_and_sets_exit_code() {
     ] {
         let output = Command::new(env!("CARGO_BIN_EXE_cli"))
             .current_dir(dir.path())
-            .args([
-                "check-links",
-                list,
-                "--scenario",
-                "week5.toml",
-                "--goal",
-                goal,
-            ])
+            .args(["check-links", list, "--scenario", "week5.toml", "--goal", goal])
             .output()
             .expect("failed to run the CLI");
         let table = String::from_utf8_lossy(&output.stdout);

@@ -7,10 +7,7 @@ fn run_shell(line: &str) -> Output {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
     // Call the binary built for this test directly, because `cargo xtask` would rebuild it.
     let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
-    let output = Command::new("sh")
-        .current_dir(root)
-        .args(["-c", &line])
-        .output();
+    let output = Command::new("sh").current_dir(root).args(["-c", &line]).output();
     output.expect("failed to run sh")
 }
 
@@ -24,15 +21,8 @@ fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
     let is_failure = |line: &str| line.starts_with("seed ") && line.contains(" in R");
     let failure = lines.find(|line| is_failure(line));
     let failure = failure.unwrap_or_else(|| panic!("no failure line in the output:\n{text}"));
-    let command = lines
-        .next()
-        .expect("a command should follow the failure")
-        .trim()
-        .to_owned();
-    assert!(
-        command.starts_with("cargo xtask soak --seeds "),
-        "{command}"
-    );
+    let command = lines.next().expect("a command should follow the failure").trim().to_owned();
+    assert!(command.starts_with("cargo xtask soak --seeds "), "{command}");
     let rerun = run_shell(&command);
     assert!(!rerun.status.success());
     let text = String::from_utf8_lossy(&rerun.stdout).into_owned();
@@ -55,9 +45,7 @@ fn shrunk_run_violates_the_same_invariant() {
     let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
     let output = run_shell(&format!("{seed} --shrink"));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    let mut lines = text
-        .lines()
-        .skip_while(|line| !line.contains("shrunk from"));
+    let mut lines = text.lines().skip_while(|line| !line.contains("shrunk from"));
     let failure = lines.nth(1).unwrap_or_else(|| panic!("{text}"));
     assert!(failure.trim().starts_with("R8 monotonic: "), "{failure}");
 }

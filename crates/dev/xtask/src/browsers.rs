@@ -15,20 +15,12 @@ const CHROMIUM: SystemPackage = SystemPackage {
     programs: &["chromium", "chromium-browser", "google-chrome"],
     // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell, but it is
     // optional. It is therefore given as an apt pattern, which does not fail if no package matches.
-    packages: &[
-        "chromium",
-        "fonts-noto-cjk",
-        "'?exact-name(chromium-headless-shell)'",
-    ],
+    packages: &["chromium", "fonts-noto-cjk", "'?exact-name(chromium-headless-shell)'"],
 };
-const CHROMEDRIVER: SystemPackage = SystemPackage {
-    programs: &["chromedriver"],
-    packages: &["chromium-driver"],
-};
-const FIREFOX: SystemPackage = SystemPackage {
-    programs: &["firefox-esr", "firefox"],
-    packages: &["firefox-esr"],
-};
+const CHROMEDRIVER: SystemPackage =
+    SystemPackage { programs: &["chromedriver"], packages: &["chromium-driver"] };
+const FIREFOX: SystemPackage =
+    SystemPackage { programs: &["firefox-esr", "firefox"], packages: &["firefox-esr"] };
 
 /// A browser in which tests run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,11 +57,7 @@ impl Browser {
                 (found[0].clone(), tools.program_path("geckodriver")?)
             }
         };
-        Ok(InstalledBrowser {
-            browser: self,
-            program,
-            driver,
-        })
+        Ok(InstalledBrowser { browser: self, program, driver })
     }
 }
 
@@ -79,9 +67,7 @@ impl InstalledBrowser {
         // The test runner uses the first driver that it finds in the environment, so clear the
         // others.
         for name in ["CHROMEDRIVER", "GECKODRIVER"] {
-            command
-                .env_remove(name)
-                .env_remove(format!("{name}_REMOTE"));
+            command.env_remove(name).env_remove(format!("{name}_REMOTE"));
         }
         let (name, program, driver) = match self.browser {
             Browser::Chromium => ("chromium", "CHROMIUM", "CHROMEDRIVER"),

@@ -33,13 +33,8 @@ pub(crate) fn run(options: &Course, steps: &mut Steps) -> Result<()> {
     for package in PACKAGES {
         command.args(["--package", package]);
     }
-    command
-        .arg("--")
-        .args(&options.only)
-        .env("COURSE_SEEDS", options.seeds.to_string());
-    steps.run("course", |progress| {
-        exec::run_logged(&mut command, &log, progress)
-    })?;
+    command.arg("--").args(&options.only).env("COURSE_SEEDS", options.seeds.to_string());
+    steps.run("course", |progress| exec::run_logged(&mut command, &log, progress))?;
     let passed = Results::parse(&std::fs::read_to_string(&log)?).passed;
     if passed == 0 {
         let filter = options.only.as_deref().unwrap_or_default();

@@ -27,9 +27,7 @@ pub(crate) struct Arguments {
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
 /// which is the verdict for `check-log` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
-    let build_status = cargo_build_command()
-        .status()
-        .context("cannot start cargo")?;
+    let build_status = cargo_build_command().status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
     // Keep the working directory, because file arguments are relative to it.
     let mut program = Command::new(binary_path());
@@ -43,9 +41,7 @@ pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
 pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<ExitCode> {
     let runner = exec::report_dir("page/quick")?;
     Trunk::prepare(Profile::Quick, steps)?.build(&runner, steps)?;
-    arguments
-        .args
-        .splice(0..0, ["--runner".into(), runner.into()]);
+    arguments.args.splice(0..0, ["--runner".into(), runner.into()]);
     run("check-raft", &arguments)
 }
 

@@ -26,10 +26,7 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
             book.add(name, bytes.to_vec());
         } else {
             let text = String::from_utf8_lossy(bytes).replace(REVEAL_CDN, "./reveal/");
-            site.add(
-                name,
-                text.replace("\"../", &format!("\"{PLAYGROUND_URL}")).into(),
-            );
+            site.add(name, text.replace("\"../", &format!("\"{PLAYGROUND_URL}")).into());
         }
     }
     let reveal = tools.program_path("reveal.js")?.with_file_name("");

@@ -24,10 +24,7 @@ pub(crate) fn root() -> PathBuf {
     // share this binary.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
-    package
-        .ancestors()
-        .nth(3)
-        .map_or_else(|| PathBuf::from("."), Path::to_path_buf)
+    package.ancestors().nth(3).map_or_else(|| PathBuf::from("."), Path::to_path_buf)
 }
 
 /// Returns Cargo's target directory.
@@ -84,18 +81,14 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress)
     let (reader, writer) = std::io::pipe().context("cannot create a pipe")?;
     let stderr = writer.try_clone().context("cannot clone the pipe")?;
     command.stdout(writer).stderr(stderr);
-    let mut child = command
-        .spawn()
-        .with_context(|| format!("cannot start `{command_line}`"))?;
+    let mut child = command.spawn().with_context(|| format!("cannot start `{command_line}`"))?;
     // The command still holds the write ends of the pipe. Replacing them closes the pipe.
     command.stdout(Stdio::null()).stderr(Stdio::null());
     let mut tail = VecDeque::with_capacity(MAX_LOG_LINES);
     let mut last_heartbeat = Instant::now();
     for line in BufReader::new(reader).split(b'\n') {
         let line = line.context("cannot read the command's output")?;
-        file.write_all(&line)
-            .and_then(|()| file.write_all(b"\n"))
-            .context("cannot write log")?;
+        file.write_all(&line).and_then(|()| file.write_all(b"\n")).context("cannot write log")?;
         let text = String::from_utf8_lossy(&line).trim_end().to_owned();
         progress.set_detail(&text);
         if last_heartbeat.elapsed() > PROGRESS_INTERVAL {
@@ -107,9 +100,7 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress)
             tail.pop_front();
         }
     }
-    let status = child
-        .wait()
-        .with_context(|| format!("cannot wait for `{command_line}`"))?;
+    let status = child.wait().with_context(|| format!("cannot wait for `{command_line}`"))?;
     if status.success() {
         return Ok(());
     }
@@ -118,10 +109,7 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress)
         progress.println(&format!("  {line}"));
     }
     progress.println("---");
-    bail!(
-        "`{command_line}` failed ({status}); the full output is in {}",
-        log.display()
-    );
+    bail!("`{command_line}` failed ({status}); the full output is in {}", log.display());
 }
 
 /// Recursively removes a directory if it exists.
@@ -138,10 +126,7 @@ pub(crate) fn run(command: &mut Command) -> Result<Vec<u8>> {
     let output = command.output();
     let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
     let (status, stderr) = (output.status, String::from_utf8_lossy(&output.stderr));
-    ensure!(
-        status.success(),
-        "`{command_line}` failed ({status}): {stderr}"
-    );
+    ensure!(status.success(), "`{command_line}` failed ({status}): {stderr}");
     Ok(output.stdout)
 }
 
@@ -175,8 +160,7 @@ pub(crate) fn prepend_to_path(dirs: &[PathBuf]) -> Result<OsString> {
 #[cfg(unix)]
 fn is_executable(path: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt;
-    path.metadata()
-        .is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)
+    path.metadata().is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)
 }
 
 #[cfg(not(unix))]

@@ -249,13 +249,7 @@ fn compressed_sizes(files: &[PathBuf]) -> Result<Vec<usize>> {
 
 impl Figure {
     fn new(name: &str, value: f64, unit: &str) -> Self {
-        Self {
-            name: name.to_owned(),
-            value,
-            unit: unit.to_owned(),
-            reference: None,
-            ratio: None,
-        }
+        Self { name: name.to_owned(), value, unit: unit.to_owned(), reference: None, ratio: None }
     }
 }
 
@@ -272,9 +266,7 @@ fn find_limit(name: &str) -> Option<f64> {
 fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
     let describe = |figure: &Figure| {
         let limit = find_limit(&figure.name)?;
-        let Figure {
-            name, value, unit, ..
-        } = figure;
+        let Figure { name, value, unit, .. } = figure;
         (*value > limit).then(|| format!("{name} {value:.0} {unit} (limit: {limit})"))
     };
     figures.iter().filter_map(describe).collect()
@@ -319,10 +311,7 @@ mod tests {
         ];
         let exceeded = describe_exceeded_limits(&figures);
         assert_eq!(exceeded.len(), 1, "{exceeded:?}");
-        assert!(
-            exceeded[0].starts_with(DEFERRED_DOWNLOAD_LABEL),
-            "{exceeded:?}"
-        );
+        assert!(exceeded[0].starts_with(DEFERRED_DOWNLOAD_LABEL), "{exceeded:?}");
     }
 
     #[test]
@@ -342,10 +331,7 @@ mod tests {
         }]);
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();
-        assert_eq!(
-            columns,
-            ["200/s,", "CPU", "60.00", "40.00", "1.50", "80", "%"]
-        );
+        assert_eq!(columns, ["200/s,", "CPU", "60.00", "40.00", "1.50", "80", "%"]);
     }
 
     #[test]

@@ -17,30 +17,9 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
     ("port", &["types"]),
     ("protocol", &["i18n", "symptoms", "types"]),
     ("trace", &[]),
-    (
-        "log-check",
-        &[
-            "i18n",
-            "symptoms",
-            "types",
-            "port",
-            "linearizability",
-            "trace",
-        ],
-    ),
+    ("log-check", &["i18n", "symptoms", "types", "port", "linearizability", "trace"]),
     ("wasi-host", &[]),
-    (
-        "lab",
-        &[
-            "i18n",
-            "types",
-            "cluster",
-            "simulator",
-            "trace",
-            "log-check",
-            "wasi-host",
-        ],
-    ),
+    ("lab", &["i18n", "types", "cluster", "simulator", "trace", "log-check", "wasi-host"]),
     (
         "lab-worker",
         &[
@@ -55,17 +34,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
             "lab-protocol",
         ],
     ),
-    (
-        "app-logic",
-        &[
-            "i18n",
-            "symptoms",
-            "types",
-            "log-check",
-            "protocol",
-            "lab-protocol",
-        ],
-    ),
+    ("app-logic", &["i18n", "symptoms", "types", "log-check", "protocol", "lab-protocol"]),
     (
         "app",
         &[
@@ -87,28 +56,12 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates that may depend on browser crates.
-const BROWSER_DEPENDENT_CRATES: [&str; 9] = [
-    "wasm-test",
-    "port",
-    "wasi-host",
-    "lab",
-    "lab-worker",
-    "worker",
-    "app-logic",
-    "app",
-    "tests",
-];
+const BROWSER_DEPENDENT_CRATES: [&str; 9] =
+    ["wasm-test", "port", "wasi-host", "lab", "lab-worker", "worker", "app-logic", "app", "tests"];
 
 /// Name prefixes of browser crates.
-const BROWSER_CRATE_PREFIXES: [&str; 7] = [
-    "js-sys",
-    "web-sys",
-    "yew",
-    "idb",
-    "serde-wasm-bindgen",
-    "wasm-bindgen",
-    "gloo",
-];
+const BROWSER_CRATE_PREFIXES: [&str; 7] =
+    ["js-sys", "web-sys", "yew", "idb", "serde-wasm-bindgen", "wasm-bindgen", "gloo"];
 
 /// The dependencies of each workspace crate, including dev and build dependencies.
 type Graph = BTreeMap<String, BTreeSet<String>>;
@@ -155,9 +108,7 @@ fn is_browser_crate(name: &str) -> bool {
     // Despite their prefix, the `wasm-bindgen-cli` crates run on the build machine, not in a
     // browser.
     !name.starts_with("wasm-bindgen-cli")
-        && BROWSER_CRATE_PREFIXES
-            .iter()
-            .any(|prefix| name.starts_with(prefix))
+        && BROWSER_CRATE_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
 /// Reads the workspace crates from the table in `ARCHITECTURE.md`, in order.
@@ -217,11 +168,7 @@ mod tests {
         ] {
             let graph = [(from.to_owned(), [to.to_owned()].into())].into();
             let violations = check_graph(&layers, &graph);
-            assert_eq!(
-                violations.is_empty(),
-                is_allowed,
-                "{from}, {to}: {violations:?}"
-            );
+            assert_eq!(violations.is_empty(), is_allowed, "{from}, {to}: {violations:?}");
         }
     }
 }

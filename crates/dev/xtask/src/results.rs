@@ -35,10 +35,7 @@ impl Results {
                 match result.split_whitespace().next() {
                     Some("ok") => results.passed += 1,
                     Some("ignored" | "ignored,") => results.ignored += 1,
-                    _ => failed.push(FailedTest {
-                        name: name.to_owned(),
-                        ..FailedTest::default()
-                    }),
+                    _ => failed.push(FailedTest { name: name.to_owned(), ..FailedTest::default() }),
                 }
             } else if let Some(title) = line.trim().strip_prefix("---- ") {
                 let name = title.split(' ').next().unwrap_or_default();

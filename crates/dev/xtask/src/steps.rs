@@ -23,11 +23,7 @@ impl Steps {
     /// otherwise.
     pub(crate) fn new() -> Self {
         let is_terminal = std::io::stderr().is_terminal();
-        Self {
-            start: Instant::now(),
-            completed: Vec::new(),
-            is_terminal,
-        }
+        Self { start: Instant::now(), completed: Vec::new(), is_terminal }
     }
 
     /// Runs a step under `name` and records its time, even if it fails.
@@ -43,8 +39,7 @@ impl Steps {
         progress.bar.finish_and_clear();
         let status = if result.is_ok() { "done" } else { "FAILED" };
         println!("{name} {status} in {}", format_duration(elapsed));
-        self.completed
-            .push((name.to_owned(), elapsed, result.is_ok()));
+        self.completed.push((name.to_owned(), elapsed, result.is_ok()));
         result
     }
 
@@ -55,21 +50,14 @@ impl Steps {
         first: impl FnOnce(&mut Self) -> A,
         second: impl FnOnce(&mut Self) -> B + Send,
     ) -> Result<(A, B)> {
-        let mut background = Self {
-            is_terminal: false,
-            ..Self::new()
-        };
+        let mut background = Self { is_terminal: false, ..Self::new() };
         let (first_result, second_result) = thread::scope(|scope| {
             let handle = scope.spawn(|| second(&mut background));
             (first(self), handle.join())
         });
         let mark_concurrent = |(name, elapsed, ok)| (format!("{name} (concurrent)"), elapsed, ok);
-        self.completed
-            .extend(background.completed.into_iter().map(mark_concurrent));
-        Ok((
-            first_result,
-            second_result.map_err(|_| anyhow!("a thread panicked"))?,
-        ))
+        self.completed.extend(background.completed.into_iter().map(mark_concurrent));
+        Ok((first_result, second_result.map_err(|_| anyhow!("a thread panicked"))?))
     }
 
     /// Runs a command as one step. Its output goes to `target/logs/NAME.log`.

@@ -46,15 +46,8 @@ const BANNED_TYPES: [&str; 6] = [
 /// The UI languages. The keys of the others are compared against the first.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the locale files. Each must exist in every language.
-const LOCALE_FILE_PREFIXES: [&str; 7] = [
-    "",
-    "checker.",
-    "more.",
-    "own-raft.",
-    "scripts.",
-    "submissions.",
-    "terms.",
-];
+const LOCALE_FILE_PREFIXES: [&str; 7] =
+    ["", "checker.", "more.", "own-raft.", "scripts.", "submissions.", "terms."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &Progress) -> Result<()> {
@@ -81,17 +74,13 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     for name in CORE_CRATES {
         let dir = root.join("crates").join(name);
         let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
-        let missing = BANNED_TYPES
-            .iter()
-            .filter(|banned| !bans.contains(&format!("\"{banned}\"")));
+        let missing = BANNED_TYPES.iter().filter(|banned| !bans.contains(&format!("\"{banned}\"")));
         problems.extend(
             missing.map(|banned| format!("crates/{name}/clippy.toml does not ban {banned}")),
         );
         let crate_root = std::fs::read_to_string(dir.join("src/lib.rs")).unwrap_or_default();
         if !crate_root.contains(DENY_FLOATS_ATTRIBUTE) {
-            problems.push(format!(
-                "crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"
-            ));
+            problems.push(format!("crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"));
         }
     }
     problems.extend(check_locales(&root.join("www/locales"))?);
@@ -105,17 +94,12 @@ fn check_lengths(text: &str) -> Vec<String> {
     let mut problems = Vec::new();
     let lines = text.lines().count();
     if lines >= FILE_LINE_LIMIT {
-        problems.push(format!(
-            "1: {lines} lines, must be fewer than {FILE_LINE_LIMIT}"
-        ));
+        problems.push(format!("1: {lines} lines, must be fewer than {FILE_LINE_LIMIT}"));
     }
     for (index, line) in text.lines().enumerate() {
         let columns = line.chars().count();
         if columns > MAX_COLUMNS {
-            problems.push(format!(
-                "{}: {columns} columns, the limit is {MAX_COLUMNS}",
-                index + 1
-            ));
+            problems.push(format!("{}: {columns} columns, the limit is {MAX_COLUMNS}", index + 1));
         }
     }
     problems
@@ -157,9 +141,7 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
         |files: &[PathBuf]| -> Result<String> { files.iter().map(|it| read_text(it)).collect() };
     let sheets = concat(&find_sources(&www.join("styles"), "css")?)?;
     let unused = unused_classes(&sheets, &concat(&sources)?).into_iter();
-    Ok(unused
-        .map(|class| format!("www/styles: unused class `{class}`"))
-        .collect())
+    Ok(unused.map(|class| format!("www/styles: unused class `{class}`")).collect())
 }
 
 /// Returns the classes in `sheets` that do not occur as a word in `usages`.
@@ -208,23 +190,15 @@ mod tests {
     fn reports_long_files_and_lines() {
         let long_file = "\n".repeat(FILE_LINE_LIMIT);
         assert_eq!(check_lengths(&long_file).len(), 1);
-        assert_eq!(
-            check_lengths(&"\n".repeat(FILE_LINE_LIMIT - 1)),
-            Vec::<String>::new()
-        );
-        assert_eq!(
-            check_lengths(&"ä".repeat(MAX_COLUMNS)),
-            Vec::<String>::new()
-        );
+        assert_eq!(check_lengths(&"\n".repeat(FILE_LINE_LIMIT - 1)), Vec::<String>::new());
+        assert_eq!(check_lengths(&"ä".repeat(MAX_COLUMNS)), Vec::<String>::new());
         assert_eq!(check_lengths(&"ä".repeat(MAX_COLUMNS + 1)).len(), 1);
     }
 
     #[test]
     fn reports_unused_css_class() {
         let sheets = ".bar { top: 1.5px } @media print { .bar .gone:hover { top: 0 } } .is-on {}";
-        let unused: Vec<_> = unused_classes(sheets, r#"class="bar""#)
-            .into_iter()
-            .collect();
+        let unused: Vec<_> = unused_classes(sheets, r#"class="bar""#).into_iter().collect();
         assert_eq!(unused, ["gone"]);
     }
 

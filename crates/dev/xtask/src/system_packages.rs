@@ -20,18 +20,11 @@ pub(crate) struct SystemPackage {
 
 /// Returns the paths of the `needed` programs, installing any that are missing.
 pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
-    let find = |needed: &SystemPackage| {
-        needed
-            .programs
-            .iter()
-            .find_map(|name| exec::find_program(name))
-    };
+    let find =
+        |needed: &SystemPackage| needed.programs.iter().find_map(|name| exec::find_program(name));
     steps.run("packages", |progress| {
         let missing = needed.iter().filter(|needed| find(needed).is_none());
-        let missing: Vec<&str> = missing
-            .flat_map(|needed| needed.packages)
-            .copied()
-            .collect();
+        let missing: Vec<&str> = missing.flat_map(|needed| needed.packages).copied().collect();
         if !missing.is_empty() {
             install(&missing, progress)?;
         }

@@ -122,12 +122,7 @@ enum Group {
 }
 
 /// The groups that run without `--all`.
-const DEFAULT_GROUPS: [Group; 4] = [
-    Group::Native,
-    Group::Go,
-    Group::Chromium,
-    Group::E2eChromium,
-];
+const DEFAULT_GROUPS: [Group; 4] = [Group::Native, Group::Go, Group::Chromium, Group::E2eChromium];
 
 impl Group {
     fn name(self) -> String {
@@ -206,16 +201,9 @@ impl TestSite {
             ("E2E_AXE", tools.program_path(AXE.program)?),
         ];
         if options.all {
-            asset_paths.push((
-                "E2E_RELEASES",
-                release::build_test_sites(&page, &trunk, steps)?,
-            ));
+            asset_paths.push(("E2E_RELEASES", release::build_test_sites(&page, &trunk, steps)?));
         }
-        Ok(Self {
-            page,
-            asset_paths,
-            trunk_path: trunk.search_path()?,
-        })
+        Ok(Self { page, asset_paths, trunk_path: trunk.search_path()? })
     }
 }
 
@@ -226,12 +214,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         [] => DEFAULT_GROUPS.into(),
         only => only.iter().copied().collect(),
     };
-    let needs_go = [
-        Group::Native,
-        Group::Go,
-        Group::E2eChromium,
-        Group::E2eFirefox,
-    ];
+    let needs_go = [Group::Native, Group::Go, Group::E2eChromium, Group::E2eFirefox];
     // Install Go before spawning threads, because system packages cannot be installed concurrently.
     let go = match needs_go.iter().any(|group| groups.contains(group)) {
         true => go_tests::prepare(steps)?,
@@ -262,11 +245,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
             others
         },
     )?;
-    let mut outcomes: Vec<_> = go_outcome
-        .into_iter()
-        .chain(e2e_outcomes)
-        .chain(others)
-        .collect();
+    let mut outcomes: Vec<_> = go_outcome.into_iter().chain(e2e_outcomes).chain(others).collect();
     outcomes.sort_by_key(|(group, _)| *group);
     print_summary(options, outcomes, steps)
 }
@@ -336,12 +315,7 @@ fn prepare_environment(
     if has(&[Group::E2eFirefox]) {
         page::build_release(steps)?;
     }
-    Ok(TestEnvironment {
-        tools,
-        browsers,
-        site,
-        go: go.map(Path::to_path_buf),
-    })
+    Ok(TestEnvironment { tools, browsers, site, go: go.map(Path::to_path_buf) })
 }
 
 /// Runs the native workspace tests.
@@ -362,9 +336,7 @@ fn run_go_tests(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
     let mut command = go_tests::command();
     go_tests::add_to_path(go, &mut command)?;
     let log = exec::report_dir("logs")?.join("go.log");
-    let result = steps.run("go", |progress| {
-        exec::run_logged(&mut command, &log, progress)
-    });
+    let result = steps.run("go", |progress| exec::run_logged(&mut command, &log, progress));
     Ok(Outcome {
         results: go_tests::parse_results(&std::fs::read_to_string(&log)?),
         error: result.err(),
@@ -386,11 +358,7 @@ impl TestEnvironment {
                     )?;
                 }
                 let mut command = self.wasm_test_command(group, "--package tests --tests")?;
-                run_test_command(
-                    &group.name(),
-                    command.args(options.test_binary_args()),
-                    steps,
-                )
+                run_test_command(&group.name(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already
             // run natively.
@@ -398,11 +366,7 @@ impl TestEnvironment {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
                 let mut outcome = run_test_command("core", core.args(&options.rest), steps)?;
                 let mut course = self.wasm_test_command(group, "-p scenario --test course")?;
-                outcome.merge(run_test_command(
-                    "course",
-                    course.args(&options.rest),
-                    steps,
-                )?);
+                outcome.merge(run_test_command("course", course.args(&options.rest), steps)?);
                 Ok(outcome)
             }
             Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
@@ -463,9 +427,7 @@ impl Test {
     /// Returns the arguments passed to every test binary.
     fn test_binary_args(&self) -> impl Iterator<Item = &str> {
         let ignored = self.all.then_some("--include-ignored");
-        ignored
-            .into_iter()
-            .chain(self.rest.iter().map(String::as_str))
+        ignored.into_iter().chain(self.rest.iter().map(String::as_str))
     }
 }
 
@@ -496,10 +458,7 @@ fn run_test_command(name: &str, command: &mut Command, steps: &mut Steps) -> Res
     command.env("RUST_BACKTRACE", "0");
     let result = steps.run(name, |progress| exec::run_logged(command, &log, progress));
     let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
-    Ok(Outcome {
-        results: Results::parse(&String::from_utf8_lossy(&text)),
-        error: result.err(),
-    })
+    Ok(Outcome { results: Results::parse(&String::from_utf8_lossy(&text)), error: result.err() })
 }
 
 /// Prints the failed tests and a summary table. A group in which no test ran counts as failed.
@@ -509,27 +468,18 @@ fn print_summary(
     steps: &mut Steps,
 ) -> Result<()> {
     steps.print_times();
-    let mut table = format!(
-        "\n{:14}{:>8}{:>8}{:>9}\n",
-        "group", "passed", "failed", "ignored"
-    );
+    let mut table = format!("\n{:14}{:>8}{:>8}{:>9}\n", "group", "passed", "failed", "ignored");
     let (mut passed, mut failed, mut errors) = (0, 0, Vec::new());
     for (group, outcome) in outcomes {
         let name = group.name();
-        let error = |error| Outcome {
-            error: Some(error),
-            ..Outcome::default()
-        };
+        let error = |error| Outcome { error: Some(error), ..Outcome::default() };
         let Outcome { results, error } = outcome.unwrap_or_else(error);
         for test in &results.failed {
             println!("\n{} failed in {name}", test.name);
             for line in &test.output {
                 println!("  {line}");
             }
-            println!(
-                "to run only this test: {}",
-                group.rerun_command(test, options.all)
-            );
+            println!("to run only this test: {}", group.rerun_command(test, options.all));
         }
         let is_empty = results.passed == 0 && options.rest.is_empty();
         let error = error.map(|error| format!("{error:#}"));

@@ -414,9 +414,5 @@ pub const EXAMPLE_STEPS: [ExampleStep; 3] = [
         function: "becomeFollower",
         code: "rf.votedFor = -1",
     },
-    ExampleStep {
-        title: "example-second",
-        at: "0.641",
-        ..FIRST_VOTE_STEP
-    },
+    ExampleStep { title: "example-second", at: "0.641", ..FIRST_VOTE_STEP },
 ];

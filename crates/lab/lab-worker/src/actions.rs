@@ -26,15 +26,11 @@ impl TraceRun {
                 // In TinyKV, these trace lines refer to individual peers. Crashes and restarts of
                 // whole stores come from `store_actions` instead.
                 Some(Line::Crash { .. } | Line::Start { .. }) if self.is_tinykv() => continue,
-                Some(Line::Crash { server, .. }) => Action::Crash {
-                    store: store_id(server),
-                },
-                Some(Line::Start { server, .. }) if !started.insert(server) => Action::Start {
-                    store: store_id(server),
-                },
-                Some(Line::Link {
-                    from, to, is_up, ..
-                }) if from != to => {
+                Some(Line::Crash { server, .. }) => Action::Crash { store: store_id(server) },
+                Some(Line::Start { server, .. }) if !started.insert(server) => {
+                    Action::Start { store: store_id(server) }
+                }
+                Some(Line::Link { from, to, is_up, .. }) if from != to => {
                     let link = (store_id(from), store_id(to));
                     let is_new = match is_up {
                         true => blocked.remove(&link),
@@ -47,9 +43,7 @@ impl TraceRun {
                     // merge these cuts into one action.
                     actions
                         .pop_if(|(last, _, it)| *last == at && matches!(it, Action::Block { .. }));
-                    Action::Block {
-                        ways: blocked.iter().copied().collect(),
-                    }
+                    Action::Block { ways: blocked.iter().copied().collect() }
                 }
                 _ => continue,
             };

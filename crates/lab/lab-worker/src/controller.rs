@@ -131,10 +131,7 @@ impl Controller {
             if let Ok(result) = &result {
                 self.sync_panels(result);
             }
-            let watch = Watch {
-                run: self.run,
-                ..watch
-            };
+            let watch = Watch { run: self.run, ..watch };
             self.replies.push(FromLab::Watch(watch, Box::new(result)));
         }
         // Reply now, so that the page can draw the run while a long trace is being indexed.

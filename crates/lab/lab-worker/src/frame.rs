@@ -39,10 +39,7 @@ impl TraceRun {
     /// Returns the playback point at trace position `place`. Its time is that of the preceding
     /// line.
     pub(crate) fn playback_point_at(&self, place: Place) -> PlaybackPoint {
-        PlaybackPoint {
-            place,
-            now: VirtualTime::new(clamp_for_js(self.time_us_at(place))),
-        }
+        PlaybackPoint { place, now: VirtualTime::new(clamp_for_js(self.time_us_at(place))) }
     }
 
     /// Builds the snapshot of Raft group `group` that the page draws at `at`. It includes the
@@ -78,9 +75,7 @@ impl TraceRun {
         since: Place,
     ) {
         let ways = world.in_flight.iter().map(|record| &self.records[*record]);
-        frame.messages = ways
-            .filter_map(|record| self.in_flight_frame(record, at))
-            .collect();
+        frame.messages = ways.filter_map(|record| self.in_flight_frame(record, at)).collect();
         frame.lost = self.recent_losses(at);
         frame.arrived = self.arrivals_between(since, at.place);
     }
@@ -95,10 +90,7 @@ impl TraceRun {
             .collect();
         let shown = regions.iter().find(|one| one.region.id == region_id(group));
         let region = shown.map_or_else(|| placeholder_region(group), |one| one.region.clone());
-        let stores = self
-            .stores()
-            .iter()
-            .map(|id| store_frame(world, group, *id));
+        let stores = self.stores().iter().map(|id| store_frame(world, group, *id));
         let ways = world.blocked.iter();
         let mut frame = Frame {
             event: event_id(at.place),
@@ -118,9 +110,7 @@ impl TraceRun {
             lost: Vec::new(),
             cut: Vec::new(),
             links: Vec::new(),
-            blocked: ways
-                .map(|(from, to)| (store_id(*from), store_id(*to)))
-                .collect(),
+            blocked: ways.map(|(from, to)| (store_id(*from), store_id(*to))).collect(),
             operations: Vec::new(),
             logged: Vec::new(),
             costs: Vec::new(),
@@ -149,13 +139,9 @@ impl TraceRun {
     }
 
     fn arrivals_between(&self, from: Place, to: Place) -> Vec<MessageFrame> {
-        let arrived = self
-            .messages_ended_between(from, to)
-            .filter(|record| record.loss.is_none());
+        let arrived = self.messages_ended_between(from, to).filter(|record| record.loss.is_none());
         let newest = arrived.rev().take(MAX_FRAME_ARRIVALS);
-        let mut newest: Vec<_> = newest
-            .filter_map(|record| self.message_frame(record))
-            .collect();
+        let mut newest: Vec<_> = newest.filter_map(|record| self.message_frame(record)).collect();
         newest.reverse();
         newest
     }
@@ -169,9 +155,7 @@ impl TraceRun {
         let mut links = BTreeSet::new();
         let lost =
             lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));
-        let mut lost: Vec<_> = lost
-            .filter_map(|record| self.lost_message_frame(record))
-            .collect();
+        let mut lost: Vec<_> = lost.filter_map(|record| self.lost_message_frame(record)).collect();
         lost.reverse();
         lost
     }
@@ -203,17 +187,12 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
         region: Region {
             start: from_hex(&group.keys.0).into(),
             end: from_hex(&group.keys.1).into(),
-            epoch: RegionEpoch {
-                conf_ver: clamp_for_js(conf_ver),
-                version: clamp_for_js(version),
-            },
+            epoch: RegionEpoch { conf_ver: clamp_for_js(conf_ver), version: clamp_for_js(version) },
             peers: peers.map(|(id, _)| peer_meta(id)).collect(),
             ..placeholder_region(id)
         },
         leader: leader.map(|(id, _)| store_id(id)),
-        term: Term::new(clamp_for_js(
-            leader.map_or(0, |(_, server)| server.state.term),
-        )),
+        term: Term::new(clamp_for_js(leader.map_or(0, |(_, server)| server.state.term))),
         size: None,
         learners: Vec::new(),
         joint: None,
@@ -221,10 +200,7 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
 }
 
 fn peer_meta(id: u32) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(u64::from(id)),
-        store: store_id(id),
-    }
+    PeerMeta { id: PeerId::new(u64::from(id)), store: store_id(id) }
 }
 
 fn raft_role(server: &Server) -> Role {
@@ -261,10 +237,7 @@ fn store_frame(world: &World, group: u32, id: u32) -> StoreFrame {
         term: Term::new(clamp_for_js(server.state.term)),
         vote: server.voted_for.map(store_id),
         leader: server.leader().map(store_id),
-        truncated: LogPosition {
-            index: log_index(first - 1),
-            term: Term::ZERO,
-        },
+        truncated: LogPosition { index: log_index(first - 1), term: Term::ZERO },
         last: LogPosition {
             index: log_index(server.state.log.last),
             term: Term::new(clamp_for_js(last_term.unwrap_or(0))),
@@ -272,11 +245,7 @@ fn store_frame(world: &World, group: u32, id: u32) -> StoreFrame {
         durable: log_index(server.saved.unwrap_or(server.state.log.last)),
         commit: log_index(server.state.commit.unwrap_or(0)),
         applied: log_index(server.state.applied.unwrap_or(0)),
-        votes: server
-            .votes
-            .iter()
-            .map(|(from, granted)| (store_id(*from), *granted))
-            .collect(),
+        votes: server.votes.iter().map(|(from, granted)| (store_id(*from), *granted)).collect(),
         ..StoreFrame::default()
     }
 }

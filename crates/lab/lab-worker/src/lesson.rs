@@ -39,9 +39,7 @@ pub(crate) enum Guess {
 
 /// The source lines to show, grouped by function.
 pub(crate) fn listed_source_lines(program: &Program) -> Vec<Vec<SourceLine>> {
-    LISTED_FUNCTIONS
-        .map(|name| method_lines(program, name))
-        .into()
+    LISTED_FUNCTIONS.map(|name| method_lines(program, name)).into()
 }
 
 /// The line number of the bug.
@@ -79,29 +77,17 @@ mod tests {
         let run = SavedRun::read(RECORDED_RUN).expect("stale run; see docs/internals/own-raft.md");
         let cause = run.result.cause.expect("run should have a cause");
         assert_eq!(cause.kind().key, "summary-older-log");
-        let program = Program {
-            files: run.files,
-            ..Program::default()
-        };
+        let program = Program { files: run.files, ..Program::default() };
         let guess = |number| {
             let guesses = vec![number];
-            Lesson { guesses }
-                .last_guess(&program)
-                .map(|(_, guess)| guess)
+            Lesson { guesses }.last_guess(&program).map(|(_, guess)| guess)
         };
         let lines = listed_source_lines(&program).into_iter().flatten();
         let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));
         let found: Vec<u32> = found.map(|line| line.number).collect();
-        assert_eq!(
-            found,
-            [buggy_line(&program).expect("buggy line should exist")]
-        );
+        assert_eq!(found, [buggy_line(&program).expect("buggy line should exist")]);
         let blamed = cause.code().expect("cause should have a location").line;
         assert_eq!(guess(blamed), Some(Guess::Near));
-        assert!(
-            listed_source_lines(&program)
-                .iter()
-                .all(|lines| lines.len() > 3)
-        );
+        assert!(listed_source_lines(&program).iter().all(|lines| lines.len() > 3));
     }
 }

@@ -46,10 +46,7 @@ impl Session {
             Begin::Servers { servers, .. } if program.is_tinykv() => *servers as usize,
             _ => 0,
         };
-        let mut session = Self {
-            live: Live::new(machine, program, begin),
-            commands: 0,
-        };
+        let mut session = Self { live: Live::new(machine, program, begin), commands: 0 };
         *run = TraceRun::default();
         session.run_until(run, VirtualTime::new(SETTLE_US));
         session.wait_for_stores(run, |run| run.history.status_changes.len() < stores);
@@ -149,10 +146,7 @@ pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Vi
         region: region_id(0),
         term: Term::ZERO,
         index: LogIndex::ZERO,
-        moment: Moment {
-            at: VirtualTime::new(clamp_for_js(last.us)),
-            event: EventId::default(),
-        },
+        moment: Moment { at: VirtualTime::new(clamp_for_js(last.us)), event: EventId::default() },
         // The message is unused, because the page derives its own title from the cause.
         message: String::new(),
         trace: Vec::new(),

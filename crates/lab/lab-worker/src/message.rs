@@ -32,14 +32,9 @@ impl TraceRun {
     /// request cannot be parsed.
     pub(crate) fn message_frame(&self, record: &MessageRecord) -> Option<MessageFrame> {
         let request = self.request_of(record)?;
-        let reply = record
-            .end
-            .filter(|_| record.is_response && record.loss.is_none());
+        let reply = record.end.filter(|_| record.is_response && record.loss.is_none());
         let reply = reply.and_then(|(place, _)| match self.line_at(place)? {
-            Line::Progress {
-                step: Step::Returned(fields),
-                ..
-            } => Some(fields),
+            Line::Progress { step: Step::Returned(fields), .. } => Some(fields),
             _ => None,
         });
         let kind = Kind::from_method(request.call);
@@ -77,20 +72,12 @@ impl TraceRun {
         at: PlaybackPoint,
     ) -> Option<MessageFrame> {
         let Some(since) = record.held_since(at.place) else {
-            return self
-                .message_frame(record)
-                .filter(|_| self.is_in_flight(record, at.now));
+            return self.message_frame(record).filter(|_| self.is_in_flight(record, at.now));
         };
         // The user has paused this message. Ignore its later arrival, so that it is drawn at a
         // fixed position.
-        let mut message = self.message_frame(&MessageRecord {
-            end: None,
-            ..*record
-        })?;
-        message.held = Some(Held {
-            since: VirtualTime::new(since),
-            by: HoldReason::User,
-        });
+        let mut message = self.message_frame(&MessageRecord { end: None, ..*record })?;
+        message.held = Some(Held { since: VirtualTime::new(since), by: HoldReason::User });
         Some(message)
     }
 
@@ -100,15 +87,8 @@ impl TraceRun {
         let (_, at) = record.end?;
         // Delay the expected arrival, so that the animation shows the loss before the message
         // reaches the receiver.
-        message.due = message
-            .due
-            .plus(at - record.sent.1)
-            .plus(INSTANT_LATENCY_US);
-        Some(LostMessage {
-            message,
-            at: VirtualTime::new(at),
-            reason: record.loss?,
-        })
+        message.due = message.due.plus(at - record.sent.1).plus(INSTANT_LATENCY_US);
+        Some(LostMessage { message, at: VirtualTime::new(at), reason: record.loss? })
     }
 }
 
@@ -135,9 +115,7 @@ fn message_detail(
     let entries = request.fields.entries().iter().copied();
     let entries = entries.fold(0, |sum, (count, _)| clamp_for_js(clamp_for_js(count) + sum));
     let before = request.fields.prev_log_index();
-    let before = before
-        .and_then(|index| u64::try_from(index).ok())
-        .map(clamp_for_js);
+    let before = before.and_then(|index| u64::try_from(index).ok()).map(clamp_for_js);
     match (kind, is_response) {
         (Kind::Vote, true) => success.map_or(MessageDetail::Plain, MessageDetail::Vote),
         (Kind::Append, true) if success == Some(false) => MessageDetail::Rejected,
@@ -168,15 +146,9 @@ pub(crate) fn store_id(server: u32) -> StoreId {
 
 /// The event ID of a trace line.
 pub(crate) const fn event_id(place: Place) -> EventId {
-    EventId {
-        segment: 1,
-        seq: place as u64,
-    }
+    EventId { segment: 1, seq: place as u64 }
 }
 
 const fn output_id(place: Place) -> OutputId {
-    OutputId {
-        event: event_id(place),
-        nth: 0,
-    }
+    OutputId { event: event_id(place), nth: 0 }
 }

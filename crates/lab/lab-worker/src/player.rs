@@ -89,9 +89,7 @@ impl Player {
         lines: Vec<u8>,
     ) -> Result<ReplayResult, ReplayError> {
         self.close_run();
-        self.schedule = watch
-            .schedule
-            .map(|(test, number)| Schedule { test, number });
+        self.schedule = watch.schedule.map(|(test, number)| Schedule { test, number });
         self.run.extend(lines);
         self.run.entry = watch.entry;
         self.at = self.run.playback_point_after_step(watch.at, watch.server);
@@ -104,18 +102,11 @@ impl Player {
         self.close_run();
         let program = self.program.take();
         let program = program.ok_or_else(|| replay_error("no program is loaded"))?;
-        let begin = Begin::Servers {
-            seed: 1,
-            servers: INTERACTIVE_SERVERS,
-            delay_us,
-        };
-        let session = self
-            .session
-            .insert(Session::new(program, begin, &mut self.run));
+        let begin = Begin::Servers { seed: 1, servers: INTERACTIVE_SERVERS, delay_us };
+        let session = self.session.insert(Session::new(program, begin, &mut self.run));
         self.at = session.latest_playback_point(&self.run);
         self.group = u32::from(self.run.is_tinykv());
-        self.overview()
-            .map_err(|_| replay_error("no server started"))
+        self.overview().map_err(|_| replay_error("no server started"))
     }
 
     /// Drops the open run, so that the next one can reuse its memory and the program.
@@ -179,11 +170,7 @@ impl Player {
         let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
         let violation = live::violation_from_stop_reason(stopped).filter(is_shown);
         let violation = violation.map(|it| self.run.attribute_to_store(it));
-        Ok(ReplayResult {
-            frame,
-            violation: violation.map(Box::new),
-            ..ReplayResult::default()
-        })
+        Ok(ReplayResult { frame, violation: violation.map(Box::new), ..ReplayResult::default() })
     }
 
     /// Advances an interactive session if `to` lies beyond the end of its trace.
@@ -212,10 +199,7 @@ impl Player {
     fn seek(&mut self, to: Goal) -> Result<Frame, ReplayError> {
         let to = self.advance_session(to);
         let (run, before) = (&self.run, self.at);
-        let end_of_instant = |now| PlaybackPoint {
-            place: run.position_after_time(now),
-            now,
-        };
+        let end_of_instant = |now| PlaybackPoint { place: run.position_after_time(now), now };
         self.at = match to {
             Goal::Time(now) => end_of_instant(now),
             Goal::AfterStep(now, server) => run.playback_point_after_step(now, Some(server)),
@@ -227,8 +211,7 @@ impl Player {
                 run.playback_point_at(usize::try_from(event.seq).unwrap_or(run.end_position()))
             }
             Goal::Forward => run.playback_point_at(
-                run.next_step_position(before.place)
-                    .unwrap_or(run.end_position()),
+                run.next_step_position(before.place).unwrap_or(run.end_position()),
             ),
             Goal::Back => run.playback_point_at(run.previous_step_position(before.place)),
             Goal::Search { until, is_later } => {
@@ -248,9 +231,7 @@ impl Player {
 }
 
 fn replay_error(reason: &str) -> ReplayError {
-    ReplayError::Prepared {
-        reason: reason.to_owned(),
-    }
+    ReplayError::Prepared { reason: reason.to_owned() }
 }
 
 impl TraceRun {

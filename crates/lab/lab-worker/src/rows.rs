@@ -65,19 +65,16 @@ const TOMBSTONE: u64 = 2;
 pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
     let value = Message::parse(&row.value);
     let (meaning, fields) = match RowKind::from_key(&row.key) {
-        RowKind::StoreIdent => (
-            "store ident".to_owned(),
-            value.named_integers(&["cluster_id", "store_id"]),
-        ),
+        RowKind::StoreIdent => {
+            ("store ident".to_owned(), value.named_integers(&["cluster_id", "store_id"]))
+        }
         RowKind::RaftLog(region, index) => {
             let meaning = format!("R{region} raft log {index}");
             let fields = entry_fields(&value, row);
             return DecodedRow { meaning, fields };
         }
         RowKind::RaftState(region) => {
-            let mut fields = value
-                .nested_message(1)
-                .named_integers(&["term", "vote", "commit"]);
+            let mut fields = value.nested_message(1).named_integers(&["term", "vote", "commit"]);
             fields.push(("last_index", value.integer_field(2).to_string()));
             fields.push(("last_term", value.integer_field(3).to_string()));
             (format!("R{region} raft state"), fields)
@@ -123,15 +120,8 @@ fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
     let region = state.nested_message(2);
     let (start, end) = display_bounds(region.bytes_field(2), region.bytes_field(3));
     let mut fields = vec![("start_key", start), ("end_key", end)];
-    fields.extend(
-        region
-            .nested_message(4)
-            .named_integers(&["conf_ver", "version"]),
-    );
-    let peers: Vec<String> = region
-        .nested_messages(5)
-        .map(|one| format_peer(&one))
-        .collect();
+    fields.extend(region.nested_message(4).named_integers(&["conf_ver", "version"]));
+    let peers: Vec<String> = region.nested_messages(5).map(|one| format_peer(&one)).collect();
     fields.push(("peers", peers.join(" ")));
     fields
 }
@@ -154,16 +144,10 @@ fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String
         _ if bytes.is_empty() => Some("no-op".to_owned()),
         _ if !data.is_whole => None,
         0 => describe_request(&data),
-        _ => Some(format!(
-            "{} peer {}",
-            change_type(&data),
-            data.integer_field(2)
-        )),
+        _ => Some(format!("{} peer {}", change_type(&data), data.integer_field(2))),
     };
-    let description = description.map_or_else(
-        || ("data", display_bytes(bytes)),
-        |description| ("", description),
-    );
+    let description =
+        description.map_or_else(|| ("data", display_bytes(bytes)), |description| ("", description));
     vec![term, description]
 }
 
@@ -188,10 +172,7 @@ fn describe_request(request: &Message<'_>) -> Option<String> {
             _ => return None,
         })
     };
-    let commands: Vec<String> = request
-        .nested_messages(2)
-        .map(command)
-        .collect::<Option<_>>()?;
+    let commands: Vec<String> = request.nested_messages(2).map(command).collect::<Option<_>>()?;
     let admin = request.nested_message(3);
     Some(match admin.integer_field(1) {
         _ if !commands.is_empty() => commands.join(", "),
@@ -294,10 +275,7 @@ mod tests {
             value: value.into(),
             size: value.len() as u64 + missing,
         });
-        let fields = row
-            .fields
-            .iter()
-            .map(|(name, text)| format!("; {name} {text}"));
+        let fields = row.fields.iter().map(|(name, text)| format!("; {name} {text}"));
         row.meaning + &fields.collect::<String>()
     }
 
@@ -321,10 +299,7 @@ mod tests {
             describe_row(&local_key(2, &[3]), &apply, 0),
             "R7 apply state; applied_index 9; truncated.index 5; truncated.term 4"
         );
-        let (epoch, peer) = (
-            encode_field(4, &[8, 3, 16, 2]),
-            encode_field(5, &[8, 8, 16, 1]),
-        );
+        let (epoch, peer) = (encode_field(4, &[8, 3, 16, 2]), encode_field(5, &[8, 8, 16, 1]));
         let region = encode_field(2, &[encode_field(2, b"m"), epoch, peer].concat());
         assert_eq!(
             describe_row(&local_key(3, &[1]), &[&[8, 2], &region[..]].concat(), 0),
@@ -351,14 +326,8 @@ mod tests {
             (&put[..9], 50, "; term 6"),
             (b"no entry", 0, ""),
         ] {
-            assert_eq!(
-                describe_row(&log, value, missing),
-                format!("R7 raft log 9{end}")
-            );
+            assert_eq!(describe_row(&log, value, missing), format!("R7 raft log 9{end}"));
         }
-        assert_eq!(
-            describe_row(&local_key(2, &[2]), b"no state", 0),
-            "R7 raft state"
-        );
+        assert_eq!(describe_row(&local_key(2, &[2]), b"no state", 0), "R7 raft state");
     }
 }

@@ -84,16 +84,10 @@ impl TraceRun {
             match Timed::parse(line) {
                 Some(timed) if timed.line.is_auxiliary() => self.history.apply(&timed),
                 Some(timed) => {
-                    self.indexer
-                        .index_line(&timed, self.lines.len(), &mut self.records);
+                    self.indexer.index_line(&timed, self.lines.len(), &mut self.records);
                     let us = self.indexer.us;
                     let affects_state = World::affects_state(&timed.line);
-                    self.lines.push(LineAt {
-                        start,
-                        end,
-                        us,
-                        affects_state,
-                    });
+                    self.lines.push(LineAt { start, end, us, affects_state });
                 }
                 None => {}
             }
@@ -185,11 +179,7 @@ impl TraceRun {
         let (ended, sent) = (self.record_ended_at(place), self.record_sent_at(place));
         let affects_state = self.lines.get(place).is_some_and(|line| line.affects_state);
         match affects_state.then(|| self.timed_line(place)).flatten() {
-            Some(Timed {
-                group,
-                line: Line::Progress { step, .. },
-                ..
-            }) => {
+            Some(Timed { group, line: Line::Progress { step, .. }, .. }) => {
                 for record in ended.into_iter().chain(sent) {
                     world.apply_rpc_step(group, &self.records[record], &step);
                 }
@@ -233,9 +223,8 @@ impl MessageRecord {
         match *step {
             Step::Latency(us) => self.latency_us = Some(clamp_for_js(us)),
             Step::Delayed(us) => {
-                self.latency_us = Some(clamp_for_js(
-                    self.latency_us.unwrap_or(0) + clamp_for_js(us),
-                ));
+                self.latency_us =
+                    Some(clamp_for_js(self.latency_us.unwrap_or(0) + clamp_for_js(us)));
             }
             Step::Held(true) => self.held = Some((now, place, Place::MAX)),
             Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
@@ -298,9 +287,7 @@ impl Indexer {
             Line::Crash { server, .. } => {
                 self.down.insert(*server);
             }
-            Line::Link {
-                from, to, is_up, ..
-            } => {
+            Line::Link { from, to, is_up, .. } => {
                 if *is_up {
                     self.blocked.remove(&(*from, *to));
                 } else {
@@ -335,10 +322,8 @@ impl Indexer {
             }
             // TinyKV messages have no reply that could get lost, so ignore a `Lost` step if the
             // message has already been delivered.
-            Line::Progress {
-                rpc,
-                step: Step::Lost,
-            } if timed.group > 0 && self.has_arrived(*rpc, records) => {}
+            Line::Progress { rpc, step: Step::Lost }
+                if timed.group > 0 && self.has_arrived(*rpc, records) => {}
             Line::Progress { rpc, step } => self.on_rpc_progress(*rpc, step, here, records),
             _ => {}
         }

@@ -26,11 +26,7 @@ pub(crate) fn source_excerpt(program: &Program, code: &Code, around: u32) -> Vec
     let near = near.take_while(|(number, _)| range.contains(number));
     let line = |(number, text): (u32, &str)| SourceLine {
         number,
-        text: text
-            .replace('\t', TAB_SPACES)
-            .chars()
-            .take(MAX_LINE_CHARS)
-            .collect(),
+        text: text.replace('\t', TAB_SPACES).chars().take(MAX_LINE_CHARS).collect(),
         is_marked: number == code.line,
     };
     let mut lines: Vec<SourceLine> = near.map(line).collect();
@@ -96,20 +92,15 @@ mod tests {
     fn excerpt_includes_context_and_is_dedented() {
         let program = sample_program();
         let quoted = source_excerpt(&program, &code_at(4), 1);
-        let texts: Vec<_> = quoted
-            .iter()
-            .map(|line| (line.number, line.text.as_str(), line.is_marked))
-            .collect();
+        let texts: Vec<_> =
+            quoted.iter().map(|line| (line.number, line.text.as_str(), line.is_marked)).collect();
         let expected = [
             (3, "if args.Term >= rf.currentTerm {", false),
             (4, "    rf.votedFor = -1", true),
             (5, "}", false),
         ];
         assert_eq!(texts, expected);
-        assert_eq!(
-            source_excerpt(&program, &code_at(4), 0)[0].text,
-            "rf.votedFor = -1"
-        );
+        assert_eq!(source_excerpt(&program, &code_at(4), 0)[0].text, "rf.votedFor = -1");
     }
 
     #[test]
@@ -132,10 +123,7 @@ mod tests {
         let program = sample_program();
         assert_eq!(source_excerpt(&program, &code_at(0), 2), []);
         assert_eq!(source_excerpt(&program, &code_at(99), 2), []);
-        let other = Code {
-            file: "log.go".to_owned(),
-            ..code_at(4)
-        };
+        let other = Code { file: "log.go".to_owned(), ..code_at(4) };
         assert_eq!(source_excerpt(&program, &other, 2), []);
     }
 }

@@ -148,11 +148,7 @@ pub(crate) struct SavedProgram {
 impl ShownRun {
     /// Creates the state for a run that has not loaded yet.
     pub(crate) fn new(schedule: Schedule) -> Self {
-        Self {
-            schedule,
-            region: 1,
-            ..Self::default()
-        }
+        Self { schedule, region: 1, ..Self::default() }
     }
 
     /// The steps of a generated run. They no longer apply once the user has taken over.
@@ -229,12 +225,7 @@ impl State {
 impl Search {
     /// Estimated wall-clock milliseconds remaining, or `None` before the first result.
     pub(crate) fn remaining_ms(&self) -> Option<u64> {
-        let Progress {
-            runs,
-            planned,
-            spent_ms,
-            ..
-        } = self.progress;
+        let Progress { runs, planned, spent_ms, .. } = self.progress;
         let left = u64::from(planned.saturating_sub(runs));
         let workers = u64::from(self.workers.max(1));
         (spent_ms * left).checked_div(u64::from(runs) * workers)

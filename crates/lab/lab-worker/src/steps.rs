@@ -110,22 +110,13 @@ mod tests {
     #[test]
     fn cause_with_only_a_location_has_one_step() {
         let steps = build_steps(&Cause::DataRace(code_at(4)));
-        assert!(
-            steps
-                .into_iter()
-                .map(|step| step.code)
-                .eq([Some(code_at(4))])
-        );
+        assert!(steps.into_iter().map(|step| step.code).eq([Some(code_at(4))]));
     }
 
     #[test]
     fn initial_step_prefers_violation_then_failing_line() {
-        let panic = |line| {
-            Cause::Crash(Crash::Panic {
-                message: String::new(),
-                code: Some(code_at(line)),
-            })
-        };
+        let panic =
+            |line| Cause::Crash(Crash::Panic { message: String::new(), code: Some(code_at(line)) });
         let mut steps = [
             make_step(None, 4),
             make_step(Some(5), 1),
@@ -137,9 +128,7 @@ mod tests {
         assert_eq!(initial_step_index(&steps[..1], &panic(4)), None);
         (steps[1].is_proof, steps[3].is_proof) = (true, true);
         assert_eq!(initial_step_index(&steps, &panic(4)), Some(3));
-        let numbers = timeline_markers(&steps)
-            .into_iter()
-            .map(|moment| moment.number);
+        let numbers = timeline_markers(&steps).into_iter().map(|moment| moment.number);
         assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);
     }
 }

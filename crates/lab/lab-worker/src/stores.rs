@@ -59,9 +59,7 @@ impl TraceRun {
     /// Store crashes and restarts, and the user's region operations, in no particular order.
     pub(crate) fn store_actions(&self) -> impl Iterator<Item = (VirtualTime, Place, Action)> {
         let lives = self.history.status_changes.iter().filter_map(|change| {
-            let before = self
-                .history
-                .is_up(change.store, change.us.saturating_sub(1));
+            let before = self.history.is_up(change.store, change.us.saturating_sub(1));
             let store = store_id(change.store);
             let action = match change.is_up {
                 true => before.map(|_| Action::Start { store })?,

@@ -35,9 +35,7 @@ const RAFT_SOURCE: &str = "package raft
 
 pub(crate) fn sample_program() -> Program {
     Program {
-        tests: ["TestInitialElection3A", "TestBackup3B"]
-            .map(str::to_owned)
-            .into(),
+        tests: ["TestInitialElection3A", "TestBackup3B"].map(str::to_owned).into(),
         files: [("raft.go".to_owned(), RAFT_SOURCE.to_owned())].into(),
         ..Program::default()
     }
@@ -79,31 +77,18 @@ fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
 
 /// A search that has finished `runs` of 600 runs.
 fn make_search(runs: u32, bugs: Vec<Bug>) -> Search {
-    let mut search = Search {
-        is_running: true,
-        workers: 2,
-        ..Search::default()
-    };
+    let mut search = Search { is_running: true, workers: 2, ..Search::default() };
     search.progress.planned = 600;
     search.progress.runs = runs;
     search.progress.spent_ms = 1_000 * u64::from(runs);
     let passed = runs / 2;
-    search.progress.tests = vec![
-        TestCount {
-            passed,
-            ..TestCount::default()
-        };
-        2
-    ];
+    search.progress.tests = vec![TestCount { passed, ..TestCount::default() }; 2];
     search.progress.bugs = bugs;
     search
 }
 
 fn make_file(name: &str) -> File {
-    File {
-        name: name.to_owned(),
-        time: "23:41".to_owned(),
-    }
+    File { name: name.to_owned(), time: "23:41".to_owned() }
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -147,10 +132,7 @@ fn invalid_file_reports_error_and_keeps_state() {
     };
     refuse(&mut state);
     assert_eq!(current_page(&state), View::Start);
-    load_build(
-        &mut state,
-        make_search(10, vec![make_panic_bug(4, 0, &[3])]),
-    );
+    load_build(&mut state, make_search(10, vec![make_panic_bug(4, 0, &[3])]));
     assert_eq!((current_page(&state), &state.failure), (View::Tests, &None));
     let before = state.build.clone();
     refuse(&mut state);
@@ -162,19 +144,10 @@ fn search_title_summarizes_progress() {
     let locale = english_locale();
     let title_for = |search: &Search| locale.translate(&search_title(search));
     assert_eq!(title_for(&Search::default()), "Running the first schedules");
-    assert_eq!(
-        title_for(&make_search(1, Vec::new())),
-        "Running the first schedules"
-    );
+    assert_eq!(title_for(&make_search(1, Vec::new())), "Running the first schedules");
     assert_eq!(title_for(&make_search(90, Vec::new())), "No bugs yet");
-    assert_eq!(
-        title_for(&make_search(600, Vec::new())),
-        "No bugs in 600 schedules"
-    );
-    assert_eq!(
-        title_for(&make_search(9, vec![make_panic_bug(4, 0, &[3])])),
-        "1 bug found"
-    );
+    assert_eq!(title_for(&make_search(600, Vec::new())), "No bugs in 600 schedules");
+    assert_eq!(title_for(&make_search(9, vec![make_panic_bug(4, 0, &[3])])), "1 bug found");
     let two = vec![make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1])];
     assert_eq!(title_for(&make_search(600, two)), "2 bugs found");
     assert_eq!(make_search(100, Vec::new()).remaining_ms(), Some(250_000));
@@ -207,10 +180,7 @@ fn search_title_reports_inconclusive_and_pending_tests() {
 fn bug_cards_link_causes_and_consequences() {
     let (mut cause, effect) = (make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1]));
     cause.context.consequences.push(effect.cause.clone());
-    let hang = Bug {
-        cause: Cause::Hang,
-        ..make_panic_bug(0, 1, &[2])
-    };
+    let hang = Bug { cause: Cause::Hang, ..make_panic_bug(0, 1, &[2]) };
     let mut state = State::default();
     load_build(&mut state, make_search(9, vec![cause, effect, hang]));
     let Page::Tests(tests) = crate::view::view(&state).page else {
@@ -232,38 +202,20 @@ fn next_failed_run_cycles_through_bugs() {
     let mut state = State::default();
     load_build(
         &mut state,
-        make_search(
-            90,
-            vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1])],
-        ),
+        make_search(90, vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1])]),
     );
     assert_eq!(
         state.update(show_run_event(make_schedule(0, 3))),
         [rerun_effect(make_schedule(0, 3))]
     );
     // The cause is known before the rerun, because the search stores it for a bug's first run.
-    assert!(
-        state
-            .shown
-            .as_ref()
-            .is_some_and(|shown| shown.cause.is_some())
-    );
-    for next in [
-        make_schedule(1, 1),
-        make_schedule(0, 5),
-        make_schedule(0, 3),
-    ] {
-        assert_eq!(
-            state.update(Event::Command(Command::Next)),
-            [rerun_effect(next)]
-        );
+    assert!(state.shown.as_ref().is_some_and(|shown| shown.cause.is_some()));
+    for next in [make_schedule(1, 1), make_schedule(0, 5), make_schedule(0, 3)] {
+        assert_eq!(state.update(Event::Command(Command::Next)), [rerun_effect(next)]);
     }
     state.update(Event::Command(Command::Back));
     assert_eq!(current_page(&state), View::Tests);
-    load_build(
-        &mut state,
-        make_search(90, vec![make_panic_bug(4, 0, &[3])]),
-    );
+    load_build(&mut state, make_search(90, vec![make_panic_bug(4, 0, &[3])]));
     state.update(show_run_event(make_schedule(0, 3)));
     assert_eq!(state.next_failed_run(), None);
 }
@@ -289,14 +241,8 @@ fn offers_shorter_run_with_same_bug() {
 fn search_pauses_while_lab_page_is_hidden() {
     let mut state = State::default();
     load_build(&mut state, make_search(90, Vec::new()));
-    assert_eq!(
-        state.update(Event::Visible(false)),
-        [Effect::Task(Task::Stop)]
-    );
-    assert_eq!(
-        state.update(Event::Visible(true)),
-        [Effect::Task(Task::Resume(0))]
-    );
+    assert_eq!(state.update(Event::Visible(false)), [Effect::Task(Task::Stop)]);
+    assert_eq!(state.update(Event::Visible(true)), [Effect::Task(Task::Resume(0))]);
     // A search that the user stopped does not resume.
     let mut stopped = make_search(90, Vec::new());
     stopped.is_running = false;
@@ -328,27 +274,18 @@ fn saved_run(schedule: Schedule) -> Box<SavedRun> {
 /// session, a saved run and the lesson.
 fn states_with_open_run() -> [State; 4] {
     let scenarios = [
-        vec![
-            show_run_event(make_schedule(0, 3)),
-            Event::Ran(hung_result(make_schedule(0, 3))),
-        ],
+        vec![show_run_event(make_schedule(0, 3)), Event::Ran(hung_result(make_schedule(0, 3)))],
         vec![Event::Command(Command::StartServers)],
         vec![Event::Read(Ok(saved_run(make_schedule(0, 3))))],
         vec![Event::Lesson(Ok(saved_run(make_schedule(0, 3))))],
     ];
     scenarios.map(|events| {
         let mut state = State::default();
-        load_build(
-            &mut state,
-            make_search(90, vec![make_panic_bug(4, 0, &[3, 5])]),
-        );
+        load_build(&mut state, make_search(90, vec![make_panic_bug(4, 0, &[3, 5])]));
         for event in events {
             state.update(event);
         }
-        state
-            .playback_run_mut()
-            .expect("run should be staged")
-            .stage_us = Some(7);
+        state.playback_run_mut().expect("run should be staged").stage_us = Some(7);
         state
     })
 }
@@ -357,10 +294,7 @@ fn states_with_open_run() -> [State; 4] {
 fn loading_new_program_closes_open_run() {
     for mut state in states_with_open_run() {
         state.update(Event::Chosen(make_file("raft.wasm")));
-        assert_eq!(
-            state.update(Event::Opened(Rc::new(sample_program()))),
-            [Effect::Close]
-        );
+        assert_eq!(state.update(Event::Opened(Rc::new(sample_program()))), [Effect::Close]);
         assert_eq!(current_page(&state), View::Tests);
     }
 }
@@ -392,10 +326,7 @@ fn new_run_ignores_events_from_previous_run() {
 fn late_result_does_not_replace_a_saved_run() {
     let [_, _, mut state, _] = states_with_open_run();
     let before = state.clone();
-    assert_eq!(
-        state.update(Event::Ran(hung_result(make_schedule(0, 3)))),
-        []
-    );
+    assert_eq!(state.update(Event::Ran(hung_result(make_schedule(0, 3)))), []);
     assert_eq!(state, before);
 }
 
@@ -406,10 +337,7 @@ fn closing_playback_ends_live_session_and_lesson() {
         state.on_stage_closed();
         current_page(&state)
     });
-    assert_eq!(
-        views,
-        [TEST_RUN_VIEW, View::Tests, TEST_RUN_VIEW, View::Tests]
-    );
+    assert_eq!(views, [TEST_RUN_VIEW, View::Tests, TEST_RUN_VIEW, View::Tests]);
 }
 
 #[test]
@@ -429,10 +357,7 @@ fn run_without_servers_shows_its_card_and_no_error() {
     worker.0.handle(Event::Read(Ok(run)));
     let is_watch = |reply: &FromLab| matches!(reply, FromLab::Watch(..));
     assert!(!worker.1.borrow().iter().flatten().any(is_watch));
-    let view = worker
-        .take_run_views()
-        .pop()
-        .expect("a run should be shown");
+    let view = worker.take_run_views().pop().expect("a run should be shown");
     assert!(format!("{view:?}").contains("TestVoter2AA"));
 }
 
@@ -459,10 +384,7 @@ impl Worker {
     }
 
     fn seek(&mut self, run: u32, us: u64) {
-        let job = ReplayJob::Go {
-            to: Goal::Time(VirtualTime::new(us)),
-            region: RegionId::new(1),
-        };
+        let job = ReplayJob::Go { to: Goal::Time(VirtualTime::new(us)), region: RegionId::new(1) };
         let request = StageRequest::Conductor(Box::new(ToConductor::Replay { id: 1, job }));
         self.0.handle_request(ToLab::Stage(run, request));
     }
@@ -499,11 +421,7 @@ fn seek_for_closed_run_is_ignored() {
     worker.take_run_views();
     worker.seek(new, 500_000);
     worker.seek(old, 100_000);
-    let times: Vec<_> = worker
-        .take_run_views()
-        .iter()
-        .map(|run| run.now_us)
-        .collect();
+    let times: Vec<_> = worker.take_run_views().iter().map(|run| run.now_us).collect();
     assert_eq!(times, [Some(500_000); 2]);
 }
 
@@ -515,9 +433,7 @@ fn opening_another_run_clears_why_answer() {
         matches!(run.panels.first(), Some(Panel::Answer(_)))
     };
     worker.open_example();
-    worker
-        .0
-        .handle_request(ToLab::Command(Command::Why(Some(Topic::Vote))));
+    worker.0.handle_request(ToLab::Command(Command::Why(Some(Topic::Vote))));
     assert!(has_answer(&worker));
     worker.open_example();
     assert!(!has_answer(&worker));
@@ -533,11 +449,7 @@ fn saved_file_contains_the_trace() {
     let FromLab::Save { bytes, .. } = &batch[0] else {
         panic!("expected a saved file, got {batch:?}");
     };
-    let result = |bytes| {
-        SavedRun::read(bytes)
-            .expect("saved run should parse")
-            .result
-    };
+    let result = |bytes| SavedRun::read(bytes).expect("saved run should parse").result;
     assert_eq!(result(bytes), result(EXAMPLE_RUN));
 }
 
@@ -554,11 +466,7 @@ fn start_page_description_matches_example_run() {
         let time = step.us.map(i18n::format::format_seconds);
         assert_eq!(time.as_deref(), Some(described.at));
         let quote = step.quote.as_ref().expect("step should have a quote");
-        assert!(
-            locale
-                .format_arg(&quote.label)
-                .starts_with(described.function)
-        );
+        assert!(locale.format_arg(&quote.label).starts_with(described.function));
         let line = quote.lines.iter().find(|line| line.is_marked);
         let line = line.map(|line| (line.number, line.text.trim()));
         assert_eq!(line, Some((described.line, described.code)));

@@ -58,11 +58,7 @@ impl TraceRun {
     /// Returns the trace positions at which to build a frame: every change that the timeline shows,
     /// plus enough positions in between that no frame exceeds its message limit.
     fn sample_positions(&self, focus: Place, near: &Range<usize>) -> Vec<Place> {
-        let start = self
-            .changes
-            .get(self.stores().len() - 1)
-            .copied()
-            .unwrap_or(0);
+        let start = self.changes.get(self.stores().len() - 1).copied().unwrap_or(0);
         let mut changes: Vec<Place> = self.changes.clone();
         keep_positions_nearest_focus(&mut changes, focus);
         let near = near.start..near.end.min(self.ends.len());

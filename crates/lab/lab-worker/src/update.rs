@@ -231,41 +231,26 @@ impl State {
     /// Updates the state after the page closes the playback view. A test run stays open, because
     /// its summary is useful without playback. Other kinds of run are closed.
     pub(crate) fn on_stage_closed(&mut self) {
-        let was_open = self
-            .playback_run_mut()
-            .and_then(|shown| shown.stage_us.take());
+        let was_open = self.playback_run_mut().and_then(|shown| shown.stage_us.take());
         let is_test = |it: &ShownRun| it.log.is_none() && it.lesson.is_none() && !it.is_interactive;
         self.shown.take_if(|it| was_open.is_some() && !is_test(it));
     }
 
     /// Starts loading a saved run that is bundled with the site.
     fn fetch_bundled_run(&mut self, name: &'static str) -> Effect {
-        let file = File {
-            name: name.to_owned(),
-            ..File::default()
-        };
+        let file = File { name: name.to_owned(), ..File::default() };
         (self.opening, self.failure) = (Some(file), None);
         Effect::Task(Task::Fetch(name))
     }
 
     /// Shows a saved run. Any active search continues.
     fn open_saved_run(&mut self, run: Result<Box<SavedRun>, ReadRunError>) -> Option<Effect> {
-        let name = self
-            .opening
-            .take()
-            .map(|file| file.name)
-            .unwrap_or_default();
+        let name = self.opening.take().map(|file| file.name).unwrap_or_default();
         match run {
             Ok(run) => {
-                let program = Rc::new(Program {
-                    files: run.files,
-                    ..Program::default()
-                });
+                let program = Rc::new(Program { files: run.files, ..Program::default() });
                 self.shown = Some(ShownRun {
-                    saved: Some(SavedProgram {
-                        test: run.test,
-                        program,
-                    }),
+                    saved: Some(SavedProgram { test: run.test, program }),
                     ..ShownRun::new(run.result.schedule)
                 });
                 self.on_run_finished(Box::new(run.result))
@@ -299,11 +284,8 @@ impl State {
             ..Watch::default()
         };
         (self.opening, self.failure) = (None, None);
-        self.shown = Some(ShownRun {
-            is_staged: true,
-            log: Some(log),
-            ..ShownRun::new(NO_SCHEDULE)
-        });
+        self.shown =
+            Some(ShownRun { is_staged: true, log: Some(log), ..ShownRun::new(NO_SCHEDULE) });
         Effect::Watch(watch, lines)
     }
 
@@ -334,11 +316,7 @@ impl State {
     pub(crate) fn export_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
         let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
         let mut result = shown.result.as_deref()?.clone();
-        result.lines = shown
-            .sharded
-            .as_ref()
-            .map_or(trace, |it| &it.trace)
-            .to_vec();
+        result.lines = shown.sharded.as_ref().map_or(trace, |it| &it.trace).to_vec();
         if shown.is_taken_over {
             // Clear the verdict, because it applies only to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
@@ -346,15 +324,8 @@ impl State {
             result.context = lab::FailureContext::default();
         }
         let name = format!("{test}-{}.run", shown.schedule.number);
-        let run = SavedRun {
-            test,
-            result,
-            files: SourceFiles::new(),
-        };
-        Some(FromLab::Save {
-            name,
-            bytes: run.write(with_output),
-        })
+        let run = SavedRun { test, result, files: SourceFiles::new() };
+        Some(FromLab::Save { name, bytes: run.write(with_output) })
     }
 
     fn on_run_finished(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
@@ -364,11 +335,7 @@ impl State {
         let (mut lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
         let sharded = ShardedRun::extract(&mut lines, shown.cause.as_ref());
         shown.evidence = extract_evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
-        let entry = shown
-            .evidence
-            .iter()
-            .rev()
-            .find_map(|one| one.as_ref()?.entry);
+        let entry = shown.evidence.iter().rev().find_map(|one| one.as_ref()?.entry);
         let end = VirtualTime::new(result.virtual_ms * 1_000);
         let cause = shown.cause.as_ref();
         let steps = cause.map(steps::build_steps).unwrap_or_default();
@@ -386,10 +353,7 @@ impl State {
             schedule: is_interactive.then_some(schedule_id(schedule)),
             ..Watch::default()
         };
-        shown.sharded = sharded.map(|sharded| ShardedRun {
-            watch: watch.clone(),
-            ..sharded
-        });
+        shown.sharded = sharded.map(|sharded| ShardedRun { watch: watch.clone(), ..sharded });
         Some(Effect::Watch(watch, lines))
     }
 
@@ -398,11 +362,7 @@ impl State {
             return;
         };
         *self = Self {
-            build: Some(Build {
-                file,
-                program,
-                search: Search::default(),
-            }),
+            build: Some(Build { file, program, search: Search::default() }),
             is_hidden: self.is_hidden,
             kit: self.kit.take(),
             choices: std::mem::take(&mut self.choices),
@@ -421,11 +381,7 @@ impl State {
             Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => {
-                return self
-                    .shown
-                    .take()?
-                    .log
-                    .map(|_| Effect::Reply(FromLab::BackToLog));
+                return self.shown.take()?.log.map(|_| Effect::Reply(FromLab::BackToLog));
             }
             Command::StartServers => {
                 self.shown = Some(ShownRun {
@@ -433,10 +389,7 @@ impl State {
                     is_staged: true,
                     ..ShownRun::new(NO_SCHEDULE)
                 });
-                let watch = Watch {
-                    is_live: true,
-                    ..Watch::default()
-                };
+                let watch = Watch { is_live: true, ..Watch::default() };
                 return Some(Effect::Watch(watch, Vec::new()));
             }
             Command::Unfold(fold) => {
@@ -445,8 +398,7 @@ impl State {
             Command::Scroll(first) => self.playback_run_mut()?.first_row = first,
             Command::Select(nth) => {
                 let program = &self.build.as_ref()?.program;
-                self.choices
-                    .set(program, Choice::options(program).get(nth)?);
+                self.choices.set(program, Choice::options(program).get(nth)?);
                 return Some(Effect::Select);
             }
             Command::DownloadKit => return Some(Effect::Task(Task::FetchKit)),
@@ -462,10 +414,8 @@ impl State {
         let bug = self.find_bug(schedule);
         // The search stores the cause of a bug's first run, so it can be shown before the rerun.
         let first = bug.filter(|bug| bug.first == schedule);
-        self.shown = Some(ShownRun {
-            cause: first.map(|bug| bug.cause.clone()),
-            ..ShownRun::new(schedule)
-        });
+        self.shown =
+            Some(ShownRun { cause: first.map(|bug| bug.cause.clone()), ..ShownRun::new(schedule) });
         Effect::Task(Task::Rerun(schedule))
     }
 }

@@ -127,14 +127,8 @@ pub(crate) struct World {
 impl World {
     /// Returns `(is_up, is_leader, is_candidate, term)` for each server, as shown on the timeline.
     pub(crate) fn server_statuses(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
-        let role = |one: &Server| {
-            (
-                one.is_up,
-                one.state.is_leader(),
-                one.is_candidate(),
-                one.state.term,
-            )
-        };
+        let role =
+            |one: &Server| (one.is_up, one.state.is_leader(), one.is_candidate(), one.state.term);
         let servers = self.groups.values().flat_map(|group| &group.servers);
         servers.map(role)
     }
@@ -181,11 +175,7 @@ impl World {
                 let server = self.server_mut(group, state.server);
                 server.apply_state(state, encoding);
                 // Drop the dummy entry that marks the end of the snapshot in a TinyKV peer's log.
-                server
-                    .state
-                    .log
-                    .terms
-                    .retain(|(_, term)| group == 0 || *term > 0);
+                server.state.log.terms.retain(|(_, term)| group == 0 || *term > 0);
             }
             Line::Start { server, .. } => {
                 self.server_mut(group, *server).start();
@@ -196,9 +186,7 @@ impl World {
                 }
             }
             Line::Crash { server, .. } => self.server_mut(group, *server).is_up = false,
-            Line::Link {
-                from, to, is_up, ..
-            } => {
+            Line::Link { from, to, is_up, .. } => {
                 if *is_up || from == to {
                     self.blocked.remove(&(*from, *to));
                 } else {
@@ -208,13 +196,9 @@ impl World {
             Line::Saved { server, disk, .. } => {
                 self.server_mut(group, *server).saved = disk.last.map(|(index, _)| index);
             }
-            Line::Applied {
-                server,
-                message: Applied::Command { index, .. },
-                ..
-            } => self
-                .server_mut(group, *server)
-                .advance_applied_index(Some(*index)),
+            Line::Applied { server, message: Applied::Command { index, .. }, .. } => {
+                self.server_mut(group, *server).advance_applied_index(Some(*index))
+            }
             Line::Request(request) if Kind::from_method(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
                     self.server_mut(group, request.from).record_campaign(term);
@@ -230,15 +214,10 @@ impl World {
     /// Applies region state that a TinyKV store persisted.
     fn apply_persisted_state(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
-            Saved::Region {
-                is_removed: true, ..
-            } => *self.server_mut(group, id) = Server::default(),
-            Saved::Region {
-                version,
-                conf,
-                keys: (from, to),
-                ..
-            } => {
+            Saved::Region { is_removed: true, .. } => {
+                *self.server_mut(group, id) = Server::default()
+            }
+            Saved::Region { version, conf, keys: (from, to), .. } => {
                 let region = self.groups.entry(group).or_default();
                 if (version, conf) >= (region.epoch.1, region.epoch.0) {
                     if region.epoch.1 > 0 && region.keys.1 != to {

@@ -23,11 +23,7 @@ fn send_request(player: &mut Player, message: ToConductor) -> ReplayResult {
 }
 
 fn watch_at(us: u64, server: Option<u64>) -> Watch {
-    Watch {
-        at: VirtualTime::new(us),
-        server: server.map(StoreId::new),
-        ..Watch::default()
-    }
+    Watch { at: VirtualTime::new(us), server: server.map(StoreId::new), ..Watch::default() }
 }
 
 fn open(player: &mut Player, watch: &Watch, lines: impl Into<Vec<u8>>) -> ReplayResult {
@@ -57,17 +53,11 @@ fn frame_shows_roles_votes_logs_and_links() {
     let opened = open_election_trace(&mut player, 300_004, Some(0));
     let frame = opened.frame.expect("expected a frame");
     let (leader, follower) = (Role::Leader, Role::Follower);
-    assert_eq!(
-        roles_and_terms(&frame),
-        [(leader, 1), (follower, 1), (follower, 0)]
-    );
+    assert_eq!(roles_and_terms(&frame), [(leader, 1), (follower, 1), (follower, 0)]);
     assert_eq!(frame.stores[1].vote, Some(StoreId::new(0)));
     assert_eq!(frame.regions[0].leader, Some(StoreId::new(0)));
     let late = seek(&mut player, Goal::Time(VirtualTime::new(800_000)));
-    assert_eq!(
-        roles_and_terms(&late),
-        [(leader, 1), (leader, 2), (follower, 2)]
-    );
+    assert_eq!(roles_and_terms(&late), [(leader, 1), (leader, 2), (follower, 2)]);
     assert_eq!(late.regions[0].leader, Some(StoreId::new(1)));
     assert_eq!(late.stores[2].life, ProcessStatus::Crashed);
     assert_eq!(late.blocked.len(), 4);
@@ -87,11 +77,7 @@ fn crash_removes_pending_rpcs() {
 "#;
     let mut player = Player::default();
     open(&mut player, &watch_at(25, None), lines);
-    let mut in_flight = |us| {
-        seek(&mut player, Goal::Time(VirtualTime::new(us)))
-            .messages
-            .len()
-    };
+    let mut in_flight = |us| seek(&mut player, Goal::Time(VirtualTime::new(us))).messages.len();
     assert_eq!((in_flight(25), in_flight(30)), (3, 1));
 }
 
@@ -151,11 +137,7 @@ fn stepping_back_revisits_same_events_in_reverse() {
 fn timeline_includes_role_changes_and_test_actions() {
     let mut player = Player::default();
     let opened = open_election_trace(&mut player, 620_001, Some(1));
-    let mut leaders: Vec<_> = opened
-        .frames
-        .iter()
-        .map(|frame| frame.regions[0].leader)
-        .collect();
+    let mut leaders: Vec<_> = opened.frames.iter().map(|frame| frame.regions[0].leader).collect();
     leaders.dedup();
     let store = |id| Some(StoreId::new(id));
     assert_eq!(leaders, [None, store(0), store(1)]);
@@ -204,22 +186,14 @@ fn tinykv_regions_have_own_peers_and_leaders() {
     // The trace was opened at an event of region 2, so that region is selected.
     assert_eq!(frame.region.id, RegionId::new(2));
     assert_eq!(frame.region.start.as_ref(), b"k");
-    let leaders = frame
-        .regions
-        .iter()
-        .map(|item| item.leader.map(StoreId::get));
+    let leaders = frame.regions.iter().map(|item| item.leader.map(StoreId::get));
     assert_eq!(leaders.collect::<Vec<_>>(), [Some(3), Some(1)]);
     let peers = |frame: &Frame| -> Vec<(u64, bool)> {
         let stores = frame.stores.iter();
-        stores
-            .map(|store| (store.id.get(), store.peer.is_some()))
-            .collect()
+        stores.map(|store| (store.id.get(), store.peer.is_some())).collect()
     };
     assert_eq!(peers(&frame), [(1, true), (2, true), (3, false)]);
-    let job = ReplayJob::Go {
-        to: Goal::Time(VirtualTime::new(9)),
-        region: RegionId::new(1),
-    };
+    let job = ReplayJob::Go { to: Goal::Time(VirtualTime::new(9)), region: RegionId::new(1) };
     let first = send_request(&mut player, ToConductor::Replay { id: 2, job });
     let first = first.frame.expect("expected a frame");
     assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
@@ -237,9 +211,7 @@ fn open_stores_trace(player: &mut Player) -> ReplayResult {
 #[test]
 fn snapshot_without_response_counts_as_delivered() {
     let mut player = Player::default();
-    let frame = open_stores_trace(&mut player)
-        .frame
-        .expect("expected a frame");
+    let frame = open_stores_trace(&mut player).frame.expect("expected a frame");
     let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
         all.iter().map(|message| message.kind).collect()
     };
@@ -278,10 +250,7 @@ fn frame_includes_focused_entry_and_dedups_lost_messages() {
 {"us":5,"rpc":1,"is":"lost"}
 {"us":6,"rpc":2,"is":"lost"}
 "#;
-    let watch = Watch {
-        entry: 50,
-        ..watch_at(6, None)
-    };
+    let watch = Watch { entry: 50, ..watch_at(6, None) };
     let opened = open(&mut Player::default(), &watch, lines);
     let frame = opened.frame.expect("expected a frame");
     let term = |index: u64| {
@@ -289,10 +258,7 @@ fn frame_includes_focused_entry_and_dedups_lost_messages() {
         let entry = entries.find(|entry| entry.index.get() == index);
         entry.map(|entry| entry.term.get())
     };
-    assert_eq!(
-        [49, 50, 100, 200].map(term),
-        [Some(1), Some(2), None, Some(2)]
-    );
+    assert_eq!([49, 50, 100, 200].map(term), [Some(1), Some(2), None, Some(2)]);
     assert_eq!(frame.lost.len(), 1);
 }
 
@@ -312,10 +278,7 @@ fn frame_reflects_held_and_delayed_messages() {
         let message = &frame.messages[0];
         (message.held.map(|held| held.since.get()), message.due.get())
     });
-    assert_eq!(
-        frames,
-        [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]
-    );
+    assert_eq!(frames, [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]);
 }
 
 #[test]
@@ -323,9 +286,7 @@ fn only_short_seek_reports_arrived_messages() {
     let mut player = Player::default();
     let mut arrived = |from, to| {
         open_election_trace(&mut player, from, None);
-        seek(&mut player, Goal::Time(VirtualTime::new(to)))
-            .arrived
-            .len()
+        seek(&mut player, Goal::Time(VirtualTime::new(to))).arrived.len()
     };
     assert!(arrived(600_000, 800_000) > 0);
     assert_eq!(arrived(100_000, 800_000), 0);

@@ -95,9 +95,7 @@ impl Cause {
         let Some(code) = self.code().filter(|code| code.line > 0) else {
             return self.kind();
         };
-        Message::new("failure-at")
-            .with("failure", self.kind())
-            .with("place", code.place())
+        Message::new("failure-at").with("failure", self.kind()).with("place", code.place())
     }
 
     /// A note for another bug, which follows this one in some runs.
@@ -323,10 +321,8 @@ mod tests {
     #[test]
     fn causes_have_distinct_text_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
-            let mut kinds: Vec<String> = sample_causes()
-                .iter()
-                .map(|cause| locale(lang).translate(&cause.kind()))
-                .collect();
+            let mut kinds: Vec<String> =
+                sample_causes().iter().map(|cause| locale(lang).translate(&cause.kind())).collect();
             kinds.sort();
             kinds.dedup();
             assert_eq!(kinds.len(), sample_causes().len(), "{kinds:?}");
@@ -354,9 +350,7 @@ mod tests {
     #[test]
     fn tinykv_flood_advice_does_not_mention_sleep() {
         let mentions_sleep = |call: &str| {
-            locale(Lang::En)
-                .translate(&Cause::Flood(call.to_owned()).detail())
-                .contains("Sleep")
+            locale(Lang::En).translate(&Cause::Flood(call.to_owned()).detail()).contains("Sleep")
         };
         assert!(mentions_sleep("AppendEntries") && !mentions_sleep("MsgAppend"));
     }
@@ -377,15 +371,9 @@ mod tests {
             message: "listen tcp: lookup localhost: no such host".to_owned(),
             code: Some(Code::default()),
         });
+        assert!(locale(Lang::En).translate(&cause.title()).contains("real network"));
         assert!(
-            locale(Lang::En)
-                .translate(&cause.title())
-                .contains("real network")
-        );
-        assert!(
-            locale(Lang::En)
-                .translate(&cause.detail())
-                .contains("not indicate a bug in your Raft")
+            locale(Lang::En).translate(&cause.detail()).contains("not indicate a bug in your Raft")
         );
     }
 }

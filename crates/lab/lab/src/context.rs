@@ -68,10 +68,7 @@ impl FailureContext {
         let later =
             violations.chain(others.filter(|it| !matches!(it, Cause::Failed | Cause::UnitTest(_))));
         let later = later.filter(|_| matches!(cause, Cause::Rule(_) | Cause::Contract(_)));
-        Self {
-            fallback,
-            consequences: later.collect(),
-        }
+        Self { fallback, consequences: later.collect() }
     }
 
     /// Returns a labeled location for a `cause` that has no source line of its own. The last resort

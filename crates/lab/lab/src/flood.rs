@@ -59,11 +59,9 @@ mod tests {
         let lines = [line, br#"{"us":0,"rpc":7,"is":"there"}"#];
         let mut events =
             lines.map(|line| Timed::parse(line).expect("line should be a valid event"));
-        for at in (0..3_000_000).step_by(
-            interval_us
-                .try_into()
-                .expect("interval should fit in usize"),
-        ) {
+        for at in
+            (0..3_000_000).step_by(interval_us.try_into().expect("interval should fit in usize"))
+        {
             for timed in &mut events {
                 timed.us = at;
                 detector.apply(timed);
@@ -84,9 +82,6 @@ mod tests {
         let line = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":2,"call":"MsgAppend","args":{}}"#;
         assert_eq!(detect_flood(line, 25).as_deref(), Some("MsgAppend"));
         let undeliverable = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":-1,"call":"MsgAppend"}"#;
-        assert_eq!(
-            detect_flood(undeliverable, 25).as_deref(),
-            Some("MsgAppend")
-        );
+        assert_eq!(detect_flood(undeliverable, 25).as_deref(), Some("MsgAppend"));
     }
 }

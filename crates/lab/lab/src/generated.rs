@@ -49,10 +49,7 @@ impl Part {
     }
 
     const fn is_tinykv(self) -> bool {
-        matches!(
-            self,
-            Self::TinykvStore | Self::TinykvSnapshots | Self::TinykvRegions
-        )
+        matches!(self, Self::TinykvStore | Self::TinykvSnapshots | Self::TinykvRegions)
     }
 }
 

@@ -69,12 +69,7 @@ pub struct Waiting {
 
 impl Waiting {
     pub(crate) const fn new(state: String, code: Code) -> Self {
-        Self {
-            state,
-            code,
-            count: 1,
-            is_test: false,
-        }
+        Self { state, code, count: 1, is_test: false }
     }
 
     /// Whether the goroutines are waiting for a lock.
@@ -116,11 +111,7 @@ impl Waiting {
             _ if self.waits_for_lock() => 1,
             _ => 2,
         };
-        let count = if has_lock {
-            self.count
-        } else {
-            u32::MAX - self.count
-        };
+        let count = if has_lock { self.count } else { u32::MAX - self.count };
         (rank, !self.is_test, count)
     }
 }
@@ -209,11 +200,7 @@ impl GoOutput {
         let text = line.trim();
         let message = ["panic:", "fatal error:"];
         if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
-            let message = message
-                .split(RECOVERED_MARKER)
-                .next()
-                .unwrap_or_default()
-                .trim();
+            let message = message.split(RECOVERED_MARKER).next().unwrap_or_default().trim();
             self.is_deadlocked = message == DEADLOCK_MESSAGE;
             self.crash = Some(match message {
                 _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
@@ -221,10 +208,7 @@ impl GoOutput {
                     Crash::OutOfMemory(None)
                 }
                 UNMATCHED_VERSION_ERROR => Crash::EpochRejected,
-                _ => Crash::Panic {
-                    message: truncate_message(message),
-                    code: None,
-                },
+                _ => Crash::Panic { message: truncate_message(message), code: None },
             });
         // Use `contains`, because the student's output may precede the result on the same line.
         } else if text.contains("--- PASS: Test") {
@@ -244,10 +228,7 @@ impl GoOutput {
             let first = self.reason.take().filter(|_| program.has_unit_tests());
             self.reason = first.or_else(|| Some(truncate_message(text)));
         } else if let Some(error) = text.strip_prefix("Error:")
-            && let Some(place) = self
-                .last
-                .as_ref()
-                .and_then(|it| it.strip_prefix("Error Trace:"))
+            && let Some(place) = self.last.as_ref().and_then(|it| it.strip_prefix("Error Trace:"))
         {
             // TinyKV's testify assertions do not abort the test. Keep only the first failure,
             // because it causes the later ones.
@@ -261,14 +242,11 @@ impl GoOutput {
 
     /// Parses the line that starts a goroutine's stack. `rest` follows the word `goroutine`.
     fn read_goroutine_header(&mut self, rest: &str) {
-        let state = rest
-            .split_once('[')
-            .and_then(|(_, state)| state.split_once(']'));
+        let state = rest.split_once('[').and_then(|(_, state)| state.split_once(']'));
         // The state looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
         // and lock waits that short are normal.
-        let (state, time) = state.map_or(("", ""), |(state, _)| {
-            state.split_once(", ").unwrap_or((state, ""))
-        });
+        let (state, time) =
+            state.map_or(("", ""), |(state, _)| state.split_once(", ").unwrap_or((state, "")));
         self.is_long_wait = time.contains("minutes") || self.is_deadlocked && is_lock_state(state);
         let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
         self.state = (!is_short_lock_wait).then(|| state.to_owned());
@@ -380,10 +358,7 @@ impl GoOutput {
 
     /// Handles the program's exit. It is a crash if the student's code caused it.
     pub(crate) fn on_exit(&mut self, program: &Program) {
-        let is_apply_error = self
-            .last
-            .as_ref()
-            .is_some_and(|it| it.contains(APPLY_ERROR_MARKER));
+        let is_apply_error = self.last.as_ref().is_some_and(|it| it.contains(APPLY_ERROR_MARKER));
         if self.crash.is_none() && !self.has_failed && !is_apply_error {
             self.crash = self.ending.student_fatal_call(program).map(Crash::Fatal);
         }
@@ -455,14 +430,8 @@ fn is_test_frame(line: &str) -> bool {
 fn is_lock_helper(function: &str) -> bool {
     let name = function.trim_matches('_').to_ascii_lowercase();
     let verbs = ["do", "acquire", "release"];
-    let name = verbs
-        .iter()
-        .find_map(|verb| name.strip_prefix(verb))
-        .unwrap_or(&name);
-    matches!(
-        name,
-        "lock" | "unlock" | "rlock" | "runlock" | "wlock" | "wunlock"
-    )
+    let name = verbs.iter().find_map(|verb| name.strip_prefix(verb)).unwrap_or(&name);
+    matches!(name, "lock" | "unlock" | "rlock" | "runlock" | "wlock" | "wunlock")
 }
 
 /// Whether this line came from `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
@@ -472,9 +441,7 @@ fn is_test_log_line(text: &str) -> bool {
         Some((file, number))
     });
     place.is_some_and(|(file, number)| {
-        let is_name = file
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+        let is_name = file.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
         is_name && number.bytes().all(|byte| byte.is_ascii_digit())
     })
 }
@@ -483,10 +450,7 @@ fn is_test_log_line(text: &str) -> bool {
 fn parse_function_name(line: &str) -> &str {
     let line = line.strip_prefix(CREATED_BY_PREFIX).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
-    let name = line
-        .rfind('(')
-        .filter(|_| line.ends_with(')'))
-        .map_or(line, |at| &line[..at]);
+    let name = line.rfind('(').filter(|_| line.ends_with(')')).map_or(line, |at| &line[..at]);
     let name = name.rsplit('/').next().unwrap_or(name);
     // Anonymous functions are named after the enclosing function.
     let ends = [".func", ".gowrap", ".deferwrap", "-range", "-fm"];
@@ -502,9 +466,7 @@ fn parse_function_name(line: &str) -> &str {
 /// Returns `None` for the `created by` line.
 fn parse_package_name(line: &str) -> Option<&str> {
     let name = line.split('(').next()?.rsplit('/').next()?;
-    name.split('.')
-        .next()
-        .filter(|_| !line.starts_with(CREATED_BY_PREFIX))
+    name.split('.').next().filter(|_| !line.starts_with(CREATED_BY_PREFIX))
 }
 
 fn truncate_message(text: &str) -> String {
@@ -521,10 +483,7 @@ mod tests {
             (name.to_owned(), text)
         };
         let names = ["raft.go", "log.go", "config.go", "test_test.go"];
-        let program = Program {
-            files: names.map(file).into(),
-            ..Program::default()
-        };
+        let program = Program { files: names.map(file).into(), ..Program::default() };
         let mut output = GoOutput::default();
         for line in text.lines() {
             output.read(&program, line);
@@ -633,10 +592,8 @@ mod tests {
         let Some(Crash::Timeout(waiting)) = parse_output(&text).into_crash(0) else {
             panic!("expected a timeout")
         };
-        let locations: Vec<_> = waiting
-            .iter()
-            .map(|entry| (entry.code.line, entry.count))
-            .collect();
+        let locations: Vec<_> =
+            waiting.iter().map(|entry| (entry.code.line, entry.count)).collect();
         assert_eq!(locations, [(402, 1), (148, 1), (230, 2)]);
         assert!(waiting[1].waits_for_lock());
         let short_wait = text.replace(", 4 minutes", "");
@@ -661,16 +618,12 @@ mod tests {
         let timers =
             sleeping_goroutine(12, "runtime.goexit") + &sleeping_goroutine(12, "runtime.goexit");
         let lines = |last: &str| {
-            let output = parse_output(&format!(
-                "panic: test timed out after 2m10s\n\n{timers}{last}"
-            ));
+            let output =
+                parse_output(&format!("panic: test timed out after 2m10s\n\n{timers}{last}"));
             let Some(Crash::Timeout(waiting)) = output.into_crash(0) else {
                 panic!("expected a timeout")
             };
-            waiting
-                .iter()
-                .map(|entry| entry.code.line)
-                .collect::<Vec<_>>()
+            waiting.iter().map(|entry| entry.code.line).collect::<Vec<_>>()
         };
         assert_eq!(lines(&sleeping_goroutine(40, "testing.tRunner")), [40]);
         let client = sleeping_goroutine(41, "raft.churn").replace("asm.s", "test_test.go");

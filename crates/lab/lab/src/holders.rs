@@ -78,10 +78,8 @@ impl Holders {
     /// been released.
     pub(crate) fn locations(self, end_us: u64) -> impl Iterator<Item = Waiting> {
         // A test can end just before the next poll, so allow one interval plus a margin.
-        let is_still_held = end_us
-            <= self
-                .us
-                .saturating_add(POLL_INTERVAL_US + POLL_INTERVAL_US / 10);
+        let is_still_held =
+            end_us <= self.us.saturating_add(POLL_INTERVAL_US + POLL_INTERVAL_US / 10);
         let all = self.all.into_iter().filter(move |_| is_still_held);
         all.flat_map(Holder::locations)
     }

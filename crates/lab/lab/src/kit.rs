@@ -31,10 +31,7 @@ impl KitLink {
     /// The URL of the [`KitStatus`]. The kit delays its response while its version is `after`.
     #[must_use]
     pub fn status_url(&self, after: u64) -> String {
-        format!(
-            "http://127.0.0.1:{}/raftkit/status?after={after}",
-            self.port
-        )
+        format!("http://127.0.0.1:{}/raftkit/status?after={after}", self.port)
     }
 
     /// The URL of the latest program.

@@ -23,9 +23,6 @@ impl Length {
         let us = last.unwrap_or(end_ms.saturating_mul(1_000));
         let faults = actions.actions_until(us).iter();
         let faults = faults.filter(|action| action.fault.is_injection()).count();
-        Self {
-            faults: u32::try_from(faults).unwrap_or(u32::MAX),
-            ms: us / 1_000,
-        }
+        Self { faults: u32::try_from(faults).unwrap_or(u32::MAX), ms: us / 1_000 }
     }
 }

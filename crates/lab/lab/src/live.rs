@@ -98,14 +98,8 @@ impl<M: Machine + ?Sized> Live<M> {
     /// Starts the program, paused at the beginning of its run.
     #[must_use]
     pub fn new(machine: Box<M>, program: Program, begin: Begin) -> Self {
-        let mut live = Self {
-            machine,
-            program,
-            begin,
-            orders: Vec::new(),
-            executed: 0,
-            run: Run::default(),
-        };
+        let mut live =
+            Self { machine, program, begin, orders: Vec::new(), executed: 0, run: Run::default() };
         live.restart();
         live
     }
@@ -129,11 +123,9 @@ impl<M: Machine + ?Sized> Live<M> {
     fn restart(&mut self) {
         let mut driver = None;
         let settings = match self.begin.clone() {
-            Begin::Servers {
-                seed,
-                servers,
-                delay_us,
-            } => settings_without_test(seed, servers, delay_us),
+            Begin::Servers { seed, servers, delay_us } => {
+                settings_without_test(seed, servers, delay_us)
+            }
             Begin::Test { schedule, plan, .. } => settings_for_takeover(match plan {
                 Some(plan) => driver.insert(Driver::new(plan)).settings(),
                 None => schedule.settings(&self.program),
@@ -298,8 +290,7 @@ impl Run {
             }
             _ => return,
         };
-        self.is_up
-            .resize(self.is_up.len().max(size as usize), false);
+        self.is_up.resize(self.is_up.len().max(size as usize), false);
         if let Some(known) = self.is_up.get_mut(server as usize) {
             *known = is_up;
         }

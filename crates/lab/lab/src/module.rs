@@ -44,13 +44,7 @@ mod tests {
     /// Builds a module in which the given memory section lies between two other sections.
     fn build_module(memory: &[u8]) -> Vec<u8> {
         let size = u8::try_from(memory.len()).expect("section size should fit in u8");
-        [
-            b"\0asm\x01\0\0\0\0\x02\x01a\x05",
-            &[size][..],
-            memory,
-            b"\0\x02\x01b",
-        ]
-        .concat()
+        [b"\0asm\x01\0\0\0\0\x02\x01a\x05", &[size][..], memory, b"\0\x02\x01b"].concat()
     }
 
     #[test]
@@ -59,10 +53,7 @@ mod tests {
         let limited = build_module(&[1, 1, 0xf0, 1, 0x80, 0x40]);
         assert_eq!(limit_memory(&build_module(&[1, 0, 0xf0, 1])), limited);
         // A program cannot declare a higher limit.
-        assert_eq!(
-            limit_memory(&build_module(&[1, 1, 0xf0, 1, 0x80, 0x80, 4])),
-            limited
-        );
+        assert_eq!(limit_memory(&build_module(&[1, 1, 0xf0, 1, 0x80, 0x80, 4])), limited);
         assert_eq!(limit_memory(&limited), limited);
     }
 
@@ -70,10 +61,7 @@ mod tests {
     #[test]
     fn limit_memory_reads_padded_sizes() {
         let padded = b"\0asm\x01\0\0\0\x05\x83\x80\x80\x80\0\x01\0\x02";
-        assert_eq!(
-            limit_memory(padded),
-            b"\0asm\x01\0\0\0\x05\x05\x01\x01\x02\x80\x40"
-        );
+        assert_eq!(limit_memory(padded), b"\0asm\x01\0\0\0\x05\x05\x01\x01\x02\x80\x40");
     }
 
     #[test]

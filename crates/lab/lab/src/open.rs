@@ -18,9 +18,7 @@ pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
         ImportError::Forbidden(function) => Refusal::Forbidden(function),
     })?;
     let section = Module::custom_sections(module, SECTION_NAME).get(0);
-    let section = section
-        .dyn_into::<ArrayBuffer>()
-        .map_err(|_| Refusal::NoKit)?;
+    let section = section.dyn_into::<ArrayBuffer>().map_err(|_| Refusal::NoKit)?;
     let program = Program::read(&Uint8Array::new(&section).to_vec());
     Ok((executor, program.ok_or(Refusal::OtherKit)?))
 }

@@ -91,9 +91,7 @@ impl Program {
     /// function declarations matches any name, because it can still contain anonymous functions.
     pub(crate) fn may_define_function(&self, file: &str, function: &str) -> bool {
         let lines = self.files.get(file).map_or("", String::as_str).lines();
-        let mut headers = lines
-            .filter(|line| line.trim_start().starts_with("func"))
-            .peekable();
+        let mut headers = lines.filter(|line| line.trim_start().starts_with("func")).peekable();
         let declares = |header: &str| header.split([' ', '(', ')', '[']).any(|it| it == function);
         self.is_student_file(file) && (headers.peek().is_none() || headers.any(declares))
     }
@@ -173,9 +171,8 @@ mod tests {
             "runtime.mallocgc@https://a/b.js:wasm-function[3]:0x2\n\
              raft.__Raft_.persist@https://a/b.js:wasm-function[7]:0x5",
         ] {
-            let code = program
-                .innermost_function(stack)
-                .expect("stack should contain a student function");
+            let code =
+                program.innermost_function(stack).expect("stack should contain a student function");
             assert_eq!((code.line, &*code.function), (3, "persist"));
         }
         assert_eq!(program.innermost_function("lab.__config_.start@a"), None);
@@ -183,12 +180,7 @@ mod tests {
 
     #[test]
     fn corrupt_or_incompatible_section_is_rejected() {
-        for text in [
-            "",
-            "{}",
-            "[1]",
-            &SECTION_JSON.replace("\"kit\":1", "\"kit\":2"),
-        ] {
+        for text in ["", "{}", "[1]", &SECTION_JSON.replace("\"kit\":1", "\"kit\":2")] {
             assert_eq!(Program::read(text.as_bytes()), None, "{text}");
         }
     }

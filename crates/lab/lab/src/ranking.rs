@@ -103,10 +103,7 @@ impl Bug {
             let all = self.tests.iter();
             let all = all.filter_map(|it| Some((it, tests.get(usize::from(it.test))?)));
             let parts = all.filter(|(it, order)| counts(it, order));
-            parts
-                .map(|(_, order)| order.part)
-                .min()
-                .unwrap_or(usize::MAX)
+            parts.map(|(_, order)| order.part).min().unwrap_or(usize::MAX)
         };
         let is_specific = match &self.cause {
             Cause::Crash(Crash::Timeout(all)) => all.iter().any(Waiting::waits_for_lock),
@@ -128,13 +125,7 @@ impl Bug {
         let mut failures = self.context.consequences.iter().chain([&self.cause]);
         let crashes = failures.any(|it| matches!(it, Cause::Crash(_)) && it.code().is_some());
         let is_likely = explained < usize::MAX || crashes;
-        (
-            explained,
-            !is_likely,
-            exposed,
-            kind,
-            Reverse(self.tests.len()),
-        )
+        (explained, !is_likely, exposed, kind, Reverse(self.tests.len()))
     }
 }
 

@@ -123,11 +123,7 @@ impl<'a> Observer<'a> {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
             }
         }
-        if let Some(kept) = self
-            .lines
-            .as_mut()
-            .filter(|kept| kept.len() < MAX_TRACE_BYTES)
-        {
+        if let Some(kept) = self.lines.as_mut().filter(|kept| kept.len() < MAX_TRACE_BYTES) {
             kept.extend_from_slice(lines);
         }
     }
@@ -200,9 +196,7 @@ impl<'a> Observer<'a> {
         // Lost values can break any rule, but a crash has a location of its own.
         let is_vague = all.peek().is_some_and(|it| !matches!(it, Cause::Crash(_)));
         let unexported = unexported.filter(|_| has_failed && is_vague);
-        let cause = unexported
-            .map(Cause::UnexportedField)
-            .or_else(|| all.next());
+        let cause = unexported.map(Cause::UnexportedField).or_else(|| all.next());
         let cause = cause.or(self.race.map(Cause::DataRace));
         let context = cause.as_ref().map_or_else(Default::default, |cause| {
             let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
@@ -266,10 +260,7 @@ impl Failure {
         outcome.deviation.take_if(|_| !is_stalled);
         let is_stuck = stall.is_some() || self.fatal.is_some();
         outcome.blame_failure(crash.map(|_| self.end_us), is_stuck);
-        if let Some(Cause::Crash(Crash::Panic {
-            code: Some(code),
-            message,
-        })) = &mut self.fatal
+        if let Some(Cause::Crash(Crash::Panic { code: Some(code), message })) = &mut self.fatal
             && message.contains("out of range")
         {
             blame_accessor_caller(code, &program.files);
@@ -278,8 +269,7 @@ impl Failure {
         let minor = outcome.broken.take_if(|it| it.is_minor());
         // A partitioned candidate waits for votes too, which matters only if elections stop.
         let is_election = stall.as_ref().is_some_and(Stall::is_election_stuck);
-        self.blocked
-            .retain(|it| is_election || it.state != AWAITS_VOTES_STATE);
+        self.blocked.retain(|it| is_election || it.state != AWAITS_VOTES_STATE);
         // Goroutines that only wait for a lock may be waiting for a slow RPC.
         self.blocked.sort_by_key(Waiting::waits_for_lock);
         let is_blocked = stall.is_some() && !self.blocked.iter().all(Waiting::waits_for_lock);
@@ -288,13 +278,11 @@ impl Failure {
             to_cause(outcome.broken.take()),
             to_cause(outcome.deviation.take()),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
-            self.fatal
-                .filter(|crash| !is_known || !is_harness_failure(crash)),
+            self.fatal.filter(|crash| !is_known || !is_harness_failure(crash)),
             is_blocked.then_some(Cause::Blocked(self.blocked)),
             to_cause(minor.filter(|_| !is_known)),
             stall.map(|it| Cause::Standstill(Box::new(it))),
-            self.has_failed
-                .then(|| self.assertion.unwrap_or(Cause::Failed)),
+            self.has_failed.then(|| self.assertion.unwrap_or(Cause::Failed)),
         ];
         // Injected delays can exceed the lab's time limits, which is not a bug.
         let all = all.into_iter().flatten();
@@ -321,10 +309,7 @@ fn cause_of_end(end: &End, program: &Program) -> Option<Cause> {
 
 /// Whether the crash may be the harness's way of aborting a test.
 const fn is_harness_failure(crash: &Cause) -> bool {
-    matches!(
-        crash,
-        Cause::Crash(Crash::Panic { code: None, .. } | Crash::Timeout(_))
-    )
+    matches!(crash, Cause::Crash(Crash::Panic { code: None, .. } | Crash::Timeout(_)))
 }
 
 /// Whether the test timed out without a deadlock.
@@ -346,10 +331,7 @@ impl RunResult {
             has_passed: false,
             cause: Some(Cause::Hang),
             reason: None,
-            length: Length {
-                faults: u32::MAX,
-                ms: virtual_ms,
-            },
+            length: Length { faults: u32::MAX, ms: virtual_ms },
             virtual_ms,
             hash: 0,
             lines: Vec::new(),
@@ -382,10 +364,8 @@ mod tests {
     }
 
     fn result_from_output_at(end_ms: u64, number: u32, lines: &str, end: &End) -> RunResult {
-        let program = Program {
-            files: [("raft.go".to_owned(), String::new())].into(),
-            ..Program::default()
-        };
+        let program =
+            Program { files: [("raft.go".to_owned(), String::new())].into(), ..Program::default() };
         let schedule = Schedule { test: 0, number };
         let mut observer = Observer::new(&program, schedule, true);
         observer.read(lines.as_bytes());

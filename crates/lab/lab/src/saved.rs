@@ -42,11 +42,8 @@ impl SavedRun {
         let mut run = self.clone();
         if !include_output {
             let lines = run.result.lines.split_inclusive(|byte| *byte == b'\n');
-            run.result.lines = lines
-                .filter(|line| Timed::parse(line).is_some())
-                .flatten()
-                .copied()
-                .collect();
+            run.result.lines =
+                lines.filter(|line| Timed::parse(line).is_some()).flatten().copied().collect();
             run.result.reason = None;
         }
         [RUN_MAGIC, &[VERSION], &codec::encode(&run)].concat()
@@ -83,11 +80,7 @@ impl SavedRun {
             context: FailureContext::default(),
             story: None,
         };
-        Some(Self {
-            test,
-            result,
-            files,
-        })
+        Some(Self { test, result, files })
     }
 }
 
@@ -101,29 +94,19 @@ mod tests {
         let mut result = RunResult::hung(Schedule { test: 3, number: 2 }, 500);
         result.lines = b"=== RUN TestA\n{\"us\":5,\"kill\":1}\nmy secret\n".to_vec();
         result.reason = Some("my secret".to_owned());
-        let run = SavedRun {
-            test: "TestA".to_owned(),
-            result,
-            files: SourceFiles::new(),
-        };
+        let run = SavedRun { test: "TestA".to_owned(), result, files: SourceFiles::new() };
         let file = run.write(false);
         let text = String::from_utf8_lossy(&file);
         assert!(!text.contains("secret") && text.contains("kill"));
         let read = SavedRun::read(&file).expect("saved run should parse");
-        assert_eq!(
-            (read.test, read.result.schedule),
-            (run.test.clone(), run.result.schedule)
-        );
+        assert_eq!((read.test, read.result.schedule), (run.test.clone(), run.result.schedule));
         assert_eq!(SavedRun::read(&run.write(true)), Ok(run));
     }
 
     #[test]
     fn corrupt_or_incompatible_file_is_rejected() {
         assert_eq!(SavedRun::read(b"RPrn"), Err(ReadRunError::Corrupt));
-        assert_eq!(
-            SavedRun::read(b"RPrn\x01\xff\xff"),
-            Err(ReadRunError::Corrupt)
-        );
+        assert_eq!(SavedRun::read(b"RPrn\x01\xff\xff"), Err(ReadRunError::Corrupt));
         assert_eq!(SavedRun::read(b"RPrn\x07"), Err(ReadRunError::OtherVersion));
         assert_eq!(SavedRun::read(b"other"), Err(ReadRunError::Corrupt));
     }

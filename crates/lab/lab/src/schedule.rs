@@ -58,21 +58,13 @@ struct DelayProfile {
 
 impl DelayProfile {
     const fn network_delay(delay_us: u32) -> Self {
-        Self {
-            delay_us,
-            pause_us: 0,
-            late_us: 0,
-        }
+        Self { delay_us, pause_us: 0, late_us: 0 }
     }
 
     /// Adds goroutine pauses and late replies to the network delay, to simulate overloaded
     /// machines.
     const fn overloaded(delay_us: u32) -> Self {
-        Self {
-            delay_us,
-            pause_us: 50_000,
-            late_us: 2_000_000,
-        }
+        Self { delay_us, pause_us: 50_000, late_us: 2_000_000 }
     }
 }
 
@@ -162,12 +154,7 @@ pub(crate) fn generated_settings(seed: u32, servers: u32, delay_us: u32) -> Sett
         ("RAFTKIT_DELAY", delay_us),
         ("RAFTKIT_SHUFFLE", YIELD_PERCENT),
     ];
-    build_settings(
-        seed,
-        LIVE_TEST_NAME,
-        DELAYED_TEST_TIMEOUT_SECS,
-        &environment,
-    )
+    build_settings(seed, LIVE_TEST_NAME, DELAYED_TEST_TIMEOUT_SECS, &environment)
 }
 
 fn build_settings(seed: u32, test: &str, timeout_secs: u32, variables: &[(&str, u32)]) -> Settings {
@@ -197,10 +184,7 @@ mod tests {
     use super::*;
 
     fn tinykv_env_value(number: u32, wanted: &str) -> Option<u32> {
-        let program = Program {
-            course: "tinykv".to_owned(),
-            ..Program::default()
-        };
+        let program = Program { course: "tinykv".to_owned(), ..Program::default() };
         let environment = Schedule { test: 0, number }.settings(&program).environment;
         let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
         value.parse().ok()
@@ -221,16 +205,11 @@ mod tests {
 
     #[test]
     fn half_of_the_runs_have_delays() {
-        let program = Program {
-            tests: vec!["TestReElection3A".to_owned()],
-            ..Program::default()
-        };
+        let program = Program { tests: vec!["TestReElection3A".to_owned()], ..Program::default() };
         let settings = |number| Schedule { test: 0, number }.settings(&program);
         let delay = |number| {
             let environment = settings(number).environment;
-            let found = environment
-                .into_iter()
-                .find(|(name, _)| name == "RAFTKIT_DELAY");
+            let found = environment.into_iter().find(|(name, _)| name == "RAFTKIT_DELAY");
             found.map(|(_, value)| value)
         };
         let delays: Vec<Option<String>> = (1..=12).map(delay).collect();

@@ -183,12 +183,8 @@ pub struct Search {
 /// Most of TinyKV's tests are slow, so they are taken alternately from both ends of the list.
 fn initial_priority(program: &Program, nth: usize) -> usize {
     const SLOW_MIT_TESTS: &[&str] = &["Backup", "Figure8", "Churn"];
-    const SHORT_TINYKV_TESTS: &[&str] = &[
-        "TestOne",
-        "TestTransferLeader",
-        "TestBasicConfChange",
-        GENERATED_TEST_PREFIX,
-    ];
+    const SHORT_TINYKV_TESTS: &[&str] =
+        &["TestOne", "TestTransferLeader", "TestBasicConfChange", GENERATED_TEST_PREFIX];
     let is_among = |names: &[&str]| names.iter().any(|it| program.tests[nth].contains(it));
     match program.is_tinykv() {
         false => usize::from(is_among(SLOW_MIT_TESTS)),
@@ -204,10 +200,7 @@ impl Search {
     pub fn new(program: &Program, earlier: Option<(&Program, &Self)>) -> Self {
         let count = program.tests.len();
         let tests: Vec<Test> = (0..count)
-            .map(|nth| Test {
-                priority: initial_priority(program, nth),
-                ..Test::default()
-            })
+            .map(|nth| Test { priority: initial_priority(program, nth), ..Test::default() })
             .collect();
         let progress = Progress {
             planned: INITIAL_RUNS,
@@ -453,10 +446,7 @@ impl Progress {
         let (Some(cause), schedule) = (result.cause, result.schedule) else {
             return false;
         };
-        let known = self
-            .bugs
-            .iter()
-            .position(|bug| bug.cause.is_same_bug(&cause));
+        let known = self.bugs.iter().position(|bug| bug.cause.is_same_bug(&cause));
         let nth = known.unwrap_or_else(|| {
             self.bugs.push(Bug {
                 cause,
@@ -512,18 +502,11 @@ mod tests {
     }
 
     fn make_result(schedule: Schedule, cause: Option<Cause>) -> RunResult {
-        RunResult {
-            has_passed: cause.is_none(),
-            cause,
-            ..RunResult::hung(schedule, 1_000)
-        }
+        RunResult { has_passed: cause.is_none(), cause, ..RunResult::hung(schedule, 1_000) }
     }
 
     fn panic_cause(message: &str) -> Cause {
-        Cause::Crash(Crash::Panic {
-            message: message.to_owned(),
-            code: None,
-        })
+        Cause::Crash(Crash::Panic { message: message.to_owned(), code: None })
     }
 
     /// Executes `count` runs, with durations given by `ms`.
@@ -549,11 +532,7 @@ mod tests {
         assert_eq!(first, [0, 1, 2]);
         let spent: Vec<u64> = search.tests.iter().map(|test| test.spent_ms).collect();
         let (least, most) = (spent.iter().min(), spent.iter().max());
-        assert!(
-            most.zip(least)
-                .is_some_and(|(most, least)| most - least <= 900),
-            "{spent:?}"
-        );
+        assert!(most.zip(least).is_some_and(|(most, least)| most - least <= 900), "{spent:?}");
     }
 
     #[test]
@@ -641,10 +620,7 @@ mod tests {
         search.extend(2);
         execute_runs(&mut search, 2, |_| 1);
         assert_eq!(search.next_run(), None);
-        assert_eq!(
-            search.progress().virtual_ms,
-            u64::from(INITIAL_RUNS + 2) * 1_000
-        );
+        assert_eq!(search.progress().virtual_ms, u64::from(INITIAL_RUNS + 2) * 1_000);
     }
 
     #[test]
@@ -661,10 +637,7 @@ mod tests {
         }
         let bugs = &search.progress().bugs;
         assert_eq!(bugs.len(), 2);
-        assert!(
-            matches!(bugs[0].cause, Cause::Crash(_)),
-            "crashes should rank first"
-        );
+        assert!(matches!(bugs[0].cause, Cause::Crash(_)), "crashes should rank first");
         assert_eq!(bugs[0].tests.len(), 2);
         assert_eq!(bugs[0].tests[0].schedules, [2, 3, 4]);
     }
@@ -747,18 +720,12 @@ mod tests {
     }
 
     fn inconclusive_result(schedule: Schedule) -> RunResult {
-        RunResult {
-            has_passed: false,
-            ..make_result(schedule, None)
-        }
+        RunResult { has_passed: false, ..make_result(schedule, None) }
     }
 
     #[test]
     fn power_failure_test_waits_while_a_test_is_inconclusive() {
-        let mut search = Search::new(
-            &program_with_tests(&["TestBasic2B", "TestPowerFails"]),
-            None,
-        );
+        let mut search = Search::new(&program_with_tests(&["TestBasic2B", "TestPowerFails"]), None);
         for _ in 0..4 {
             let schedule = search.next_run().expect("a run should be planned");
             assert_eq!(schedule.test, 0);

@@ -84,14 +84,7 @@ impl StoreHistory {
                 self.operations.extend(started);
             }
             (OperationStep::Sent(store), Some(operation)) => operation.attempts.push((us, *store)),
-            (
-                OperationStep::End {
-                    outcome,
-                    error,
-                    rows,
-                },
-                Some(operation),
-            ) => {
+            (OperationStep::End { outcome, error, rows }, Some(operation)) => {
                 operation.end = Some(OperationEnd {
                     us,
                     outcome: *outcome,
@@ -140,10 +133,7 @@ mod tests {
         };
         let end = get.end.as_ref().expect("operation should have ended");
         assert_eq!((get.started_us, &get.attempts[..]), (5, &[(6, 2)][..]));
-        assert_eq!(
-            (end.outcome, &*end.rows[0].value),
-            (Outcome::Done, &b"v"[..])
-        );
+        assert_eq!((end.outcome, &*end.rows[0].value), (Outcome::Done, &b"v"[..]));
         assert_eq!(transfer.end, None);
         let status_changes = [0, 8, 9].map(|us| history.is_up(2, us));
         assert_eq!(status_changes, [None, Some(true), Some(false)]);

@@ -54,11 +54,7 @@ const TINYKV_MESSAGES: &[(TesterCheck, &str)] = &[
 impl TesterCheck {
     /// The check that the tester's failure message `reason` is about, if any.
     pub(crate) fn from_reason(program: &Program, reason: &str) -> Option<Self> {
-        let messages = if program.is_tinykv() {
-            TINYKV_MESSAGES
-        } else {
-            MIT_MESSAGES
-        };
+        let messages = if program.is_tinykv() { TINYKV_MESSAGES } else { MIT_MESSAGES };
         let found = messages.iter().find(|(_, text)| reason.contains(text));
         found.map(|(check, _)| *check)
     }
@@ -66,23 +62,20 @@ impl TesterCheck {
     /// The key of the title, and patterns for [`find_line`] that match the code to read first.
     const fn key_and_patterns(self) -> (&'static str, &'static [&'static str]) {
         match self {
-            Self::Rpcs => (
-                "tester-rpcs",
-                &["heartbeat = time.", "sleep( heartbeat", "func ticker("],
-            ),
+            Self::Rpcs => {
+                ("tester-rpcs", &["heartbeat = time.", "sleep( heartbeat", "func ticker("])
+            }
             Self::Bytes => ("tester-bytes", &["appendentriesargs{"]),
             Self::LogSize => ("tester-log-size", &["if maxraftstate", "func ) snapshot("]),
             Self::Latency => ("tester-latency", &["func *raft) start("]),
             Self::Snapshot => ("tester-snapshot", &["snapshotvalid true"]),
             Self::StartIndex => ("tester-start-index", &["func *raft) start("]),
-            Self::Compaction => (
-                "tester-compaction",
-                &["case _compactlog", "func handleraftready("],
-            ),
-            Self::Membership => (
-                "tester-membership",
-                &["group.applyconfchange(", "func handleraftready("],
-            ),
+            Self::Compaction => {
+                ("tester-compaction", &["case _compactlog", "func handleraftready("])
+            }
+            Self::Membership => {
+                ("tester-membership", &["group.applyconfchange(", "func handleraftready("])
+            }
             Self::Split => ("tester-split", &["case _split", "func handleraftready("]),
         }
     }
@@ -107,10 +100,7 @@ mod tests {
     #[test]
     fn same_message_gets_the_advice_of_each_course() {
         let check = |course: &str| {
-            let program = Program {
-                course: course.to_owned(),
-                ..Program::default()
-            };
+            let program = Program { course: course.to_owned(), ..Program::default() };
             TesterCheck::from_reason(&program, "test_test.go:3: logs were not trimmed (9 > 8*1)")
         };
         assert_eq!(check(""), Some(TesterCheck::LogSize));

@@ -50,27 +50,19 @@ const KEYWORDS: [(Topic, &str); 11] = [
     (Topic::Membership, "AddNode RemoveNode RawNodePropose"),
     (Topic::Ready, "RawNode"),
     (Topic::Snapshots, "Snap Restore"),
-    (
-        Topic::Terms,
-        "UpdateTerm ResetTerm Stepdown Fallback Disruptive OldMessages",
-    ),
+    (Topic::Terms, "UpdateTerm ResetTerm Stepdown Fallback Disruptive OldMessages"),
     (Topic::Timer, "Timeout"),
     (Topic::Commits, "Commit"),
     (Topic::Heartbeats, "Beat"),
     (Topic::Votes, "FollowerVote Voter VoteFrom MsgRequestVote"),
     (Topic::Appends, "Append"),
-    (
-        Topic::Campaigns,
-        "Election Candidate Campaign Cycle Vote StartAs",
-    ),
+    (Topic::Campaigns, "Election Candidate Campaign Cycle Vote StartAs"),
 ];
 
 impl Topic {
     /// The topic of the test with this index, or `None` if it is not a TinyKV unit test.
     pub(crate) fn of_test(program: &Program, test: u16) -> Option<Self> {
-        let name = program
-            .test_name(test)
-            .filter(|_| program.has_unit_tests())?;
+        let name = program.test_name(test).filter(|_| program.has_unit_tests())?;
         let matches = |words: &str| words.split(' ').any(|word| name.contains(word));
         let found = KEYWORDS.iter().find(|(_, words)| matches(words));
         Some(found.map_or(Self::Replication, |(topic, _)| *topic))
@@ -108,9 +100,6 @@ impl Topic {
 
     /// The student's code for this topic.
     pub(crate) fn find_hint(self, program: &Program) -> Option<Code> {
-        find_line(
-            &program.files,
-            &[self.key_and_pattern().1, "func *raft) step("],
-        )
+        find_line(&program.files, &[self.key_and_pattern().1, "func *raft) step("])
     }
 }

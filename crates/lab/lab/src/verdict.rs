@@ -81,12 +81,7 @@ mod tests {
             ((9, 1, 0, 0), Failed),
             ((9, 0, 1, 0), Failed),
         ] {
-            let count = TestCount {
-                passed,
-                failed,
-                broken,
-                inconclusive,
-            };
+            let count = TestCount { passed, failed, broken, inconclusive };
             assert_eq!(count.verdict(), verdict, "{count:?}");
         }
     }

@@ -16,14 +16,8 @@ pub(crate) fn parse_library_line(text: &[u8]) -> Option<Claim<'_>> {
             _ => return None,
         };
         let term = Some(first_number(after)?);
-        return line.attribute_to_server(
-            last_word(before),
-            Claim {
-                leads,
-                term,
-                ..Claim::default()
-            },
-        );
+        return line
+            .attribute_to_server(last_word(before), Claim { leads, term, ..Claim::default() });
     }
     if let Some((_, after)) = line.text.split_once("newRaft") {
         let value = |name| first_number(after.split_once(name)?.1);
@@ -89,12 +83,8 @@ impl<'a> Line<'a> {
     fn parse_vote(&self) -> Option<Claim<'a>> {
         let (before, own) = self.text.split_once("[logterm: ")?;
         let (own, after) = own.split_once("] ")?;
-        let after = after
-            .strip_prefix("cast ")
-            .or_else(|| after.strip_prefix("voted "))?;
-        let after = after
-            .strip_prefix("MsgVote ")
-            .or_else(|| after.strip_prefix("vote "));
+        let after = after.strip_prefix("cast ").or_else(|| after.strip_prefix("voted "))?;
+        let after = after.strip_prefix("MsgVote ").or_else(|| after.strip_prefix("vote "));
         let after = after.unwrap_or_default().strip_prefix("for ")?;
         let (candidate, theirs) = after.split_once(" [logterm: ")?;
         let (theirs, after) = theirs.split_once("] at term ")?;
@@ -142,25 +132,13 @@ mod tests {
         let to_string = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         let claim = parse_library_line(text.as_bytes())?;
         let (server, group) = (to_string(claim.server), to_string(claim.group));
-        Some((
-            server,
-            group,
-            claim.term,
-            claim.leads,
-            claim.vote.map(to_string),
-        ))
+        Some((server, group, claim.term, claim.leads, claim.vote.map(to_string)))
     }
 
     #[test]
     fn parses_etcd_and_tikv_role_changes() {
         let etcd = parse_summary("2026-01-05 raft: 8a1f00000000000c became leader at term 6");
-        let own = (
-            "8a1f00000000000c".to_owned(),
-            String::new(),
-            Some(6),
-            Some(true),
-            None,
-        );
+        let own = ("8a1f00000000000c".to_owned(), String::new(), Some(6), Some(true), None);
         assert_eq!(etcd, Some(own));
         let tikv = "[INFO] [\"became leader at term 6\"] [term=6] [raft_id=49] [region_id=48]";
         let own = ("49".to_owned(), "48".to_owned(), Some(6), Some(true), None);
@@ -184,10 +162,7 @@ mod tests {
         assert!(parse_library_line(line.replace("MsgVote", "MsgPreVote").as_bytes()).is_none());
         let tikv = "[\"[logterm: 6, index: 10, vote: 0] cast vote for 13 [logterm: 6, index: 10] \
             at term 7\"] [\"msg type\"=MsgRequestVote] [term=7] [raft_id=12] [region_id=10]";
-        assert_eq!(
-            parse_summary(tikv).expect("vote should parse").4,
-            Some("13".to_owned())
-        );
+        assert_eq!(parse_summary(tikv).expect("vote should parse").4, Some("13".to_owned()));
         assert!(
             parse_library_line(tikv.replace("RequestVote", "RequestPreVote").as_bytes()).is_none()
         );
@@ -199,10 +174,7 @@ mod tests {
             lastindex: 9, lastterm: 5]";
         let claim = parse_library_line(line.as_bytes()).expect("start line should parse");
         assert!(claim.starts);
-        assert_eq!(
-            (claim.term, claim.commit, claim.last),
-            (Some(5), Some(7), Some(9))
-        );
+        assert_eq!((claim.term, claim.commit, claim.last), (Some(5), Some(7), Some(9)));
     }
 
     #[test]

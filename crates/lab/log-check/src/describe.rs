@@ -179,10 +179,9 @@ impl Anomaly {
             Self::AppliedAfterSnapshot { .. } => {
                 ("summary-applied-after-snapshot", "advice-apply-snapshot")
             }
-            Self::AppliedBeforeSnapshot { .. } => (
-                "summary-applied-before-snapshot",
-                "advice-snapshot-in-order",
-            ),
+            Self::AppliedBeforeSnapshot { .. } => {
+                ("summary-applied-before-snapshot", "advice-snapshot-in-order")
+            }
             Self::CommandsDiffer { .. } | Self::DataDiffer { .. } => {
                 ("summary-commands-mismatch", "advice-compare-previous")
             }

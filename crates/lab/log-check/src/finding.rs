@@ -30,21 +30,13 @@ pub(crate) enum Anomaly {
     LeadsOnOthersVotes { term: u64, to: usize },
     /// A server voted for a candidate with a less up-to-date log. Both fields are the `(term,
     /// index)` of the last entry.
-    VotedForOlderLog {
-        own: (u64, u64),
-        candidate: (u64, u64),
-    },
+    VotedForOlderLog { own: (u64, u64), candidate: (u64, u64) },
     /// A leader deleted or overwrote an entry in its own log.
     LeaderChangedLog { term: u64, index: u64 },
     /// The entries of one term start at two different indexes.
     TermBeginsTwice { term: u64, at: (u64, u64) },
     /// A leader lacks an entry that was committed before its term.
-    LeaderLacksCommitted {
-        term: u64,
-        index: u64,
-        leader: usize,
-        before: usize,
-    },
+    LeaderLacksCommitted { term: u64, index: u64, leader: usize, before: usize },
     /// Entries with different terms are committed at the same index.
     CommittedTwice { index: u64, terms: (u64, u64) },
     /// A server overwrote an entry that it had committed.
@@ -80,12 +72,7 @@ pub(crate) enum Anomaly {
     CommittedByFew { index: u64, holders: u64, size: u64 },
     /// A leader receives a stale response to a request from term `of`, then commits an entry that
     /// is not replicated on a majority.
-    CommittedAfterOldAnswer {
-        index: u64,
-        holders: u64,
-        size: u64,
-        of: u64,
-    },
+    CommittedAfterOldAnswer { index: u64, holders: u64, size: u64, of: u64 },
     /// A leader updates a follower's match index from a stale response to a request from term `of`.
     OutdatedAnswer { term: u64, of: u64 },
     /// A server rejects a candidate but resets its election timer, although the term is unchanged.

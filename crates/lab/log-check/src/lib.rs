@@ -96,10 +96,7 @@ impl LogCheck {
             return false;
         }
         self.lines = LineSplitter::new(self.files.len() as u16);
-        self.files.push(File {
-            name: name.to_owned(),
-            is_truncated: false,
-        });
+        self.files.push(File { name: name.to_owned(), is_truncated: false });
         true
     }
 

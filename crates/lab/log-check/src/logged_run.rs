@@ -93,11 +93,7 @@ impl LoggedRun {
         let mut changes: Vec<&StateChange> = timeline.changes.iter().collect();
         changes.sort_by_key(|change| axis.time_us(change.at));
         let first = axis.time_us(changes.first()?.at);
-        let zero = if first > WALL_CLOCK_THRESHOLD_US {
-            first
-        } else {
-            0
-        };
+        let zero = if first > WALL_CLOCK_THRESHOLD_US { first } else { 0 };
         let us = |change: &StateChange| axis.time_us(change.at) - zero;
         let mut lines = format!("{{\"us\":{},{KIT_HEADER}}}\n", first - zero);
         let mut incarnations = [None; MAX_SERVERS + 1];
@@ -112,10 +108,7 @@ impl LoggedRun {
                 );
             }
             let state = serialize_state(change, &numbers);
-            let _ = writeln!(
-                lines,
-                r#"{{"us":{us},"id":{server},"life":{incarnation}{state}}}"#
-            );
+            let _ = writeln!(lines, r#"{{"us":{us},"id":{server},"life":{incarnation}{state}}}"#);
         }
         let mut moments = Vec::new();
         if let Some((finding, proof)) = found {
@@ -157,9 +150,7 @@ fn serialize_state(change: &StateChange, numbers: &Numbering) -> String {
         }
     }
     if let Some(Log { terms, last }) = state.known_log() {
-        let terms = terms
-            .iter()
-            .map(|(index, term)| format!("[{index},{term}]"));
+        let terms = terms.iter().map(|(index, term)| format!("[{index},{term}]"));
         let terms = terms.collect::<Vec<_>>().join(",");
         let _ = write!(text, r#","last":{last},"log":[{terms}]"#);
     }

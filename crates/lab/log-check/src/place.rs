@@ -27,11 +27,7 @@ pub(crate) struct LineSplitter {
 
 impl LineSplitter {
     pub(crate) fn new(file: u16) -> Self {
-        let place = Place {
-            file,
-            line: 1,
-            ..Place::default()
-        };
+        let place = Place { file, line: 1, ..Place::default() };
         let rest = Vec::new();
         Self { place, rest }
     }

@@ -108,14 +108,8 @@ impl LogCheck {
         let first = findings.iter().position(|found| !found.is_empty());
         let failed = || runs.iter().position(|run| run.has_passed() == Some(false));
         let nth = first.or_else(failed).or(runs.len().checked_sub(1));
-        let found = first
-            .map(|nth| findings[nth].as_slice())
-            .unwrap_or_default();
-        let mut writer = Writer {
-            check: self,
-            reread,
-            sections: Vec::new(),
-        };
+        let found = first.map(|nth| findings[nth].as_slice()).unwrap_or_default();
+        let mut writer = Writer { check: self, reread, sections: Vec::new() };
         let (verdict, headline) = writer.decide_verdict(&runs, found.first());
         let proof = found.first().map(|found| writer.build_proof(found));
         let proved = found.first().zip(proof.as_ref());
@@ -165,10 +159,7 @@ impl LogCheck {
 pub(crate) fn no_violation_headline(values: &[(&'static str, u64)]) -> Message {
     let values = values.iter().filter(|(_, count)| *count > 0);
     let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
-    message!(
-        "report-no-violation",
-        counts = Arg::join("text-list", counts)
-    )
+    message!("report-no-violation", counts = Arg::join("text-list", counts))
 }
 
 /// Builds the replay of a run. If the run has several groups, returns `None` unless one of them has
@@ -192,9 +183,7 @@ fn is_proved(run: &Run, group: &Group, finding: &Finding) -> bool {
 fn sorted_findings(run: &Run) -> Vec<GroupFinding<'_>> {
     let mut found = Vec::new();
     for group in run.unambiguous_groups() {
-        let proved = group
-            .reliable_findings()
-            .filter(|it| is_proved(run, group, it));
+        let proved = group.reliable_findings().filter(|it| is_proved(run, group, it));
         found.extend(proved.map(|finding| GroupFinding { group, finding }));
     }
     // Definite violations sort before possible ones.
@@ -204,17 +193,14 @@ fn sorted_findings(run: &Run) -> Vec<GroupFinding<'_>> {
 
 /// Returns the first contradiction between servers that may belong to different groups.
 fn ambiguous_finding<'a>(run: &Run, group: &'a Group) -> Option<GroupFinding<'a>> {
-    let open = group
-        .reliable_findings()
-        .filter(|it| !is_proved(run, group, it));
+    let open = group.reliable_findings().filter(|it| !is_proved(run, group, it));
     let finding = open.min_by_key(|finding| finding.places.1)?;
     Some(GroupFinding { group, finding })
 }
 
 /// Whether the run has a contradiction between servers that may belong to different groups.
 fn has_ambiguous_finding(run: &Run) -> bool {
-    run.unambiguous_groups()
-        .any(|group| ambiguous_finding(run, group).is_some())
+    run.unambiguous_groups().any(|group| ambiguous_finding(run, group).is_some())
 }
 
 /// A finding with its group.
@@ -226,8 +212,7 @@ struct GroupFinding<'a> {
 /// Returns the groups in a run that were actually checked.
 fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
     let has_checks = |it: Counts| it.votes + it.wins + it.logs + it.sums > 0;
-    run.unambiguous_groups()
-        .filter(move |it| has_checks(it.counts))
+    run.unambiguous_groups().filter(move |it| has_checks(it.counts))
 }
 
 /// Truncates a line to `max_chars` characters and replaces control characters with spaces.
@@ -242,11 +227,7 @@ fn truncate_line(text: &[u8], max_chars: usize) -> String {
 fn format_server(group: &Group, id: usize) -> String {
     let name = String::from_utf8_lossy(group.server_name(id));
     let is_number = name.len() <= 3 && name.bytes().all(|byte| byte.is_ascii_digit());
-    let name = if is_number {
-        format!("S{name}")
-    } else {
-        name.into_owned()
-    };
+    let name = if is_number { format!("S{name}") } else { name.into_owned() };
     match group.name.is_empty() {
         true => name,
         false => format!("{name} ({})", String::from_utf8_lossy(&group.name)),
@@ -308,17 +289,12 @@ impl Writer<'_> {
             }
             None => {
                 let sum = |get: fn(&Group) -> u64| groups().map(get).sum::<u64>();
-                let checked = runs
-                    .iter()
-                    .filter(|run| checked_groups(run).next().is_some());
+                let checked = runs.iter().filter(|run| checked_groups(run).next().is_some());
                 let tests = checked.count() as u64;
                 let values = [
                     ("report-test-count", if tests > 1 { tests } else { 0 }),
                     ("report-servers", sum(|group| group.size() as u64)),
-                    (
-                        "report-terms",
-                        sum(|group| group.progress.term_count() as u64),
-                    ),
+                    ("report-terms", sum(|group| group.progress.term_count() as u64)),
                     ("report-state-lines", sum(|group| group.counts.states)),
                     ("report-core-lines", sum(|group| group.counts.events)),
                 ];
@@ -329,9 +305,7 @@ impl Writer<'_> {
 
     fn quote_line(&mut self, place: Place) -> Quote {
         let files = &self.check.files;
-        let file = files
-            .get(usize::from(place.file))
-            .filter(|_| files.len() > 1);
+        let file = files.get(usize::from(place.file)).filter(|_| files.len() > 1);
         Quote {
             file: file.map(|file| file.name.clone()).unwrap_or_default(),
             line: place.line,
@@ -383,9 +357,7 @@ impl Writer<'_> {
         let Some(group) = run.only_group() else {
             return;
         };
-        let Progress {
-            commit, led, end, ..
-        } = &group.progress;
+        let Progress { commit, led, end, .. } = &group.progress;
         let seconds = |us: u64| format!("{}.{}", us / 1_000_000, us / 100_000 % 10);
         let mut lines = Vec::new();
         if let Some((index, moment)) = commit {
@@ -398,18 +370,11 @@ impl Writer<'_> {
         let (wins, terms) = (group.counts.wins, group.progress.term_count() as u64);
         if wins > 0 {
             let none = terms.saturating_sub(wins).to_string();
-            lines.push(message!(
-                "report-elections",
-                won = wins.to_string(),
-                lost = none
-            ));
+            lines.push(message!("report-elections", won = wins.to_string(), lost = none));
         }
         // Report a missing leader only if none was seen for over a second, because shorter gaps
         // between a leader's lines are normal.
-        if let Some(us) = led
-            .and_then(|led| end.since(led))
-            .filter(|us| *us > 1_000_000)
-        {
+        if let Some(us) = led.and_then(|led| end.since(led)).filter(|us| *us > 1_000_000) {
             lines.push(message!("report-no-leader", seconds = seconds(us)));
         }
         for (id, last) in group.progress.lagging_servers().take(MAX_SHORT_LIST_ITEMS) {
@@ -527,38 +492,25 @@ impl Writer<'_> {
         }
         for (name, times) in check.unknown.iter().filter(|(_, times)| **times > 1) {
             let name = String::from_utf8_lossy(name).into_owned();
-            lines.push(message!(
-                "report-unknown-field",
-                name,
-                count = Arg::Count(*times)
-            ));
+            lines.push(message!("report-unknown-field", name, count = Arg::Count(*times)));
         }
         for file in check.files.iter().filter(|file| file.is_truncated) {
             lines.push(message!("report-file-truncated", file = file.name.as_str()));
         }
-        if runs
-            .iter()
-            .any(|run| run.groups().any(|group| group.has_too_many_servers))
-        {
+        if runs.iter().any(|run| run.groups().any(|group| group.has_too_many_servers)) {
             lines.push(message!("report-too-many-servers"));
         }
         if check.runs.skipped > 0 {
             lines.push(message!("report-too-many-tests"));
         }
         if check.runs.late > 0 {
-            lines.push(message!(
-                "report-late-lines",
-                count = Arg::Count(check.runs.late)
-            ));
+            lines.push(message!("report-late-lines", count = Arg::Count(check.runs.late)));
         }
         self.add_section("report-remarks", lines);
     }
 
     fn build_log_statistics(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
-        let mut facts = vec![message!(
-            "report-lines",
-            count = Arg::Count(self.check.counts.all)
-        )];
+        let mut facts = vec![message!("report-lines", count = Arg::Count(self.check.counts.all))];
         if self.check.skipped > 0 {
             facts.push(message!(
                 "report-files-skipped",

@@ -52,8 +52,7 @@ impl Run {
 
     /// Returns the groups whose lines can be compared with each other.
     pub(crate) fn unambiguous_groups(&self) -> impl Iterator<Item = &Group> {
-        self.groups()
-            .filter(|group| self.ambiguity(group).is_none())
+        self.groups().filter(|group| self.ambiguity(group).is_none())
     }
 
     /// Returns the group of a run that has exactly one.
@@ -115,8 +114,7 @@ impl Runs {
         };
         if !group.record_claim(claim, place) {
             self.finish_run();
-            self.get_or_insert_group(claim)
-                .map(|group| group.record_claim(claim, place));
+            self.get_or_insert_group(claim).map(|group| group.record_claim(claim, place));
         }
     }
 

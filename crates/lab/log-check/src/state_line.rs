@@ -104,10 +104,7 @@ fn parse_etcd_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
     for (key, value) in line.iter() {
         parse_field_into_claim(&mut claim, key, value);
     }
-    claim.server = event
-        .raw("nid")
-        .and_then(parse_name)
-        .unwrap_or(claim.server);
+    claim.server = event.raw("nid").and_then(parse_name).unwrap_or(claim.server);
     claim.starts = kind == "InitState";
     // Ignore the state in these events, because they can report term 0 before the persisted state
     // is loaded.
@@ -145,14 +142,8 @@ mod tests {
             "commit":4,"last":6,"log":[[0,0],[1,1],[5,3]]}"#
             .replace("\n            ", "");
         let state = parse_claim(&line).expect("state line should parse");
-        assert_eq!(
-            (state.server, state.vote),
-            (b"0".as_slice(), Some(b"-1".as_slice()))
-        );
-        assert_eq!(
-            (state.term, state.commit, state.us),
-            (Some(3), Some(4), Some(4_215_000))
-        );
+        assert_eq!((state.server, state.vote), (b"0".as_slice(), Some(b"-1".as_slice())));
+        assert_eq!((state.term, state.commit, state.us), (Some(3), Some(4), Some(4_215_000)));
         assert_eq!(state.log.term(5), Some(3));
         assert!(parse_claim(&line.replace("\"term\":3", "\"term\":\"x\"")).is_none());
         assert!(parse_claim(&line.replace("[5,3]", "[5]")).is_none());

@@ -10,10 +10,7 @@ pub(crate) enum TestLine<'a> {
     /// The course tester printed the name of the running test.
     Named(&'a str),
     /// A test finished. Only the output of `go test` includes the test name.
-    Finished {
-        has_passed: bool,
-        name: Option<&'a str>,
-    },
+    Finished { has_passed: bool, name: Option<&'a str> },
     /// `go test` skipped a test.
     Skipped,
     /// The package's tests have finished.
@@ -92,14 +89,8 @@ mod tests {
                 "Test (3A): initial election ...",
                 Some(TestLine::Named("Test (3A): initial election")),
             ),
-            (
-                "config.go:1: apply error: commit index=2",
-                Some(TestLine::Reason),
-            ),
-            (
-                "FAIL\tlab/raft\t3.1s",
-                Some(TestLine::PackageFinished { has_passed: false }),
-            ),
+            ("config.go:1: apply error: commit index=2", Some(TestLine::Reason)),
+            ("FAIL\tlab/raft\t3.1s", Some(TestLine::PackageFinished { has_passed: false })),
             ("S1 waits ... and fails", None),
         ];
         for (line, expected) in lines {

@@ -21,11 +21,7 @@ impl Code {
     /// Creates a location whose function is unknown.
     #[must_use]
     pub fn new(file: &str, line: u32) -> Self {
-        Self {
-            file: file.to_owned(),
-            line,
-            ..Self::default()
-        }
+        Self { file: file.to_owned(), line, ..Self::default() }
     }
 
     /// Formats the file and the line: `raft.go:187`.
@@ -44,29 +40,20 @@ impl Code {
     fn parse(text: &str) -> Option<Self> {
         let (place, function) = text.split_once(' ').unwrap_or((text, ""));
         let (file, line) = place.rsplit_once(':')?;
-        Some(Self {
-            function: function.to_owned(),
-            ..Self::new(file, line.parse().ok()?)
-        })
+        Some(Self { function: function.to_owned(), ..Self::new(file, line.parse().ok()?) })
     }
 
     /// Creates a location that has only a function name, or returns `None` if `name` is empty.
     #[must_use]
     pub fn from_function(name: &str) -> Option<Self> {
-        (!name.is_empty()).then(|| Self {
-            function: name.to_owned(),
-            ..Self::default()
-        })
+        (!name.is_empty()).then(|| Self { function: name.to_owned(), ..Self::default() })
     }
 
     /// Returns the location of this function's call site, or `self` if no caller is known.
     #[must_use]
     pub fn into_caller(mut self) -> Self {
         match self.callers.first().and_then(|caller| Self::parse(caller)) {
-            Some(caller) => Self {
-                callers: self.callers.split_off(1),
-                ..caller
-            },
+            Some(caller) => Self { callers: self.callers.split_off(1), ..caller },
             None => self,
         }
     }

@@ -137,10 +137,7 @@ mod tests {
         assert_eq!(rest, " and more");
         assert_eq!(object.decode(r"\u4e2d"), Some(vec![(1, 2)]));
         assert_eq!((object.text("id"), object.text("s")), ("0", r#"q\"}"#));
-        assert_eq!(
-            (object.get("t"), object.get::<u64>("t")),
-            (Some(true), None)
-        );
+        assert_eq!((object.get("t"), object.get::<u64>("t")), (Some(true), None));
     }
 
     #[test]

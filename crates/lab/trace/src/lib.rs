@@ -62,9 +62,7 @@ pub fn events(text: &[u8]) -> impl Iterator<Item = Timed<'_>> {
 pub fn from_hex(digits: &str) -> Vec<u8> {
     let digit = |digit: u8| char::from(digit).to_digit(16).unwrap_or(0) as u8;
     let pairs = digits.as_bytes().chunks_exact(2);
-    pairs
-        .map(|pair| digit(pair[0]) << 4 | digit(pair[1]))
-        .collect()
+    pairs.map(|pair| digit(pair[0]) << 4 | digit(pair[1])).collect()
 }
 
 /// Computes the FNV-1a hash of `text`, so that commands and names can be compared without being

@@ -69,11 +69,7 @@ impl Log {
 
     /// The first index, the last index and the term of each span, including placeholders.
     pub fn reported_spans(&self) -> impl Iterator<Item = (u64, u64, u64)> {
-        let ends = self
-            .terms
-            .iter()
-            .skip(1)
-            .map(|(next, _)| next.saturating_sub(1));
+        let ends = self.terms.iter().skip(1).map(|(next, _)| next.saturating_sub(1));
         let spans = self.terms.iter().zip(ends.chain([self.last]));
         spans.map(|((from, term), to)| (*from, to, *term))
     }
@@ -90,8 +86,7 @@ impl Log {
     /// The term of an entry, or `None` if it is outside the log or excluded from comparisons.
     #[must_use]
     pub fn term(&self, index: u64) -> Option<u64> {
-        self.reported_term(index)
-            .filter(|term| index > self.first() && *term > 0)
+        self.reported_term(index).filter(|term| index > self.first() && *term > 0)
     }
 
     /// The first index at which the two logs have entries with different terms.
@@ -132,26 +127,12 @@ mod tests {
         assert_eq!(log.term(101), Some(5));
         assert_eq!(log.term(104), Some(7));
         assert_eq!(log.term(105), None);
-        assert_eq!(
-            [99, 100, 105].map(|index| log.reported_term(index)),
-            [None, Some(0), None]
-        );
-        assert!(
-            log.reported_spans()
-                .eq([(100, 100, 0), (101, 103, 5), (104, 104, 7)])
-        );
+        assert_eq!([99, 100, 105].map(|index| log.reported_term(index)), [None, Some(0), None]);
+        assert!(log.reported_spans().eq([(100, 100, 0), (101, 103, 5), (104, 104, 7)]));
         let spans: Vec<TermSpan> = log.spans(u64::MAX).collect();
-        let span = |from, to, term, starts_term| TermSpan {
-            from,
-            to,
-            term,
-            starts_term,
-        };
+        let span = |from, to, term, starts_term| TermSpan { from, to, term, starts_term };
         assert_eq!(spans, [span(101, 103, 5, false), span(104, 104, 7, true)]);
-        assert_eq!(
-            log.spans(102).collect::<Vec<_>>(),
-            [span(101, 102, 5, false)]
-        );
+        assert_eq!(log.spans(102).collect::<Vec<_>>(), [span(101, 102, 5, false)]);
         assert_eq!(log.spans(100).count(), 0);
     }
 
@@ -165,10 +146,7 @@ mod tests {
     #[test]
     fn first_conflict_finds_first_term_mismatch() {
         let one = new_log(&[(0, 0), (1, 1), (4, 2)], 6);
-        assert_eq!(
-            one.first_conflict(&new_log(&[(0, 0), (1, 1), (5, 3)], 5)),
-            Some(4)
-        );
+        assert_eq!(one.first_conflict(&new_log(&[(0, 0), (1, 1), (5, 3)], 5)), Some(4));
         assert_eq!(one.first_conflict(&new_log(&[(0, 0), (1, 1)], 3)), None);
         assert_eq!(one.first_conflict(&new_log(&[(4, 9), (5, 2)], 9)), None);
         assert_eq!(one.first_conflict(&new_log(&[(4, 9)], 9)), Some(5));

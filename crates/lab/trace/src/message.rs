@@ -127,14 +127,12 @@ impl<'a> Fields<'a> {
     /// precedence, because a nested struct may describe the sender's last entry.
     #[must_use]
     pub fn term(&self) -> Option<u64> {
-        self.find_term_up_to_depth(0)
-            .or_else(|| self.find_term_up_to_depth(MAX_NESTING_DEPTH))
+        self.find_term_up_to_depth(0).or_else(|| self.find_term_up_to_depth(MAX_NESTING_DEPTH))
     }
 
     fn find_term_up_to_depth(&self, depth: u8) -> Option<u64> {
-        const EXCLUDED_WORDS: [&str; 10] = [
-            "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
-        ];
+        const EXCLUDED_WORDS: [&str; 10] =
+            ["last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match"];
         let term = self.find_unique_number(|leaf| {
             let has = |word| contains_ignore_case(leaf.name, word);
             leaf.depth <= depth && has("term") && !EXCLUDED_WORDS.into_iter().any(has)
@@ -194,8 +192,7 @@ impl<'a> Fields<'a> {
     /// pre-vote.
     #[must_use]
     pub fn has_boolean_field(&self) -> bool {
-        self.iter()
-            .any(|(_, value)| matches!(value, Value::Flag(_)))
+        self.iter().any(|(_, value)| matches!(value, Value::Flag(_)))
     }
 
     /// Whether a flag such as `PreVote` marks the request as a pre-vote.
@@ -220,9 +217,7 @@ impl<'a> Fields<'a> {
                 // A flag such as `Reject` is true on failure. If there is one, the outcome cannot
                 // be inferred reliably.
                 Value::Flag(_)
-                    if NEGATIVE_WORDS
-                        .iter()
-                        .any(|word| contains_ignore_case(name, word)) =>
+                    if NEGATIVE_WORDS.iter().any(|word| contains_ignore_case(name, word)) =>
                 {
                     is_unambiguous = false;
                 }
@@ -262,10 +257,7 @@ mod tests {
         assert_eq!(append.term(), Some(3));
         assert_eq!(append.prev_log_index(), Some(7));
         assert_eq!(append.entries(), [(2, 3)]);
-        assert_eq!(
-            parse_fields(r#"{"CandidateTerm":3,"VoterTerm":4}"#).term(),
-            None
-        );
+        assert_eq!(parse_fields(r#"{"CandidateTerm":3,"VoterTerm":4}"#).term(), None);
         let nested = parse_fields(r#"{"Args":{"CurTerm":5,"LastLogTerm":4},"Id":-1}"#);
         assert_eq!(nested.term(), Some(5));
         let both = parse_fields(r#"{"Term":28,"Latest":{"Index":49,"Term":21}}"#);
@@ -277,19 +269,13 @@ mod tests {
         let is_success = |text, kind| parse_fields(text).is_success(kind);
         let vote = r#"{"Term":3,"VoteGranted":true}"#;
         assert_eq!(is_success(vote, Kind::Vote), Some(true));
-        assert_eq!(
-            is_success(r#"{"Term":3,"X":false}"#, Kind::Vote),
-            Some(false)
-        );
+        assert_eq!(is_success(r#"{"Term":3,"X":false}"#, Kind::Vote), Some(false));
         assert_eq!(is_success(r#"{"A":true,"B":false}"#, Kind::Vote), None);
         assert_eq!(is_success(r#"{"Term":3,"Reject":false}"#, Kind::Vote), None);
         let append = r#"{"Success":false,"Conflict":true}"#;
         assert_eq!(is_success(append, Kind::Append), Some(false));
         assert_eq!(is_success(r#"{"Term":3}"#, Kind::Append), None);
-        assert_eq!(
-            is_success(r#"{"Term":1,"Success":1}"#, Kind::Append),
-            Some(true)
-        );
+        assert_eq!(is_success(r#"{"Term":1,"Success":1}"#, Kind::Append), Some(true));
         assert_eq!(is_success(r#"{"Term":9,"VotedTo":1}"#, Kind::Vote), None);
     }
 

@@ -19,9 +19,7 @@ impl<'a> Timed<'a> {
             return None;
         }
         let (fields, _) = Object::parse_prefix(str::from_utf8(text).ok()?)?;
-        let line = fields
-            .iter()
-            .find_map(|(key, tag)| parse_event(key, tag, &fields));
+        let line = fields.iter().find_map(|(key, tag)| parse_event(key, tag, &fields));
         Some(Self {
             us: fields.get("us")?,
             group: fields.get("group").unwrap_or(0),
@@ -57,10 +55,7 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
             incarnation: fields.get("life")?,
             message: parse_apply_msg(&fields.raw("is")?.object()?),
         },
-        "snapshot" => Line::Snapshot {
-            server: fields.get("by")?,
-            index: tag.scalar()?,
-        },
+        "snapshot" => Line::Snapshot { server: fields.get("by")?, index: tag.scalar()? },
         "unsaved" => Line::UnsavedSnapshot {
             server: tag.scalar()?,
             index: fields.get("index")?,
@@ -81,19 +76,14 @@ fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<
             incarnation: fields.get("life")?,
             causes: parse_causes(fields),
         },
-        "holds" => Line::LockHeld {
-            goroutine: fields.get("goroutine")?,
-            causes: parse_causes(fields),
-        },
-        "blocked" => Line::Blocked {
-            state: fields.text("state"),
-            causes: parse_causes(fields),
-        },
+        "holds" => {
+            Line::LockHeld { goroutine: fields.get("goroutine")?, causes: parse_causes(fields) }
+        }
+        "blocked" => Line::Blocked { state: fields.text("state"), causes: parse_causes(fields) },
         "fatal" => Line::Fatal(parse_causes(fields)),
-        "shift" => Line::Shift {
-            by: tag.scalar()?,
-            has_snapshot: fields.get::<u64>("snapshots")? > 0,
-        },
+        "shift" => {
+            Line::Shift { by: tag.scalar()?, has_snapshot: fields.get::<u64>("snapshots")? > 0 }
+        }
         "kit" => Line::Kit(parse_field_names(&tag.object()?)),
         _ => {
             return parse_tester_event(key, tag, fields)
@@ -118,12 +108,7 @@ fn parse_tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
         },
         "link" => {
             let (from, to) = tag.decode()?;
-            Line::Link {
-                from,
-                to,
-                is_up: fields.get("up")?,
-                causes: parse_causes(fields),
-            }
+            Line::Link { from, to, is_up: fields.get("up")?, causes: parse_causes(fields) }
         }
         "net" => Line::Network {
             setting: tag.text()?,
@@ -182,10 +167,7 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
             times: fields.get("times")?,
             error: fields.text("error"),
         }),
-        "skips" => Line::Skipped {
-            server: tag.scalar()?,
-            index: fields.get("index")?,
-        },
+        "skips" => Line::Skipped { server: tag.scalar()?, index: fields.get("index")? },
         "served" => Line::Served,
         "race" => Line::DataRace(parse_causes(fields)),
         "breaks" => Line::BrokenRule {
@@ -194,20 +176,16 @@ fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Optio
             causes: parse_causes(fields),
         },
         "shared" => Line::SharedId,
-        "store" => Line::StoreStatus {
-            store: tag.scalar()?,
-            is_up: fields.get("up")?,
-        },
+        "store" => Line::StoreStatus { store: tag.scalar()?, is_up: fields.get("up")? },
         "disk" => Line::DiskWrite {
             store: tag.scalar()?,
             is_raft: fields.get("raft")?,
             rows: fields.decode("rows")?,
             is_whole: fields.get("whole").unwrap_or(false),
         },
-        "operation" => Line::Operation {
-            number: tag.scalar()?,
-            step: parse_operation_step(fields)?,
-        },
+        "operation" => {
+            Line::Operation { number: tag.scalar()?, step: parse_operation_step(fields)? }
+        }
         _ => return None,
     })
 }

@@ -37,10 +37,7 @@ impl ShardEvent {
     pub(crate) fn parse(key: &str, tag: Raw<'_>, fields: &Object<'_>) -> Option<Self> {
         Some(match key {
             "sharded" => Self::GroupStarted,
-            "config" => Self::Config {
-                number: tag.scalar()?,
-                owners: fields.decode("owners")?,
-            },
+            "config" => Self::Config { number: tag.scalar()?, owners: fields.decode("owners")? },
             "shard" => Self::Served {
                 request: fields.get("request")?,
                 shard: tag.scalar()?,

@@ -143,10 +143,7 @@ impl Members {
     #[must_use]
     pub fn from_ids(numbers: &[u64]) -> Self {
         let known = numbers.iter().filter(|number| (1..64).contains(*number));
-        Self {
-            count: numbers.len(),
-            known: known.fold(0, |bits, number| bits | 1 << number),
-        }
+        Self { count: numbers.len(), known: known.fold(0, |bits, number| bits | 1 << number) }
     }
 
     /// Whether a server is known to be a member.

@@ -115,28 +115,16 @@ fn invalid_optional_fields_are_ignored() {
     let Line::State(state) = parse_line(text) else {
         panic!("expected a state event");
     };
-    assert_eq!(
-        (state.term, state.commit, state.known_log()),
-        (2, None, None)
-    );
+    assert_eq!((state.term, state.commit, state.known_log()), (2, None, None));
 }
 
 #[test]
 fn invalid_lines_are_not_parsed_as_known_events() {
-    for text in [
-        r#"{"us":1,"id":0,"life":1,"term":-1}"#,
-        r#"{"us":1,"new":2}"#,
-    ] {
+    for text in [r#"{"us":1,"id":0,"life":1,"term":-1}"#, r#"{"us":1,"new":2}"#] {
         assert!(matches!(parse_line(text), Line::Unknown), "{text}");
     }
     let deep = [&br#"{"us":1,"rpc":"#[..], &[b'['; 100_000]].concat();
-    let invalid: [&[u8]; 5] = [
-        b"{1 2}",
-        b"{\"us\":1,\"id\"",
-        b"{\"us\":-1}",
-        b"{\"\xff",
-        &deep,
-    ];
+    let invalid: [&[u8]; 5] = [b"{1 2}", b"{\"us\":1,\"id\"", b"{\"us\":-1}", b"{\"\xff", &deep];
     assert!(invalid.into_iter().all(|text| Timed::parse(text).is_none()));
 }
 

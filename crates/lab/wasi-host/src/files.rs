@@ -164,11 +164,7 @@ impl Files {
             None if has(OFLAGS_CREAT) => self.create_node(path.clone(), false)?,
             None => return Err(FileError::NotFound),
         };
-        if let Some(file) = self
-            .files
-            .get_mut(&node.number)
-            .filter(|_| has(OFLAGS_TRUNC))
-        {
+        if let Some(file) = self.files.get_mut(&node.number).filter(|_| has(OFLAGS_TRUNC)) {
             self.size -= file.bytes.len();
             file.bytes.clear();
         }
@@ -208,10 +204,7 @@ impl Files {
     ) -> Result<()> {
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
         let node = open.node;
-        let size = self
-            .files
-            .get(&node.number)
-            .map_or(0, |file| file.bytes.len());
+        let size = self.files.get(&node.number).map_or(0, |file| file.bytes.len());
         let start = match at {
             _ if open.appends => size as u64,
             Some(at) => at,
@@ -295,9 +288,7 @@ impl Files {
     /// Renames a file or a directory tree, replacing an existing file or empty directory at `to`.
     pub(crate) fn rename(&mut self, from: &[u8], to: &[u8]) -> Result<()> {
         let node = self.stat(from)?.node;
-        let is_inside = to
-            .strip_prefix(from)
-            .is_some_and(|rest| rest.starts_with(b"/"));
+        let is_inside = to.strip_prefix(from).is_some_and(|rest| rest.starts_with(b"/"));
         if from.is_empty() || to.is_empty() || is_inside {
             return Err(FileError::Invalid);
         }
@@ -308,10 +299,7 @@ impl Files {
             self.remove(to, node.is_dir)?;
         }
         self.create_parents(to)?;
-        let inside: Vec<Vec<u8>> = self
-            .descendants(from)
-            .map(|(path, _)| path.clone())
-            .collect();
+        let inside: Vec<Vec<u8>> = self.descendants(from).map(|(path, _)| path.clone()).collect();
         for old in std::iter::once(from.to_vec()).chain(inside) {
             let mut new = to.to_vec();
             new.extend_from_slice(&old[from.len()..]);
@@ -383,16 +371,9 @@ impl Files {
         }
         self.last_inode = self.last_inode.checked_add(1).ok_or(FileError::NoSpace)?;
         self.size = size;
-        let node = Node {
-            number: self.last_inode,
-            is_dir,
-        };
+        let node = Node { number: self.last_inode, is_dir };
         if !is_dir {
-            let file = File {
-                bytes: Vec::new(),
-                modified_ns: 0,
-                is_linked: true,
-            };
+            let file = File { bytes: Vec::new(), modified_ns: 0, is_linked: true };
             self.files.insert(node.number, file);
         }
         self.names.insert(path, node);
@@ -413,12 +394,7 @@ impl Files {
 
 impl Open {
     const fn new(node: Node, path: Vec<u8>, mode: u32) -> Self {
-        Self {
-            node,
-            path,
-            at: 0,
-            appends: mode & FDFLAGS_APPEND != 0,
-        }
+        Self { node, path, at: 0, appends: mode & FDFLAGS_APPEND != 0 }
     }
 }
 
@@ -452,9 +428,7 @@ mod tests {
     fn list_names(files: &mut Files, dir: &str) -> Vec<String> {
         let dir = open(files, dir, OFLAGS_DIRECTORY).expect("directory operation should succeed");
         let names = files.list(dir, 0).expect("directory should be listable");
-        let names = names
-            .into_iter()
-            .map(|(name, _)| String::from_utf8_lossy(name));
+        let names = names.into_iter().map(|(name, _)| String::from_utf8_lossy(name));
         let names = names.map(String::from).collect();
         files.close(dir).expect("descriptor should be open");
         names
@@ -464,23 +438,16 @@ mod tests {
     fn read_returns_written_data() {
         let mut files = Files::new();
         write_text(&mut files, "tmp/a/snap", "hello").expect("file operation should succeed");
-        assert_eq!(
-            read_text(&mut files, "./tmp/b/../a/snap").as_deref(),
-            Ok("hello")
-        );
+        assert_eq!(read_text(&mut files, "./tmp/b/../a/snap").as_deref(), Ok("hello"));
         let file = open(&mut files, "tmp/a/snap", 0).expect("file operation should succeed");
-        files
-            .write(file, Some(7), b"you", 9)
-            .expect("file system should have space");
+        files.write(file, Some(7), b"you", 9).expect("file system should have space");
         assert_eq!(files.read(file, None, 4), Ok(b"hell".as_slice()));
         assert_eq!(files.seek(file, -4, 2), Ok(6));
         assert_eq!(files.read(file, None, 100), Ok(b"\0you".as_slice()));
         assert_eq!(files.read(file, None, 100), Ok([].as_slice()));
         let stat = files.stat_fd(file).expect("file operation should succeed");
         assert_eq!((stat.size, stat.modified_ns), (10, 9));
-        files
-            .set_size(file, 4)
-            .expect("file system should have space");
+        files.set_size(file, 4).expect("file system should have space");
         assert_eq!(read_text(&mut files, "tmp/a/snap").as_deref(), Ok("hell"));
         assert_eq!(read_text(&mut files, "tmp/a"), Err(FileError::IsDir));
         assert_eq!(read_text(&mut files, "tmp/c"), Err(FileError::NotFound));
@@ -493,9 +460,7 @@ mod tests {
             let file = files
                 .open(b"log".to_vec(), OFLAGS_CREAT, FDFLAGS_APPEND)
                 .expect("file operation should succeed");
-            files
-                .write(file, None, text.as_bytes(), 0)
-                .expect("file system should have space");
+            files.write(file, None, text.as_bytes(), 0).expect("file system should have space");
         }
         assert_eq!(read_text(&mut files, "log").as_deref(), Ok("one two"));
     }
@@ -506,14 +471,10 @@ mod tests {
         write_text(&mut files, "a/b/c", "1").expect("file operation should succeed");
         write_text(&mut files, "ab", "2").expect("file operation should succeed");
         assert_eq!(files.rename(b"a", b"a/d"), Err(FileError::Invalid));
-        files
-            .rename(b"a", b"tmp/e")
-            .expect("directory operation should succeed");
+        files.rename(b"a", b"tmp/e").expect("directory operation should succeed");
         assert_eq!(read_text(&mut files, "tmp/e/b/c").as_deref(), Ok("1"));
         assert_eq!(read_text(&mut files, "a/b/c"), Err(FileError::NotFound));
-        files
-            .rename(b"ab", b"tmp/e/b/c")
-            .expect("file operation should succeed");
+        files.rename(b"ab", b"tmp/e/b/c").expect("file operation should succeed");
         assert_eq!(read_text(&mut files, "tmp/e/b/c").as_deref(), Ok("2"));
         assert_eq!(list_names(&mut files, "tmp/e"), ["b"]);
         assert_eq!(list_names(&mut files, ""), ["tmp", "src"]);
@@ -529,12 +490,8 @@ mod tests {
         assert_eq!(files.remove(b"a", false), Err(FileError::IsDir));
         assert_eq!(files.remove(b"a/b", true), Err(FileError::NotDir));
         assert_eq!(files.remove(b"", true), Err(FileError::Invalid));
-        files
-            .remove(b"a/b", false)
-            .expect("file operation should succeed");
-        files
-            .remove(b"a", true)
-            .expect("directory operation should succeed");
+        files.remove(b"a/b", false).expect("file operation should succeed");
+        files.remove(b"a", true).expect("directory operation should succeed");
         assert_eq!(files.stat(b"a"), Err(FileError::NotFound));
     }
 
@@ -543,12 +500,8 @@ mod tests {
         let mut files = Files::new();
         let before = files.size;
         let file = open(&mut files, "a", OFLAGS_CREAT).expect("file operation should succeed");
-        files
-            .write(file, None, b"1", 0)
-            .expect("file system should have space");
-        files
-            .remove(b"a", false)
-            .expect("file operation should succeed");
+        files.write(file, None, b"1", 0).expect("file system should have space");
+        files.remove(b"a", false).expect("file operation should succeed");
         assert_eq!(files.read(file, Some(0), 9), Ok(b"1".as_slice()));
         files.close(file).expect("descriptor should be open");
         assert_eq!((files.size, files.files.len()), (before, 0));
@@ -559,16 +512,11 @@ mod tests {
     fn resource_limits_are_enforced() {
         let mut files = Files::new();
         let file = open(&mut files, "a", OFLAGS_CREAT).expect("file operation should succeed");
-        assert_eq!(
-            files.write(file, Some(u64::MAX), b"1", 0),
-            Err(FileError::NoSpace)
-        );
+        assert_eq!(files.write(file, Some(u64::MAX), b"1", 0), Err(FileError::NoSpace));
         assert_eq!(files.set_size(file, 1 << 40), Err(FileError::NoSpace));
         assert_eq!(files.seek(file, i64::MIN, 0), Err(FileError::Invalid));
         let most = u64::try_from(CAPACITY_BYTES - 100_000).expect("size should fit in u64");
-        files
-            .set_size(file, most)
-            .expect("file system should have space");
+        files.set_size(file, most).expect("file system should have space");
         let other = open(&mut files, "b", OFLAGS_CREAT).expect("file operation should succeed");
         assert_eq!(files.set_size(other, most), Err(FileError::NoSpace));
         let long = vec![b'a'; PATH_MAX + 1];
@@ -576,9 +524,7 @@ mod tests {
         let last = (0..).find_map(|_| open(&mut files, "a", 0).err());
         assert_eq!(last, Some(FileError::TooManyOpen));
         let names = (0_u32..).map(|number| [&long[9..], &number.to_le_bytes()].concat());
-        let last = names
-            .map(|path| files.create_dir(path))
-            .find_map(Result::err);
+        let last = names.map(|path| files.create_dir(path)).find_map(Result::err);
         assert_eq!(last, Some(FileError::NoSpace));
     }
 }

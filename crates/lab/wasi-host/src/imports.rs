@@ -101,12 +101,9 @@ mod tests {
     fn only_documented_imports_are_allowed() {
         let good = [(WASI, "clock_time_get"), (KIT, "trace")];
         assert_eq!(check_import_names(&good), Ok(()));
-        for bad in [
-            ("gojs", "syscall/js.valueGet"),
-            ("env", "fetch"),
-            (WASI, "sock_open"),
-            (KIT, "eval"),
-        ] {
+        for bad in
+            [("gojs", "syscall/js.valueGet"), ("env", "fetch"), (WASI, "sock_open"), (KIT, "eval")]
+        {
             let error = check_import_names(&[good[0], good[1], bad]).expect_err(bad.1);
             assert!(error.to_string().contains(bad.1), "{error}");
         }
@@ -114,10 +111,7 @@ mod tests {
 
     #[test]
     fn program_without_kit_is_rejected() {
-        assert_eq!(
-            check_import_names(&[(WASI, "clock_time_get")]),
-            Err(ImportError::NoKit)
-        );
+        assert_eq!(check_import_names(&[(WASI, "clock_time_get")]), Err(ImportError::NoKit));
         assert_eq!(check_import_names(&[]), Err(ImportError::NoKit));
     }
 }

@@ -61,21 +61,14 @@ impl Program {
     pub fn new(module: Module) -> Result<Self, ImportError> {
         let text = |object: &JsValue, name: &str| {
             let value = Reflect::get(object, &JsValue::from_str(name)).ok();
-            value
-                .and_then(|value| value.as_string())
-                .unwrap_or_default()
+            value.and_then(|value| value.as_string()).unwrap_or_default()
         };
         let import = |object: JsValue| (text(&object, "module"), text(&object, "name"));
         let all: Vec<_> = Module::imports(&module).iter().map(import).collect();
         check_imports(&all)?;
         let host = Rc::new(RefCell::new(Host::new(&Settings::default())));
         let imports = build_imports(&host, &all);
-        Ok(Self {
-            module,
-            imports,
-            host,
-            exports: None,
-        })
+        Ok(Self { module, imports, host, exports: None })
     }
 
     fn instantiate(&mut self) -> Result<(), JsValue> {
@@ -95,10 +88,7 @@ impl Program {
     }
 
     fn call_export(&self, function: impl Fn(&Exports) -> Result<JsValue, JsValue>) -> Option<End> {
-        let exports = self
-            .exports
-            .as_ref()
-            .filter(|_| self.system().end_reason().is_none());
+        let exports = self.exports.as_ref().filter(|_| self.system().end_reason().is_none());
         if let Some(exports) = exports {
             // The program calls back into the host, so `self.host` must not be borrowed here.
             let result = function(exports);
@@ -181,11 +171,7 @@ fn build_imports(host: &Rc<RefCell<Host>>, imports: &[(String, String)]) -> Obje
 
 impl Host {
     fn new(settings: &Settings) -> Self {
-        Self {
-            system: System::new(settings),
-            memory: GuestMemory::default(),
-            calls: 0,
-        }
+        Self { system: System::new(settings), memory: GuestMemory::default(), calls: 0 }
     }
 }
 
@@ -274,11 +260,7 @@ fn handle_host_call<T: ReturnCode>(
     host: &RefCell<Host>,
     handler: impl FnOnce(&mut System, &mut GuestMemory) -> T,
 ) -> Result<u32, JsValue> {
-    let Host {
-        system,
-        memory,
-        calls,
-    } = &mut *host.borrow_mut();
+    let Host { system, memory, calls } = &mut *host.borrow_mut();
     memory.refresh_views();
     let code = handler(system, memory).return_code();
     *calls = calls.wrapping_add(1);
@@ -308,11 +290,7 @@ macro_rules! function {
 fn build_path_open_function(host: &Rc<RefCell<Host>>) -> JsValue {
     let host = Rc::clone(host);
     let open = move |_target: JsValue, _this: JsValue, all: Array| {
-        let number = |nth| {
-            all.get(nth)
-                .as_f64()
-                .map_or(0, |number| number as i64 as u32)
-        };
+        let number = |nth| all.get(nth).as_f64().map_or(0, |number| number as i64 as u32);
         handle_host_call(&host, |system, memory| {
             let (name, flags) = ([number(2), number(3)], [number(4), number(7)]);
             system.path_open(memory, number(0), name, flags, number(8))

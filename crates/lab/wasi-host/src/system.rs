@@ -153,11 +153,7 @@ impl System {
         let us = self.clock.now_ns() / 1_000;
         self.output.extend(format!("{{\"us\":{us},").bytes());
         // Skip the opening brace, which was written above.
-        memory.read(
-            at.wrapping_add(1),
-            length.saturating_sub(1),
-            &mut self.output,
-        );
+        memory.read(at.wrapping_add(1), length.saturating_sub(1), &mut self.output);
         if self.output.last() != Some(&b'\n') {
             self.output.push(b'\n');
         }
@@ -355,14 +351,8 @@ mod tests {
             let _ = system.fd_write(&mut memory, 1, [at, 2], None, at);
             let _ = system.poll_oneoff(&mut memory, [at, at, 3], at);
         }
-        assert_eq!(
-            system.random_get(&mut memory, 0, u32::MAX),
-            Err(FileError::Invalid)
-        );
-        assert_eq!(
-            system.poll_oneoff(&mut memory, [0, 0, u32::MAX], 0),
-            Err(FileError::Invalid)
-        );
+        assert_eq!(system.random_get(&mut memory, 0, u32::MAX), Err(FileError::Invalid));
+        assert_eq!(system.poll_oneoff(&mut memory, [0, 0, u32::MAX], 0), Err(FileError::Invalid));
     }
 
     #[test]

@@ -37,9 +37,7 @@ fn print_run(test: &CourseTest, result: &TestRun) {
 
 fn main() {
     let seeds = std::env::var("COURSE_SEEDS").ok();
-    let seeds = seeds.map_or(5, |seeds| {
-        seeds.parse().expect("COURSE_SEEDS must be a number")
-    });
+    let seeds = seeds.map_or(5, |seeds| seeds.parse().expect("COURSE_SEEDS must be a number"));
     let mut arguments = std::env::args().skip(1);
     let filter = arguments.next().unwrap_or_default();
     let mut bugs: Vec<String> = arguments.collect();
@@ -48,10 +46,7 @@ fn main() {
         let store_bugs = mutants::STORES.iter().map(|bug| bug.name);
         bugs = raft_bugs.chain(store_bugs).map(str::to_owned).collect();
     }
-    for test in load_tests()
-        .iter()
-        .filter(|test| test.name.contains(&filter))
-    {
+    for test in load_tests().iter().filter(|test| test.name.contains(&filter)) {
         println!("{}", test.name);
         if bugs.is_empty() {
             let result = run_test(test, false, RULE_REGISTRIES).expect("failed to run the test");
@@ -63,10 +58,7 @@ fn main() {
                     .expect("failed to run the test");
                 // Ignore failures caused by a panic, because a panic would abort the run in a
                 // browser.
-                let failure = result
-                    .run
-                    .failure
-                    .filter(|it| !it.contains("stopped: panic"))?;
+                let failure = result.run.failure.filter(|it| !it.contains("stopped: panic"))?;
                 Some((seed, result.run.step_starts.len(), failure))
             });
             if let Some((seed, step, failure)) = found {

@@ -52,9 +52,8 @@ pub fn run_until_bug_is_visible(
     rule_registries: RuleRegistries,
 ) -> Result<(Recording, Option<Violation>), RunError> {
     let (mut run, violation) = run_demo(demo, has_bug, rule_registries);
-    let to_run_error = |error: &dyn std::fmt::Display| RunError::Recording {
-        reason: error.to_string(),
-    };
+    let to_run_error =
+        |error: &dyn std::fmt::Display| RunError::Recording { reason: error.to_string() };
     let recording = Recording::decode(run.sim.recording()).map_err(|error| to_run_error(&error))?;
     let Some(violation) = violation else {
         return Ok((recording, None));
@@ -63,10 +62,7 @@ pub fn run_until_bug_is_visible(
     let (event, now) = (violation.moment.event, None);
     let result = playback.seek(Goal::Event { event, now });
     result.map_err(|error| to_run_error(&error))?;
-    Ok((
-        playback.recording_up_to_position().unwrap_or(recording),
-        Some(violation),
-    ))
+    Ok((playback.recording_up_to_position().unwrap_or(recording), Some(violation)))
 }
 
 /// Runs a demo with or without its bug. The run continues after an invariant violation to show its
@@ -80,15 +76,11 @@ pub fn record_demo(
     has_bug: bool,
     rule_registries: RuleRegistries,
 ) -> Result<Recording, RunError> {
-    let demo = Demo {
-        sees: Vec::new(),
-        ..demo.clone()
-    };
+    let demo = Demo { sees: Vec::new(), ..demo.clone() };
     let mut run = BugRun::from_demo(&demo, has_bug, rule_registries);
     run.sim.run_ms(COOLDOWN_MS);
-    Recording::decode(run.sim.recording()).map_err(|error| RunError::Recording {
-        reason: error.to_string(),
-    })
+    Recording::decode(run.sim.recording())
+        .map_err(|error| RunError::Recording { reason: error.to_string() })
 }
 
 /// Returns the first reported state change that differs between two runs, ignoring the bug
@@ -143,10 +135,8 @@ pub fn find_alternative_schedule(
         let (_, violation) = run_demo(demo, true, rule_registries);
         violation.is_some_and(|v| v.invariant == invariant && v.moment.at <= VIOLATION_DEADLINE)
     };
-    let with_seed = |index| Demo {
-        seed: demo.seed.saturating_add(index) % MAX_SAFE,
-        ..demo.clone()
-    };
+    let with_seed =
+        |index| Demo { seed: demo.seed.saturating_add(index) % MAX_SAFE, ..demo.clone() };
     let mut found = (1..=MAX_SEED_ATTEMPTS).map(with_seed).find(violates)?;
     let mut index = 0;
     while index < found.steps.len() {
@@ -235,21 +225,14 @@ impl BugRun {
         // Spare stores without a replica are only needed if a step changes the membership.
         let changes_membership = |step: &Step| {
             use Step::{Add, Remove, RemoveLeader, RemoveTwo, RemoveUnheard};
-            matches!(
-                step,
-                Add | Remove | RemoveLeader | RemoveTwo | RemoveUnheard
-            )
+            matches!(step, Add | Remove | RemoveLeader | RemoveTwo | RemoveUnheard)
         };
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings = Settings {
             seed,
             scheduler: true,
             replicas: 3,
-            stores: if demo.steps.iter().any(changes_membership) {
-                5
-            } else {
-                3
-            },
+            stores: if demo.steps.iter().any(changes_membership) { 5 } else { 3 },
             ..Settings::default()
         };
         config.host.catch_panics = true;
@@ -272,9 +255,7 @@ impl BugRun {
         let mut followers = frame.region.peers.iter().map(|peer| peer.store);
         run.store = match demo.target {
             Target::Leader => leader,
-            Target::Follower => followers
-                .find(|store| *store != leader)
-                .expect("no follower"),
+            Target::Follower => followers.find(|store| *store != leader).expect("no follower"),
         };
         let target = run.store;
         for store in frame.stores.iter().map(|store| store.id) {
@@ -316,20 +297,16 @@ impl BugRun {
         let actions = match step {
             Step::Crash => vec![Action::Crash { store }],
             Step::Restart => vec![Action::Start { store }],
-            Step::CrashLeader => leader_id
-                .map(|store| Action::Crash { store })
-                .into_iter()
-                .collect(),
+            Step::CrashLeader => {
+                leader_id.map(|store| Action::Crash { store }).into_iter().collect()
+            }
             Step::CutOff => vec![isolate(store, &frame)],
             Step::Heal => vec![Action::Heal],
             Step::Write => (1..=3).map(|index| put(index, None)).collect(),
             Step::WriteHere => (1..=6).map(|index| put(index, Some(store))).collect(),
             Step::ReadHere => {
                 let command = Command::get("k1");
-                vec![Action::Submit {
-                    command,
-                    via: Some(store),
-                }]
+                vec![Action::Submit { command, via: Some(store) }]
             }
             Step::Compact => leader_id.map_or_else(Vec::new, |leader| {
                 admin(leader, AdminCommand::CompactLog { keep: 0 })
@@ -369,26 +346,15 @@ impl BugRun {
         let Some(leader) = leader.filter(|leader| *leader != store) else {
             return Vec::new();
         };
-        let clogged = LinkPlan {
-            clogged: true,
-            ..LinkPlan::from_settings(self.sim.conductor().settings())
-        };
+        let clogged =
+            LinkPlan { clogged: true, ..LinkPlan::from_settings(self.sim.conductor().settings()) };
         let stores = frame.stores.iter().map(|store| store.id);
         let others = stores.filter(|other| ![store, leader].contains(other));
         let ways = others.flat_map(|other| [(store, other), (other, store)]);
-        let request = AdminRequest {
-            region: frame.region.id,
-            command: AdminCommand::Campaign,
-        };
+        let request = AdminRequest { region: frame.region.id, command: AdminCommand::Campaign };
         vec![
-            Action::Link {
-                from: leader,
-                to: store,
-                plan: Some(clogged),
-            },
-            Action::Block {
-                ways: ways.collect(),
-            },
+            Action::Link { from: leader, to: store, plan: Some(clogged) },
+            Action::Block { ways: ways.collect() },
             Action::Admin { store, request },
         ]
     }
@@ -431,11 +397,7 @@ impl BugRun {
         for _ in 0..STEP_PAUSE_MS {
             self.sim.run_ms(1);
             let frame = self.frame();
-            if frame
-                .stores
-                .iter()
-                .all(|node| node.id != store || node.peer.is_none())
-            {
+            if frame.stores.iter().all(|node| node.id != store || node.peer.is_none()) {
                 self.apply_action(isolate(store, &frame));
                 break;
             }

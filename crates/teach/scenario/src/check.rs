@@ -110,43 +110,30 @@ pub fn check(
                     without_effect.insert((name, instruction.text.clone()));
                 }
             }
-            part.execute(*place, &mut run)
-                .map_err(|error| vec![error])?;
+            part.execute(*place, &mut run).map_err(|error| vec![error])?;
             let next = segment.parts.get(index + 1);
             if next.is_none_or(|(next, _)| next != place) {
                 on_section_end(*place, run.frame());
             }
         }
-        segment
-            .check_invariants(&run.frame())
-            .map_err(|error| vec![error])?;
+        segment.check_invariants(&run.frame()).map_err(|error| vec![error])?;
     }
     without_effect.retain(|(name, _)| !needed.contains(name));
     let errors = without_effect
         .into_iter()
         .map(|((place, _), instruction)| CheckError::NoEffect { place, instruction });
     let errors: Vec<CheckError> = errors.collect();
-    if errors.is_empty() {
-        Ok(())
-    } else {
-        Err(errors)
-    }
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
 fn can_run_without_error(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
-    parts
-        .iter()
-        .all(|(place, part)| part.execute(*place, &mut run).is_ok())
+    parts.iter().all(|(place, part)| part.execute(*place, &mut run).is_ok())
 }
 
 fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
     let new_segment = |changes: &Changes| Segment {
-        settings: scenario
-            .settings(changes)
-            .expect("settings were validated during parsing"),
-        parts: { scenario.before.iter() }
-            .map(|line| (Section::Before, Part::Line(line)))
-            .collect(),
+        settings: scenario.settings(changes).expect("settings were validated during parsing"),
+        parts: { scenario.before.iter() }.map(|line| (Section::Before, Part::Line(line))).collect(),
     };
     let mut segments = vec![new_segment(&Changes::new())];
     for (index, step) in (1..).zip(&scenario.steps) {
@@ -162,9 +149,7 @@ fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
         last.parts.extend(parts.map(|part| (place, part)));
     }
     let after = scenario.after.iter().map(Part::Line);
-    segments[0]
-        .parts
-        .extend(after.map(|part| (Section::After, part)));
+    segments[0].parts.extend(after.map(|part| (Section::After, part)));
     segments
 }
 
@@ -177,17 +162,14 @@ impl Part<'_> {
             Part::Expect(lines) => {
                 let mut copy = run.clone();
                 let mut lines = lines.iter();
-                lines
-                    .try_for_each(|line| copy.execute(line))
-                    .map_err(to_check_error)
+                lines.try_for_each(|line| copy.execute(line)).map_err(to_check_error)
             }
             Part::NotYet(conditions) => {
                 let frame = run.frame();
                 match conditions.iter().find(|condition| condition.holds(&frame)) {
-                    Some(condition) => Err(CheckError::Early {
-                        place,
-                        condition: condition.text.clone(),
-                    }),
+                    Some(condition) => {
+                        Err(CheckError::Early { place, condition: condition.text.clone() })
+                    }
                     None => Ok(()),
                 }
             }
@@ -211,10 +193,7 @@ impl Segment<'_> {
         if self.parts.iter().any(|(_, part)| part.expects_violation()) {
             return Ok(());
         }
-        let place = self
-            .parts
-            .last()
-            .map_or(Section::Before, |(place, _)| *place);
+        let place = self.parts.last().map_or(Section::Before, |(place, _)| *place);
         let violation = match (&frame.checks.broken, &frame.checks.history.verdict) {
             (Some(broken), _) => format!("{} at {}", broken.invariant, broken.store),
             (None, HistoryVerdict::Linearizable) => return Ok(()),

@@ -143,9 +143,7 @@ fn parse_condition(source: &str) -> Result<Condition, String> {
     };
     let (hold_ms, text) = match text.strip_prefix("for ") {
         Some(rest) => {
-            let (time, text) = rest
-                .split_once(':')
-                .ok_or("expected a colon after the duration")?;
+            let (time, text) = rest.split_once(':').ok_or("expected a colon after the duration")?;
             (parse_duration_ms(time)?, text)
         }
         None => (0, text),
@@ -177,9 +175,7 @@ fn split_top_level<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
 }
 
 fn parse_predicate(text: &str) -> Result<Predicate, String> {
-    let end = text
-        .find(|ch: char| !ch.is_ascii_lowercase() && ch != '-')
-        .unwrap_or(text.len());
+    let end = text.find(|ch: char| !ch.is_ascii_lowercase() && ch != '-').unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
     let (inner, rest) = match rest.strip_prefix('(') {
         Some(rest) => rest.split_once(')').ok_or("missing closing parenthesis")?,
@@ -206,11 +202,7 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
         "same-logs" => Predicate::SameLogs,
         _ => return parse_comparison(name, inner, rest),
     };
-    if rest.is_empty() {
-        Ok(test)
-    } else {
-        Err(format!("unexpected {rest:?}"))
-    }
+    if rest.is_empty() { Ok(test) } else { Err(format!("unexpected {rest:?}")) }
 }
 
 /// Parses a predicate of the form `name(inner) = VALUE`. `rest` starts at the operator.
@@ -233,9 +225,7 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, St
         "held" => Predicate::Held(bound()?),
         "version" => Predicate::Version(parse_region(inner)?, bound()?),
         "disks" => {
-            let (index, term) = inner
-                .split_once('@')
-                .ok_or("expected an entry such as 2@1")?;
+            let (index, term) = inner.split_once('@').ok_or("expected an entry such as 2@1")?;
             let (comparison, right) = sides()?;
             let on = parse_store_set(right)?;
             Predicate::Disks(parse_number(index)?, parse_number(term)?, comparison, on)
@@ -276,10 +266,7 @@ fn parse_leads(inner: &str) -> Result<Predicate, String> {
         }
         _ => Err(format!("{text:?} is not a term; use the form term >= 2")),
     };
-    Ok(Predicate::Leads(
-        parse_any_of(stores)?,
-        term.map(bound).transpose()?,
-    ))
+    Ok(Predicate::Leads(parse_any_of(stores)?, term.map(bound).transpose()?))
 }
 
 /// Parses a list of stores, or `none`, and sorts the result.
@@ -313,8 +300,7 @@ impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
     pub fn is_violation_check(&self) -> bool {
-        self.predicates()
-            .any(|test| matches!(test, Predicate::Broken(_)))
+        self.predicates().any(|test| matches!(test, Predicate::Broken(_)))
     }
 
     /// Returns whether the condition depends on the linearizability checker.
@@ -392,10 +378,8 @@ impl Predicate {
             }),
             Self::SplitVote => is_split_vote(frame),
             Self::Disks(index, term, comparison, on) => {
-                let holding = frame
-                    .stores
-                    .iter()
-                    .filter(|store| has_persisted_entry(store, *index, *term));
+                let holding =
+                    frame.stores.iter().filter(|store| has_persisted_entry(store, *index, *term));
                 satisfies_set_comparison(holding.map(|store| store.id), *comparison, on)
             }
             Self::Match(leader, follower, expected) => find_store(leader).is_some_and(|leader| {
@@ -549,10 +533,9 @@ const fn operation_outcome(state: &OperationState) -> OperationOutcome {
         OperationState::Open => OperationOutcome::Open,
         OperationState::Done { .. } => OperationOutcome::Done,
         OperationState::Unknown { .. } => OperationOutcome::Unknown,
-        OperationState::Failed {
-            error: ReplyError::StaleCommand { .. },
-            ..
-        } => OperationOutcome::Stale,
+        OperationState::Failed { error: ReplyError::StaleCommand { .. }, .. } => {
+            OperationOutcome::Stale
+        }
         OperationState::Failed { .. } | OperationState::NeverSent { .. } => {
             OperationOutcome::Refused
         }
@@ -561,10 +544,9 @@ const fn operation_outcome(state: &OperationState) -> OperationOutcome {
 
 fn has_returned_value(state: &OperationState, expected: Option<&str>) -> bool {
     match state {
-        OperationState::Done {
-            result: CommandResult::Get { value },
-            ..
-        } => value.as_deref() == expected.map(str::as_bytes),
+        OperationState::Done { result: CommandResult::Get { value }, .. } => {
+            value.as_deref() == expected.map(str::as_bytes)
+        }
         _ => false,
     }
 }

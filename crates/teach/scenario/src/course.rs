@@ -76,10 +76,7 @@ pub fn run_test_with_bug_and_seed(
     let violation = runner.run.sim_mut().conductor().violation().cloned();
     Ok(TestRun {
         recording: runner.run.recording()?,
-        run: CourseRun {
-            step_starts: begins,
-            failure,
-        },
+        run: CourseRun { step_starts: begins, failure },
         violation,
         cluster: runner.run,
     })

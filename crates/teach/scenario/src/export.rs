@@ -161,9 +161,7 @@ fn find_reproducing_line(
 pub fn action_to_line(action: &Action, frame: &Frame) -> String {
     format_action(action, frame).unwrap_or_else(|| {
         let kind: &str = action.into();
-        let store = action
-            .store()
-            .map(|store| format!(" {}", store_name(store)));
+        let store = action.store().map(|store| format!(" {}", store_name(store)));
         format!("{kind}{}", store.unwrap_or_default())
     })
 }
@@ -231,10 +229,9 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
             format!("{verb} {}", format_link((message.from, message.to)))
         }
         Action::Rule { store, name: None } => format!("correct {}", store_name(*store)),
-        Action::Rule {
-            store,
-            name: Some(bug),
-        } => format!("inject {bug} into {}", store_name(*store)),
+        Action::Rule { store, name: Some(bug) } => {
+            format!("inject {bug} into {}", store_name(*store))
+        }
         Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
         Action::Recover { region } => format!("recover {region}"),
         Action::ForgetRoutes => "forget-routes".to_owned(),
@@ -283,11 +280,7 @@ fn format_command(command: &Command) -> Option<String> {
         Command::Delete { key, .. } => format!("delete {}", as_utf8(key)?),
         Command::Get { key, .. } => format!("get {}", as_utf8(key)?),
         Command::ReplicaRead { consistency, .. } => {
-            format!(
-                "{}-{}",
-                consistency.name(),
-                format_command(&command.plain())?
-            )
+            format!("{}-{}", consistency.name(), format_command(&command.plain())?)
         }
         _ => return None,
     })
@@ -297,11 +290,7 @@ fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Opti
     Some(match &request.command {
         AdminCommand::ChangeVoters { voters } => {
             let voters: Vec<String> = voters.iter().copied().map(store_name).collect();
-            format!(
-                "change {} to {} via {store}",
-                request.region,
-                voters.join(" ")
-            )
+            format!("change {} to {} via {store}", request.region, voters.join(" "))
         }
         AdminCommand::Campaign => format!("campaign {store}"),
         AdminCommand::CompactLog { .. } => format!("compact {store}"),

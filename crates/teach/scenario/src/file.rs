@@ -260,10 +260,7 @@ impl Location {
 /// Returns the line number in the file `text` at which the script line `line` of step `step`
 /// appears. If the line is not found, returns the line number at which the step starts.
 pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
-    line_number_at(
-        text,
-        Location::Line(Some(step), line.to_owned()).byte_offset_in(text),
-    )
+    line_number_at(text, Location::Line(Some(step), line.to_owned()).byte_offset_in(text))
 }
 
 impl Scenario {
@@ -277,9 +274,7 @@ impl Scenario {
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
         let SpannedScripts { before, after } = toml::from_str(text).map_err(to_read_error)?;
         let lines = before.iter().chain(&after);
-        scenario.line_numbers = lines
-            .map(|line| line_number_at(text, line.span().start))
-            .collect();
+        scenario.line_numbers = lines.map(|line| line_number_at(text, line.span().start)).collect();
         scenario.validate().map_err(|(part, problem)| {
             ReadError::at(file, text, part.byte_offset_in(text), problem)
         })?;
@@ -323,10 +318,7 @@ impl Scenario {
         let invalid = |key, problem| Err((Location::Key(key), problem));
         let allowed = self.allow.as_deref().map(Permission::parse_list);
         if allowed == Some(None) {
-            return invalid(
-                "allow",
-                format!("valid values are {}", permission::VALID_NAMES),
-            );
+            return invalid("allow", format!("valid values are {}", permission::VALID_NAMES));
         }
         let goal = match self.goal.as_deref().map(Goal::read) {
             None => return Ok(()),
@@ -334,10 +326,7 @@ impl Scenario {
             Some(Ok(goal)) => goal,
         };
         if self.lesson.is_some() {
-            return invalid(
-                "goal",
-                "a lesson cannot have `goal`; use `until` instead".to_owned(),
-            );
+            return invalid("goal", "a lesson cannot have `goal`; use `until` instead".to_owned());
         }
         let may_add = allowed.flatten();
         let may_add = may_add.is_none_or(|all| all.contains(&Permission::Stores));

@@ -40,9 +40,7 @@ impl Goal {
         let mut goal = Self::default();
         let parts: Vec<&str> = text.split(';').collect();
         if parts.len() > MAX_CONDITIONS {
-            return Err(format!(
-                "a goal can have at most {MAX_CONDITIONS} conditions"
-            ));
+            return Err(format!("a goal can have at most {MAX_CONDITIONS} conditions"));
         }
         for part in parts {
             let part = part.trim();
@@ -51,10 +49,7 @@ impl Goal {
                 condition.map_err(|error| error.to_string())
             };
             match part.strip_prefix(ALWAYS_PREFIX) {
-                Some(rest) => goal.always.push(Always {
-                    condition: read(rest)?,
-                    has_held: false,
-                }),
+                Some(rest) => goal.always.push(Always { condition: read(rest)?, has_held: false }),
                 None => goal.reached.push(read(part)?),
             }
         }
@@ -106,10 +101,7 @@ impl Goal {
     pub fn unmet_conditions(&mut self, frame: &Frame) -> Vec<String> {
         let holds = self.progress.observe(&self.reached, frame);
         let reached = self.reached.iter().zip(holds);
-        let always = self
-            .always
-            .iter()
-            .map(|item| (&item.condition, item.has_held));
+        let always = self.always.iter().map(|item| (&item.condition, item.has_held));
         let missing = reached.chain(always).filter(|(_, holds)| !holds);
         missing.map(|(item, _)| item.text.clone()).collect()
     }
@@ -126,11 +118,7 @@ mod tests {
     /// Runs `lines` on three stores with a long election timeout and returns the goal's first
     /// result.
     fn first_goal_result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
-        let settings = Settings {
-            stores: 3,
-            election_ticks: 1_000,
-            ..Settings::default()
-        };
+        let settings = Settings { stores: 3, election_ticks: 1_000, ..Settings::default() };
         let mut run = Run::new(settings, RuleRegistries::default());
         let mut goal = Goal::read(goal).expect("invalid goal");
         lines.iter().find_map(|line| {
@@ -168,10 +156,7 @@ mod tests {
     #[test]
     fn goal_not_reached_if_always_condition_never_held() {
         let lines = ["run 100 ms", "campaign S3", "leads(S3)"];
-        assert_eq!(
-            first_goal_result("leads(S3); always down(S1)", &lines),
-            None
-        );
+        assert_eq!(first_goal_result("leads(S3); always down(S1)", &lines), None);
     }
 
     #[test]

@@ -47,15 +47,9 @@ type StoreVerb = (&'static str, fn(StoreId) -> Action);
 /// Keywords that apply the same action to each listed store, as in `crash S4 S5`.
 pub(crate) const STORE_VERBS: [StoreVerb; 14] = [
     ("crash", |store| Action::Crash { store }),
-    ("crash-before-vote", |store| {
-        crash_at_action(store, Some(CrashMoment::BeforeVote))
-    }),
-    ("crash-after-append", |store| {
-        crash_at_action(store, Some(CrashMoment::AfterAppend))
-    }),
-    ("crash-in-snapshot", |store| {
-        crash_at_action(store, Some(CrashMoment::InSnapshot))
-    }),
+    ("crash-before-vote", |store| crash_at_action(store, Some(CrashMoment::BeforeVote))),
+    ("crash-after-append", |store| crash_at_action(store, Some(CrashMoment::AfterAppend))),
+    ("crash-in-snapshot", |store| crash_at_action(store, Some(CrashMoment::InSnapshot))),
     ("cancel-crash", |store| crash_at_action(store, None)),
     ("restart", |store| Action::Start { store }),
     ("pause", |store| Action::Pause { store }),
@@ -63,15 +57,9 @@ pub(crate) const STORE_VERBS: [StoreVerb; 14] = [
     ("stall", |store| Action::StallDisk { store }),
     ("fill", |store| Action::FillDisk { store, full: true }),
     ("clear", |store| Action::FillDisk { store, full: false }),
-    ("slow-clock", |store| {
-        clock_drift_action(store, ClockRate::HALF)
-    }),
-    ("fast-clock", |store| {
-        clock_drift_action(store, ClockRate::DOUBLE)
-    }),
-    ("true-clock", |store| {
-        clock_drift_action(store, ClockRate::NORMAL)
-    }),
+    ("slow-clock", |store| clock_drift_action(store, ClockRate::HALF)),
+    ("fast-clock", |store| clock_drift_action(store, ClockRate::DOUBLE)),
+    ("true-clock", |store| clock_drift_action(store, ClockRate::NORMAL)),
 ];
 
 const fn crash_at_action(store: StoreId, moment: Option<CrashMoment>) -> Action {
@@ -209,9 +197,7 @@ fn parse_verb(text: &str) -> Result<Option<Verb>, String> {
         }
         "set" => only(parse_set(rest)?),
         "inject" => {
-            let (bug, on) = rest
-                .split_once(" into ")
-                .ok_or("expected inject BUG into S1")?;
+            let (bug, on) = rest.split_once(" into ").ok_or("expected inject BUG into S1")?;
             each(on, &|store| {
                 let name = Some(bug.trim().to_owned());
                 Action::Rule { store, name }
@@ -276,10 +262,7 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, String> {
     let key = key.to_owned();
     let command = match name {
         "put" => Command::put(key, value),
-        "append" => Command::Append {
-            key: key.into(),
-            value: value.into(),
-        },
+        "append" => Command::Append { key: key.into(), value: value.into() },
         "delete" => Command::delete(key),
         "follower-get" => Command::get(key).with_consistency(Consistency::Linearizable),
         "stale-get" => Command::get(key).with_consistency(Consistency::Stale),
@@ -290,9 +273,7 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, String> {
 
 /// Parses `R1 to S3 S4 S5 via S1`.
 fn parse_joint_change(text: &str) -> Result<Verb, String> {
-    let (id, voters) = text
-        .split_once(" to ")
-        .ok_or("expected change R1 to S3 S4")?;
+    let (id, voters) = text.split_once(" to ").ok_or("expected change R1 to S3 S4")?;
     let (voters, via) = split_via(voters)?;
     let region = parse_region(id)?;
     Ok(Verb::ChangeJointly(region, parse_stores(voters)?, via))
@@ -333,9 +314,7 @@ fn parse_workload(text: &str) -> Result<Option<Workload>, String> {
     }
     let mut workload = Workload::default();
     for item in text.split(',').filter(|item| !item.trim().is_empty()) {
-        let (name, value) = item
-            .split_once('=')
-            .ok_or("expected workload per_second = 50")?;
+        let (name, value) = item.split_once('=').ok_or("expected workload per_second = 50")?;
         let name = name.trim();
         let parameter = WORKLOAD_PARAMETERS.iter().find(|known| known.name == name);
         let parameter = parameter.ok_or_else(|| format!("unknown workload setting {name:?}"))?;
@@ -386,10 +365,9 @@ impl Instruction {
                 let to = frame.region.peer_on(store)?.id;
                 admin(via.unwrap_or(store), AdminCommand::TransferLeader { to })
             }
-            Verb::Submit(ref command, ref via) => Action::Submit {
-                command: command.clone(),
-                via: pick_target_store(frame, via)?,
-            },
+            Verb::Submit(ref command, ref via) => {
+                Action::Submit { command: command.clone(), via: pick_target_store(frame, via)? }
+            }
             Verb::Split(ref key) => {
                 let key = key.clone().map(Into::into);
                 operator(OperatorRequest::Split { region, key })
@@ -428,14 +406,13 @@ const fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -
 /// Parses `R1 into R2`, which goes to the scheduler, or `R1 into R2 via S1`.
 fn parse_merge(text: &str) -> Result<Action, String> {
     let (regions, via) = text.split_once(" via ").unwrap_or((text, "scheduler"));
-    let (region, target) = regions
-        .split_once(" into ")
-        .ok_or("expected two regions, as in R1 into R2")?;
+    let (region, target) =
+        regions.split_once(" into ").ok_or("expected two regions, as in R1 into R2")?;
     let (region, target) = (parse_region(region)?, parse_region(target)?);
     Ok(match parse_store(via)? {
-        StoreId::SCHEDULER => Action::Operator {
-            request: OperatorRequest::Merge { region, target },
-        },
+        StoreId::SCHEDULER => {
+            Action::Operator { request: OperatorRequest::Merge { region, target } }
+        }
         store => {
             let command = AdminCommand::Step(OperatorStep::Merge { target });
             admin_action(store, region, command)

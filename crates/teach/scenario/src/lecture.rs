@@ -51,10 +51,8 @@ pub fn parse_scenario_or_playlist(
     }
     let scenario = Scenario::read(name, text)?;
     let stem = name.trim_end_matches(".toml");
-    let title = scenario.title.clone().unwrap_or_else(|| Text {
-        en: stem.to_owned(),
-        zh: stem.to_owned(),
-    });
+    let title =
+        scenario.title.clone().unwrap_or_else(|| Text { en: stem.to_owned(), zh: stem.to_owned() });
     Ok(FromLesson::File(Box::new(ScenarioFile {
         address: address.map(str::to_owned),
         name: name.to_owned(),
@@ -147,31 +145,19 @@ mod tests {
     #[test]
     fn playlist_resolves_relative_urls() {
         let text = "chapters = ['figure-8', 'more/a.toml', 'https://other.example/b.toml']";
-        let expected = [
-            "figure-8",
-            "https://uni.example/ds/more/a.toml",
-            "https://other.example/b.toml",
-        ];
+        let expected =
+            ["figure-8", "https://uni.example/ds/more/a.toml", "https://other.example/b.toml"];
         let expected = FromLesson::Playlist(expected.map(str::to_owned).into());
-        assert_eq!(
-            parse_scenario_or_playlist(Some(FILE_URL), Some(text)).ok(),
-            Some(expected)
-        );
+        assert_eq!(parse_scenario_or_playlist(Some(FILE_URL), Some(text)).ok(), Some(expected));
     }
 
     #[test]
     fn playlist_error_reports_line_number() {
         for (text, expected) in [
-            (
-                "chapters = [\n'election',\n'figure-9']",
-                "line 3: \"figure-9\" is neither",
-            ),
+            ("chapters = [\n'election',\n'figure-9']", "line 3: \"figure-9\" is neither"),
             ("\nchapters = []", "line 2: a playlist must have 1 to"),
             ("chapters = [\n'/a.toml']", "line 2: use the full URL"),
-            (
-                "chapters = ['election']\ngoal = 'whole'",
-                "line 2: unknown field `goal`",
-            ),
+            ("chapters = ['election']\ngoal = 'whole'", "line 2: unknown field `goal`"),
         ] {
             let error_message = expect_parse_error(Some(FILE_URL), Some(text));
             assert!(

@@ -39,46 +39,16 @@ pub use script::{Script, ScriptStep};
 
 /// The built-in scenes as pairs of ID and file contents, in menu order.
 pub const SCENES: [(&str, &str); 10] = [
-    (
-        "election",
-        include_str!("../../../../www/scenarios/election.toml"),
-    ),
-    (
-        "split-vote",
-        include_str!("../../../../www/scenarios/split-vote.toml"),
-    ),
-    (
-        "minority",
-        include_str!("../../../../www/scenarios/minority.toml"),
-    ),
-    (
-        "longest-log",
-        include_str!("../../../../www/scenarios/longest-log.toml"),
-    ),
-    (
-        "figure-7",
-        include_str!("../../../../www/scenarios/figure-7.toml"),
-    ),
-    (
-        "figure-8",
-        include_str!("../../../../www/scenarios/figure-8.toml"),
-    ),
-    (
-        "joint",
-        include_str!("../../../../www/scenarios/joint.toml"),
-    ),
-    (
-        "snapshot",
-        include_str!("../../../../www/scenarios/snapshot.toml"),
-    ),
-    (
-        "region-split",
-        include_str!("../../../../www/scenarios/region-split.toml"),
-    ),
-    (
-        "batching",
-        include_str!("../../../../www/scenarios/batching.toml"),
-    ),
+    ("election", include_str!("../../../../www/scenarios/election.toml")),
+    ("split-vote", include_str!("../../../../www/scenarios/split-vote.toml")),
+    ("minority", include_str!("../../../../www/scenarios/minority.toml")),
+    ("longest-log", include_str!("../../../../www/scenarios/longest-log.toml")),
+    ("figure-7", include_str!("../../../../www/scenarios/figure-7.toml")),
+    ("figure-8", include_str!("../../../../www/scenarios/figure-8.toml")),
+    ("joint", include_str!("../../../../www/scenarios/joint.toml")),
+    ("snapshot", include_str!("../../../../www/scenarios/snapshot.toml")),
+    ("region-split", include_str!("../../../../www/scenarios/region-split.toml")),
+    ("batching", include_str!("../../../../www/scenarios/batching.toml")),
 ];
 
 impl Scenario {

@@ -70,11 +70,8 @@ pub(crate) enum Comparison {
 }
 
 impl Comparison {
-    const ALL: [(&'static str, Self); 3] = [
-        (">=", Self::AtLeast),
-        ("<=", Self::AtMost),
-        ("=", Self::Equal),
-    ];
+    const ALL: [(&'static str, Self); 3] =
+        [(">=", Self::AtLeast), ("<=", Self::AtMost), ("=", Self::Equal)];
 }
 
 impl Bound {
@@ -111,24 +108,20 @@ pub(crate) fn parse_store(text: &str) -> Result<StoreId, String> {
     }
     let digits = text.trim().strip_prefix('S');
     let id = digits.and_then(|digits| parse_number(digits).ok());
-    id.map(StoreId::new)
-        .ok_or_else(|| format!("{text:?} is not a store; use the form S1"))
+    id.map(StoreId::new).ok_or_else(|| format!("{text:?} is not a store; use the form S1"))
 }
 
 /// Parses `R1`.
 pub(crate) fn parse_region(text: &str) -> Result<RegionId, String> {
     let digits = text.trim().strip_prefix('R');
     let id = digits.and_then(|digits| parse_number(digits).ok());
-    id.map(RegionId::new)
-        .ok_or_else(|| format!("{text:?} is not a region; use the form R1"))
+    id.map(RegionId::new).ok_or_else(|| format!("{text:?} is not a region; use the form R1"))
 }
 
 /// Parses a nonempty list of stores: `S1 S2`.
 pub(crate) fn parse_stores(text: &str) -> Result<Vec<StoreId>, String> {
-    let stores: Vec<StoreId> = text
-        .split_whitespace()
-        .map(parse_store)
-        .collect::<Result<_, _>>()?;
+    let stores: Vec<StoreId> =
+        text.split_whitespace().map(parse_store).collect::<Result<_, _>>()?;
     if stores.is_empty() {
         return Err("a store is missing".to_owned());
     }

@@ -244,10 +244,7 @@ impl LessonPlayer {
         }
         self.pending_resets += 1;
         self.last_acked_id = self.last_request_id;
-        let renew = ToConductor::Reset {
-            settings,
-            is_paused: true,
-        };
+        let renew = ToConductor::Reset { settings, is_paused: true };
         let mut out = vec![Reaction::Send(Box::new(renew))];
         self.run_script(lines, line_numbers, then, &mut out);
         out
@@ -266,12 +263,7 @@ impl LessonPlayer {
         self.todo.clear();
         self.speed = None;
         self.set_mode(Mode::Preparing(then), out);
-        let script = ToConductor::Script {
-            lines,
-            sequel: Vec::new(),
-            line_numbers,
-            at: None,
-        };
+        let script = ToConductor::Script { lines, sequel: Vec::new(), line_numbers, at: None };
         out.push(Reaction::Send(Box::new(script)));
     }
 
@@ -473,10 +465,9 @@ impl LessonPlayer {
             Mode::Preparing(_) => StepState::Preparing,
             Mode::Reading { .. } if self.is_finished => StepState::Reading,
             Mode::Reading { .. } if current.until.is_empty() && !self.is_late => StepState::Reading,
-            Mode::Reading { .. } | Mode::Doing => StepState::Open {
-                is_scripted: self.mode == Mode::Doing,
-                is_late: self.is_late,
-            },
+            Mode::Reading { .. } | Mode::Doing => {
+                StepState::Open { is_scripted: self.mode == Mode::Doing, is_late: self.is_late }
+            }
         };
         out.push(Reaction::Show(Box::new(LessonView {
             lesson: self.lesson.clone(),
@@ -512,10 +503,7 @@ impl LessonPlayer {
 /// linearizability checker runs asynchronously and reports its result later.
 fn script_for_skipping(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
-    let until = step
-        .until
-        .iter()
-        .filter(|cond| !cond.is_linearizability_check());
+    let until = step.until.iter().filter(|cond| !cond.is_linearizability_check());
     let until = until.map(|condition| condition.text.as_str());
     let until = until.collect::<Vec<_>>().join("; ");
     todo.chain((!until.is_empty()).then_some(until)).collect()

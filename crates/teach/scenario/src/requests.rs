@@ -77,9 +77,8 @@ impl Requests {
             FromConductor::Frame(frame) => {
                 self.frame = Some(frame.clone());
                 let early = std::mem::take(&mut self.early).into_iter();
-                let mut answers: Vec<_> = early
-                    .flat_map(|(id, line)| self.submit_line(id, line))
-                    .collect();
+                let mut answers: Vec<_> =
+                    early.flat_map(|(id, line)| self.submit_line(id, line)).collect();
                 answers.extend(self.evaluate());
                 answers
             }
@@ -144,11 +143,7 @@ mod tests {
 
     /// Creates a leaderless three-store cluster and a `Requests` that has seen its first frame.
     fn start_cluster() -> (Run, Requests) {
-        let settings = Settings {
-            stores: 3,
-            election_ticks: 1_000,
-            ..Settings::default()
-        };
+        let settings = Settings { stores: 3, election_ticks: 1_000, ..Settings::default() };
         let mut run = Run::new(settings, RuleRegistries::default());
         let mut requests = Requests::default();
         assert_eq!(deliver_frame(&mut run, &mut requests), []);
@@ -166,12 +161,7 @@ mod tests {
 
     fn expect_error_reason(answers: &[FromLesson]) -> &str {
         match answers {
-            [
-                FromLesson::Line {
-                    result: Err(reason),
-                    ..
-                },
-            ] => reason,
+            [FromLesson::Line { result: Err(reason), .. }] => reason,
             other => panic!("{other:?}"),
         }
     }
@@ -261,20 +251,16 @@ mod tests {
     #[test]
     fn goal_result_is_reported_only_once() {
         const GOAL: &str = "leads(S3); always up(S1 S2 S3)";
-        for (line, result) in [
-            ("campaign S3", GoalResult::Reached),
-            ("crash S1", GoalResult::Missed),
-        ] {
+        for (line, result) in
+            [("campaign S3", GoalResult::Reached), ("crash S1", GoalResult::Missed)]
+        {
             let (mut run, mut requests) = start_cluster();
             assert_eq!(requests.set_goal(GOAL), []);
             execute(&mut run, "up(S1 S2 S3)");
             assert_eq!(deliver_frame(&mut run, &mut requests), []);
             execute(&mut run, line);
             execute(&mut run, "run 200 ms");
-            assert_eq!(
-                deliver_frame(&mut run, &mut requests),
-                [FromLesson::Goal(result)]
-            );
+            assert_eq!(deliver_frame(&mut run, &mut requests), [FromLesson::Goal(result)]);
             assert_eq!(deliver_frame(&mut run, &mut requests), []);
         }
     }
@@ -297,13 +283,7 @@ mod tests {
     #[test]
     fn invalid_goal_is_rejected() {
         let many = "leads(S1);".repeat(30);
-        for text in [
-            "",
-            "always up(S1)",
-            "crash S1",
-            "leads(S1);;",
-            many.as_str(),
-        ] {
+        for text in ["", "always up(S1)", "crash S1", "leads(S1);;", many.as_str()] {
             let results = Requests::default().set_goal(text);
             let [FromLesson::Goal(GoalResult::Unreadable(reason))] = &results[..] else {
                 panic!("{text:?}: {results:?}");

@@ -79,10 +79,7 @@ pub fn run(
     let mut numbers = scenario.line_numbers.iter();
     let mut execute = |run: &mut Run, line| {
         let number = numbers.next().copied().unwrap_or_default();
-        let error = |error| RunError::Line {
-            number,
-            error: Box::new(error),
-        };
+        let error = |error| RunError::Line { number, error: Box::new(error) };
         run.execute(line).map_err(error)
     };
     for line in &scenario.before {
@@ -124,11 +121,7 @@ impl Run {
         let mut sim = Simulation::with_setup(config, rule_registries);
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().enable_ui_client_history();
-        Self {
-            sim,
-            checker: HistoryChecker::new(true),
-            report: |_| (),
-        }
+        Self { sim, checker: HistoryChecker::new(true), report: |_| () }
     }
 
     /// Returns the current frame, including the linearizability verdict.
@@ -191,9 +184,7 @@ impl Run {
             if now >= end {
                 let missing = conditions.iter().zip(holds).filter(|(_, holds)| !holds);
                 let missing = missing.map(|(condition, _)| condition.text.clone());
-                return Err(RunError::Timeout {
-                    missing: missing.collect(),
-                });
+                return Err(RunError::Timeout { missing: missing.collect() });
             }
             self.sim.advance(now.plus(POLL_INTERVAL_US).min(end));
         }
@@ -211,8 +202,6 @@ impl Run {
     /// Returns [`RunError::Recording`] if the recording cannot be decoded.
     pub fn recording(&mut self) -> Result<Recording, RunError> {
         let recording = Recording::decode(self.sim.recording());
-        recording.map_err(|error| RunError::Recording {
-            reason: error.to_string(),
-        })
+        recording.map_err(|error| RunError::Recording { reason: error.to_string() })
     }
 }

@@ -41,10 +41,7 @@ pub enum ScriptStep {
 
 impl Script {
     pub(crate) fn new(lines: VecDeque<Line>) -> Self {
-        Self {
-            lines,
-            ..Self::default()
-        }
+        Self { lines, ..Self::default() }
     }
 
     /// Parses a script.
@@ -75,10 +72,7 @@ impl Script {
     #[must_use]
     pub fn with_line_numbers(self, line_numbers: &[u32]) -> Self {
         let line_numbers = line_numbers.to_vec();
-        Self {
-            line_numbers,
-            ..self
-        }
+        Self { line_numbers, ..self }
     }
 
     /// Returns an error prefix such as `line 7: ` for the line that [`Script::next`] last

@@ -56,16 +56,9 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
             OperationState::Failed { .. } | OperationState::NeverSent { .. } => failed += 1,
         }
     }
-    seen.insert(format!(
-        "operations done, failed, unanswered: {done}, {failed}, {open}"
-    ));
+    seen.insert(format!("operations done, failed, unanswered: {done}, {failed}, {open}"));
     seen.insert(format!("membership {}", frame.region.epoch.conf_ver));
-    let commit = frame
-        .stores
-        .iter()
-        .map(|store| store.commit)
-        .max()
-        .unwrap_or_default();
+    let commit = frame.stores.iter().map(|store| store.commit).max().unwrap_or_default();
     for store in &frame.stores {
         let is_member = frame.region.peer_on(store.id).is_some();
         let is_running = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
@@ -82,10 +75,7 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
         seen.insert("uncompacted log".to_owned());
     }
     for store in frame.stores.iter().filter(|store| store.peer.is_none()) {
-        let disk = run
-            .sim
-            .disk(store.id)
-            .map(raftstore::image::MemoryDisk::image);
+        let disk = run.sim.disk(store.id).map(raftstore::image::MemoryDisk::image);
         let rows = disk.into_iter().flat_map(|image| image.rows);
         let is_left = |row: &Row| matches!(row.key, RowKey::ApplyState { .. });
         if rows.filter(is_left).count() > 0 {
@@ -122,11 +112,7 @@ fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
     let bugs: Vec<&str> = library.bugs_with_demo().filter(is_selected).collect();
     let results = map_on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("listed demo should exist");
-        assert!(
-            mutants::static_bug_name(&demo.bug).is_some(),
-            "unknown bug {}",
-            demo.bug
-        );
+        assert!(mutants::static_bug_name(&demo.bug).is_some(), "unknown bug {}", demo.bug);
         let shown = seeds.clone().map(|seed| {
             let (with, without) = (
                 run_demo_and_collect_effects(demo, true, seed),
@@ -141,10 +127,7 @@ fn assert_demos_reproduce_bugs(seeds: RangeInclusive<u64>) {
     let lines: String = results.iter().map(line).collect();
     let is_missed = |(_, shown): &&(&str, Vec<String>)| shown.iter().any(String::is_empty);
     let missed: String = results.iter().filter(is_missed).map(line).collect();
-    assert!(
-        missed.is_empty(),
-        "no effect in some run:\n{missed}\nall:\n{lines}"
-    );
+    assert!(missed.is_empty(), "no effect in some run:\n{missed}\nall:\n{lines}");
 }
 
 #[test]
@@ -163,11 +146,7 @@ fn demo_recording_includes_violation() {
         violation.is_some()
     });
     let count = fired.iter().filter(|fired| **fired).count();
-    assert!(
-        count * 3 > fired.len(),
-        "only {count} of {} demos violate an invariant",
-        fired.len()
-    );
+    assert!(count * 3 > fired.len(), "only {count} of {} demos violate an invariant", fired.len());
 }
 
 /// Returns the last frame of the demo's recording and its violation, if any.
@@ -198,11 +177,7 @@ fn missing_effects(demo: &Demo) -> Vec<String> {
     let sees: Vec<Condition> = sees.collect::<Result<_, _>>().expect("invalid condition");
     let missing = sees.iter().filter(|condition| !condition.holds(&frame));
     let mut missing: Vec<String> = missing.map(|condition| condition.text.clone()).collect();
-    if frame
-        .stores
-        .iter()
-        .all(|store| store.id.get() != demo.store)
-    {
+    if frame.stores.iter().all(|store| store.id.get() != demo.store) {
         missing.push("the store to inspect does not exist".to_owned());
     }
     let (correct, _) = last_frame(demo, false);
@@ -228,11 +203,7 @@ fn last_demo_frame_shows_described_effect() {
         (!missing.is_empty()).then(|| format!("{bug}: {missing:?}"))
     });
     let lines: Vec<String> = lines.into_iter().flatten().collect();
-    assert!(
-        lines.is_empty(),
-        "effects are not visible:\n{}",
-        lines.join("\n")
-    );
+    assert!(lines.is_empty(), "effects are not visible:\n{}", lines.join("\n"));
 }
 
 /// Samples a frame of the run every 100 virtual milliseconds.
@@ -292,21 +263,12 @@ fn alternative_schedule_violates_same_invariant() {
         assert_ne!(first.segments[0].end, second.segments[0].end, "{bug}");
         // The search is deterministic.
         let next = find_alternative_schedule(&other, invariant, RULE_REGISTRIES);
-        assert_eq!(
-            next,
-            find_alternative_schedule(&other, invariant, RULE_REGISTRIES)
-        );
-        println!(
-            "{bug}: seed {}, {:?} of {:?}",
-            other.seed, other.steps, demo.steps
-        );
+        assert_eq!(next, find_alternative_schedule(&other, invariant, RULE_REGISTRIES));
+        println!("{bug}: seed {}, {:?} of {:?}", other.seed, other.steps, demo.steps);
         (bug, Some(true))
     });
     let all = results.iter().filter(|(_, found)| found.is_some()).count();
     let without = results.iter().filter(|(_, found)| *found == Some(false));
     let without: Vec<&str> = without.map(|(bug, _)| *bug).collect();
-    assert!(
-        without.len() * 5 < all,
-        "no other schedule for {without:?} ({all} demos in total)"
-    );
+    assert!(without.len() * 5 < all, "no other schedule for {without:?} ({all} demos in total)");
 }

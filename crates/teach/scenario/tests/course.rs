@@ -83,14 +83,8 @@ tests! {
 
 // The files are embedded because a browser has no file system.
 const COURSE_FILES: [(&str, &str); 2] = [
-    (
-        "tinykv.toml",
-        include_str!("../../../../www/scenarios/course/tinykv.toml"),
-    ),
-    (
-        "mit6824.toml",
-        include_str!("../../../../www/scenarios/course/mit6824.toml"),
-    ),
+    ("tinykv.toml", include_str!("../../../../www/scenarios/course/tinykv.toml")),
+    ("mit6824.toml", include_str!("../../../../www/scenarios/course/mit6824.toml")),
 ];
 
 fn load_tests() -> Vec<CourseTest> {
@@ -105,14 +99,12 @@ fn normalize_name(name: &str) -> String {
 }
 
 fn assert_fails_only_with_bug(name: &str) {
-    let test = load_tests()
-        .into_iter()
-        .find(|test| normalize_name(&test.name) == normalize_name(name));
+    let test =
+        load_tests().into_iter().find(|test| normalize_name(&test.name) == normalize_name(name));
     let test = test.unwrap_or_else(|| panic!("unknown course test {name}"));
     let bug = test.bug.as_ref().expect("the test should specify a bug");
-    let seeds = std::env::var("COURSE_SEEDS").map_or(1, |text| {
-        text.parse().expect("COURSE_SEEDS must be a number")
-    });
+    let seeds = std::env::var("COURSE_SEEDS")
+        .map_or(1, |text| text.parse().expect("COURSE_SEEDS must be a number"));
     for seed in (0..seeds).map(|nth| bug.seed + nth) {
         let result = run_test_with_bug_and_seed(&test, None, seed, RULE_REGISTRIES)
             .unwrap_or_else(|e| panic!("{e}"));
@@ -123,15 +115,8 @@ fn assert_fails_only_with_bug(name: &str) {
     }
     let result = run_test_with_bug_and_seed(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
     let run = result.unwrap_or_else(|error| panic!("{error}")).run;
-    let failure = run
-        .failure
-        .unwrap_or_else(|| panic!("the test passed despite bug {}", bug.name));
-    assert_eq!(
-        run.step_starts.len(),
-        bug.step,
-        "with {}: {failure}",
-        bug.name
-    );
+    let failure = run.failure.unwrap_or_else(|| panic!("the test passed despite bug {}", bug.name));
+    assert_eq!(run.step_starts.len(), bug.step, "with {}: {failure}", bug.name);
     assert!(
         !failure.contains("stopped: panic"),
         "a panic would abort the run in a browser: {failure}"
@@ -168,10 +153,7 @@ fn verify_test_run(result: TestRun) -> Result<(), String> {
         // Ignore errors from stores that are already running.
         drop(sim.act(Action::Start { store: *store }));
     }
-    let end = sim
-        .conductor()
-        .now()
-        .plus(CONVERGENCE_TIMEOUT_MS * types::time::US_PER_MS);
+    let end = sim.conductor().now().plus(CONVERGENCE_TIMEOUT_MS * types::time::US_PER_MS);
     while !have_replicas_converged(&mut cluster, &stores) {
         if cluster.sim_mut().conductor().now() >= end {
             return Err("the replicas did not converge".to_owned());
@@ -179,9 +161,7 @@ fn verify_test_run(result: TestRun) -> Result<(), String> {
         cluster.sim_mut().run_ms(100);
     }
     let sim = cluster.sim_mut();
-    let disks = stores
-        .iter()
-        .filter_map(|id| Some((*id, sim.disk(*id)?.image())));
+    let disks = stores.iter().filter_map(|id| Some((*id, sim.disk(*id)?.image())));
     if let Some(finding) = audit::check(&disks.collect::<Vec<_>>()).findings.first() {
         return Err(format!("disk audit failed: {finding}"));
     }
@@ -198,9 +178,7 @@ fn verify_test_run(result: TestRun) -> Result<(), String> {
 /// Returns whether every member of every region has the same data as its leader.
 fn have_replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let sim = cluster.sim_mut();
-    let nodes = stores
-        .iter()
-        .filter_map(|id| sim.node(*id).and_then(Server::store));
+    let nodes = stores.iter().filter_map(|id| sim.node(*id).and_then(Server::store));
     let peers: Vec<PeerView> = nodes.flat_map(|store| store.view().peers).collect();
     let regions: BTreeSet<_> = peers.iter().map(|peer| peer.region.id).collect();
     regions.into_iter().all(|region| {
@@ -220,18 +198,12 @@ fn have_replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
 #[test]
 fn every_course_test_is_run_and_documented() {
     let tests = load_tests();
-    let found: BTreeSet<String> = tests
-        .iter()
-        .map(|test| normalize_name(&test.name))
-        .collect();
+    let found: BTreeSet<String> = tests.iter().map(|test| normalize_name(&test.name)).collect();
     let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
     assert_eq!(found, declared);
     assert_eq!(found.len(), tests.len(), "duplicate test name");
     let page = include_str!("../../../../docs/reference/course-tests.md");
-    let documented: Vec<&str> = page
-        .lines()
-        .filter(|line| line.starts_with("| Test"))
-        .collect();
+    let documented: Vec<&str> = page.lines().filter(|line| line.starts_with("| Test")).collect();
     let rows = tests.iter().map(|test| {
         let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
         format!("| {} | {} | `{bug}` |", test.title(), test.checks.en)
@@ -249,14 +221,8 @@ fn course_test_lists_names_from_other_editions() {
         })
     };
     for (name, expected) in [
-        (
-            "TestFigure8Unreliable2C",
-            "TestFigure8Unreliable2C / 3C: TestFigure8Unreliable3C",
-        ),
-        (
-            "TestBasic3A",
-            "TestBasic3A / 4A / 4B: TestBasic4A TestBasic4B",
-        ),
+        ("TestFigure8Unreliable2C", "TestFigure8Unreliable2C / 3C: TestFigure8Unreliable3C"),
+        ("TestBasic3A", "TestBasic3A / 4A / 4B: TestBasic4A TestBasic4B"),
         ("TestOneSplit3B", "TestOneSplit3B: "),
     ] {
         assert_eq!(names(name), expected);
@@ -267,15 +233,10 @@ fn course_test_lists_names_from_other_editions() {
 fn symptom_catalog_lists_every_course_test() {
     let library = symptoms::Library::read().unwrap_or_else(|error| panic!("{error}"));
     for test in load_tests() {
-        let answer = library.answer(&symptoms::Question {
-            text: test.name.clone(),
-            ..Default::default()
-        });
+        let answer =
+            library.answer(&symptoms::Question { text: test.name.clone(), ..Default::default() });
         assert_eq!(answer.test, test.name);
-        assert_eq!(
-            answer.course.map(symptoms::Course::name),
-            Some(test.course.as_str())
-        );
+        assert_eq!(answer.course.map(symptoms::Course::name), Some(test.course.as_str()));
     }
 }
 
@@ -290,21 +251,12 @@ steps = []
 faults = []
 "#;
     for (test, expected) in [
-        (
-            "name = \"TestA\"\nclients = 1\nfaults = [\"rain\"]",
-            "TestA: unknown fault \"rain\"",
-        ),
-        (
-            "name = \"TestA\"",
-            "TestA: specify either `clients`, or `checks` and `steps`",
-        ),
+        ("name = \"TestA\"\nclients = 1\nfaults = [\"rain\"]", "TestA: unknown fault \"rain\""),
+        ("name = \"TestA\"", "TestA: specify either `clients`, or `checks` and `steps`"),
         ("name = \"TestA\"\nclient = 1", "line 10"),
     ] {
         let error = parse_tests("x.toml", &format!("{rounds}[[tests]]\n{test}"));
         let error = error.expect_err("the file should be rejected").to_string();
-        assert!(
-            error.starts_with("x.toml") && error.contains(expected),
-            "{error}"
-        );
+        assert!(error.starts_with("x.toml") && error.contains(expected), "{error}");
     }
 }

@@ -175,10 +175,7 @@ impl Page {
 
     fn wait_for_step(&mut self, step: usize) {
         self.wait_until(|view| view.step == step && view.state != StepState::Preparing);
-        assert!(
-            !has_step_timed_out(self.view()),
-            "step {step} cannot be reached"
-        );
+        assert!(!has_step_timed_out(self.view()), "step {step} cannot be reached");
     }
 }
 
@@ -198,9 +195,7 @@ fn lesson_ids() -> Vec<String> {
     let entries = fs::read_dir(dir).expect("failed to list the lessons");
     let names = entries.map(|entry| entry.expect("failed to read a directory entry").file_name());
     let names = names.map(|name| name.to_string_lossy().into_owned());
-    names
-        .filter_map(|name| name.strip_suffix(".toml").map(str::to_owned))
-        .collect()
+    names.filter_map(|name| name.strip_suffix(".toml").map(str::to_owned)).collect()
 }
 
 #[test]
@@ -232,10 +227,7 @@ fn scripted_actions_stay_listed_until_next_step_ends() {
     page.press(Press::DoIt);
     page.wait_for_step(4);
     let done = &page.view().done;
-    assert!(
-        matches!(done[..], [Action::Crash { .. }, Action::Submit { .. }]),
-        "{done:?}"
-    );
+    assert!(matches!(done[..], [Action::Crash { .. }, Action::Submit { .. }]), "{done:?}");
     page.press(Press::Next);
     page.wait_for_step(5);
     assert_eq!(page.view().done, []);
@@ -263,17 +255,9 @@ fn every_step_can_be_skipped_or_opened_directly() {
 fn manual_action_completes_step() {
     let mut page = Page::open("partition", 0);
     page.wait_for_step(0);
-    assert!(
-        !page.is_running,
-        "the cluster should be paused while the user reads"
-    );
+    assert!(!page.is_running, "the cluster should be paused while the user reads");
     let ids = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
-    page.act(
-        1,
-        Action::Partition {
-            groups: vec![ids(&[5, 3, 4]), ids(&[2, 1])],
-        },
-    );
+    page.act(1, Action::Partition { groups: vec![ids(&[5, 3, 4]), ids(&[2, 1])] });
     page.wait_for_step(1);
 }
 
@@ -325,10 +309,7 @@ fn skipping_step_cancels_pending_actions() {
     page.wait_for_step(2);
     page.press(Press::DoIt);
     page.deliver_frame();
-    assert_eq!(
-        page.action_count, 0,
-        "no action should be sent before a leader exists"
-    );
+    assert_eq!(page.action_count, 0, "no action should be sent before a leader exists");
     page.press(Press::Next);
     page.wait_for_step(3);
     (page.speed_permille, page.is_running) = (1_000, true);
@@ -347,17 +328,8 @@ fn skip_runs_step_even_after_reader_action() {
     page.act(1, Action::Crash { store });
     page.wait_for_step(1);
     let frame = page.run.frame();
-    assert_eq!(
-        frame.cut.len(),
-        2,
-        "the skipped step should partition the network"
-    );
-    assert!(
-        frame
-            .stores
-            .iter()
-            .all(|store| store.life == ProcessStatus::Up)
-    );
+    assert_eq!(frame.cut.len(), 2, "the skipped step should partition the network");
+    assert!(frame.stores.iter().all(|store| store.life == ProcessStatus::Up));
 }
 
 #[test]

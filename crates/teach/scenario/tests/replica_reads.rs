@@ -36,10 +36,7 @@ fn cluster(read_mode: ReadMode) -> Run {
     let mut run = Run::new(settings, RULE_REGISTRIES);
     // With leases, a store does not vote until one election timeout after it starts.
     let wait = if read_mode == ReadMode::Lease { 50 } else { 0 };
-    execute(
-        &mut run,
-        &format!("run {wait}.1 s, campaign S1, leads(S1), put x = old, run 2 s"),
-    );
+    execute(&mut run, &format!("run {wait}.1 s, campaign S1, leads(S1), put x = old, run 2 s"));
     run
 }
 
@@ -57,16 +54,8 @@ fn costs_count_messages_that_read_waited_for() {
         (ReadMode::Log, "get x", Some((ServedBy::Log, 4))),
         (ReadMode::ReadIndex, "get x", Some((ServedBy::ReadIndex, 4))),
         (ReadMode::Lease, "get x", Some((ServedBy::Lease, 0))),
-        (
-            ReadMode::Log,
-            "follower-get x via S2",
-            Some((ServedBy::FollowerRead, 6)),
-        ),
-        (
-            ReadMode::Lease,
-            "follower-get x via S2",
-            Some((ServedBy::FollowerRead, 2)),
-        ),
+        (ReadMode::Log, "follower-get x via S2", Some((ServedBy::FollowerRead, 6))),
+        (ReadMode::Lease, "follower-get x via S2", Some((ServedBy::FollowerRead, 2))),
         (ReadMode::Log, "stale-get x via S2", None),
     ] {
         let frame = execute(&mut cluster(mode), &format!("{line}, get(x) = old"));
@@ -88,11 +77,7 @@ fn lost_read_index_request_is_resent() {
 fn response_from_before_restart_does_not_confirm_read() {
     let mut run = cluster(ReadMode::Log);
     let mut frame = execute(&mut run, "follower-get x via S3");
-    while frame
-        .messages
-        .iter()
-        .all(|it| it.kind != MessageKind::ReadIndexResponse)
-    {
+    while frame.messages.iter().all(|it| it.kind != MessageKind::ReadIndexResponse) {
         frame = execute(&mut run, "run 1 ms");
     }
     let script = "hold S1 -> S3, crash S3, restart S3, run 1 s, fill S3, put x = new, \
@@ -108,10 +93,7 @@ fn bug_after_stale_read_is_detected_and_replayed() {
     let checks = execute(&mut run, script).checks;
     let cause = checks.history.witness().map(|(_, cause)| cause);
     assert_eq!(cause, Some(Some(Cause::StaleRead)));
-    assert_eq!(
-        (checks.broken, checks.history.verdict),
-        (None, HistoryVerdict::Linearizable)
-    );
+    assert_eq!((checks.broken, checks.history.verdict), (None, HistoryVerdict::Linearizable));
 
     let script = "inject follower_read_skips_apply_wait into S3, follower-get x via S3, \
         broken(R14), broken(R16)";
@@ -126,10 +108,7 @@ fn bug_after_stale_read_is_detected_and_replayed() {
 #[test]
 fn scan_stays_on_replica_across_regions() {
     let mut run = cluster(ReadMode::Log);
-    execute(
-        &mut run,
-        "put a = 1, op(1) = done, split m via S1, regions = 2, run 2 s",
-    );
+    execute(&mut run, "put a = 1, op(1) = done, split m via S1, regions = 2, run 2 s");
     for consistency in Consistency::ALL {
         let scan = Command::scan("", "", 9).with_consistency(consistency);
         let OperationState::Done { result, .. } = submit(&mut run, scan, 4) else {
@@ -144,23 +123,14 @@ fn scan_stays_on_replica_across_regions() {
 fn read_from_unavailable_replica_reports_reason() {
     let mut run = cluster(ReadMode::Log);
     let command = Command::get("x").with_consistency(Consistency::Stale);
-    run.sim_mut()
-        .act(Action::AddStore)
-        .expect("failed to add a store");
+    run.sim_mut().act(Action::AddStore).expect("failed to add a store");
     execute(&mut run, "crash S2, run 1 s");
     let state = submit(&mut run, command.clone(), 6);
-    let OperationState::Failed {
-        error: ReplyError::RegionNotFound { .. },
-        ..
-    } = state
-    else {
+    let OperationState::Failed { error: ReplyError::RegionNotFound { .. }, .. } = state else {
         panic!("{state:?}");
     };
     let store = StoreId::new(2);
-    let result = run.sim_mut().act(Action::Submit {
-        command,
-        via: Some(store),
-    });
+    let result = run.sim_mut().act(Action::Submit { command, via: Some(store) });
     assert_eq!(result, Err(Misuse::NotRunning { store }));
     assert!(Line::try_from("stale-get x".to_owned()).is_err());
     assert!(Line::try_from("stale-get x = 1 via S1".to_owned()).is_err());

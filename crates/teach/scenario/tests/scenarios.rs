@@ -31,19 +31,15 @@ fn scenario_dir() -> PathBuf {
 /// Returns the ID and contents of each scenario file in `dir`, sorted by name.
 fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
     let entries = fs::read_dir(dir).unwrap_or_else(|error| panic!("{dir:?}: {error}"));
-    let paths: BTreeSet<PathBuf> = entries
-        .map(|entry| entry.expect("failed to read a directory entry").path())
-        .collect();
+    let paths: BTreeSet<PathBuf> =
+        entries.map(|entry| entry.expect("failed to read a directory entry").path()).collect();
     let is_scenario = |path: &PathBuf| {
         let is_index = path.file_stem().is_some_and(|name| name == "index");
         path.extension().is_some_and(|end| end == "toml") && !is_index
     };
     let read = |path: PathBuf| {
         let text = fs::read_to_string(&path).expect("failed to read the scenario");
-        let id = path
-            .file_stem()
-            .expect("missing file name")
-            .to_string_lossy();
+        let id = path.file_stem().expect("missing file name").to_string_lossy();
         (id.into_owned(), text)
     };
     paths.into_iter().filter(is_scenario).map(read).collect()
@@ -51,9 +47,7 @@ fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
 
 fn load_scenarios() -> Vec<(String, Scenario)> {
     let dirs = [".", "lessons", "../../tests/scenarios"];
-    let files = dirs
-        .map(|name| read_scenario_files(&scenario_dir().join(name)))
-        .concat();
+    let files = dirs.map(|name| read_scenario_files(&scenario_dir().join(name))).concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
         (id, scenario)
@@ -86,10 +80,8 @@ fn find_invisible_numbers(
             continue;
         };
         let text = &scenario.steps[nth - 1].text.en;
-        let words: Vec<&str> = text
-            .split(|ch: char| !ch.is_alphanumeric())
-            .filter(|word| !word.is_empty())
-            .collect();
+        let words: Vec<&str> =
+            text.split(|ch: char| !ch.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
         for named in words.windows(2) {
             let is_named = ["term", "entry", "entries", "at"].contains(&named[0]);
             let number = named[1].parse().ok().filter(|_| is_named);
@@ -145,19 +137,12 @@ fn every_scene_can_be_replayed() {
             run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
         let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
         let (_, end) = playback.span();
-        playback
-            .seek(Goal::Time(end))
-            .unwrap_or_else(|error| panic!("{id}: {error}"));
+        playback.seek(Goal::Time(end)).unwrap_or_else(|error| panic!("{id}: {error}"));
         assert!(playback.matches_recording(), "{id}");
-        playback
-            .seek(moment)
-            .unwrap_or_else(|error| panic!("{id}: {error}"));
+        playback.seek(moment).unwrap_or_else(|error| panic!("{id}: {error}"));
         let shown = playback.hashes().expect("invalid position").now;
         let rest_ms = end.since(shown) / 1_000;
-        assert!(
-            rest_ms > 300,
-            "{id} ends too soon after its key moment: {rest_ms} ms"
-        );
+        assert!(rest_ms > 300, "{id} ends too soon after its key moment: {rest_ms} ms");
         assert!(end < VirtualTime::new(60_000_000), "{id} takes {end:?}");
     }
 }
@@ -179,9 +164,7 @@ after = ["put k = 2", "run 1 s"]"#,
     let mut different = Vec::new();
     for (id, text) in SCENES.into_iter().chain(own) {
         let scenario = Scenario::read(id, text).expect("invalid scene");
-        let settings = scenario
-            .settings(&Changes::new())
-            .expect("invalid settings");
+        let settings = scenario.settings(&Changes::new()).expect("invalid settings");
         let mut before = Run::new(settings, RULE_REGISTRIES);
         for line in &scenario.before {
             before.execute(line).expect("the script failed");
@@ -252,31 +235,15 @@ fn validation_errors_include_location() {
     let put = r#"todo = ["put k = v"]"#;
     for (before, step, expected) in [
         ("", r#"todo = ["put k = v"]"#, None),
-        (
-            r#", "heal""#,
-            put,
-            Some(r#"before: "heal" changes nothing"#),
-        ),
-        (
-            "",
-            r#"todo = ["crash S3", "put k = v"]"#,
-            Some(r#"step 1: "crash S3" changes nothing"#),
-        ),
+        (r#", "heal""#, put, Some(r#"before: "heal" changes nothing"#)),
+        ("", r#"todo = ["crash S3", "put k = v"]"#, Some(r#"step 1: "crash S3" changes nothing"#)),
         (
             r#", "put k = v", "op(v) = done""#,
             put,
             Some(r#"step 1: "op(v) = done" was true before the step"#),
         ),
-        (
-            r#", "crash S2 S3""#,
-            put,
-            Some(r#"step 1: timed out waiting for ["op(v) = done"]"#),
-        ),
-        (
-            r#", "restart S2""#,
-            put,
-            Some(r#"before: "restart S2": S2 is already running"#),
-        ),
+        (r#", "crash S2 S3""#, put, Some(r#"step 1: timed out waiting for ["op(v) = done"]"#)),
+        (r#", "restart S2""#, put, Some(r#"before: "restart S2": S2 is already running"#)),
         (
             r#", "inject entries_accepted_before_they_are_durable into S3""#,
             put,
@@ -295,39 +262,20 @@ fn validation_errors_include_location() {
 #[test]
 fn parse_errors_include_file_line_and_field() {
     for (text, expected) in [
-        (
-            "\nbefore = [\"crush S1\"]",
-            &["a test", "line 2", "crush"][..],
-        ),
-        (
-            "before = [\"crash 1\"]",
-            &["line 1", "\"1\" is not a store"],
-        ),
-        (
-            "before = [\"leads(S1) yes\"]",
-            &["line 1", "unexpected \"yes\""],
-        ),
+        ("\nbefore = [\"crush S1\"]", &["a test", "line 2", "crush"][..]),
+        ("before = [\"crash 1\"]", &["line 1", "\"1\" is not a store"]),
+        ("before = [\"leads(S1) yes\"]", &["line 1", "unexpected \"yes\""]),
         ("before = [\"op(x) = great\"]", &["line 1", "great"]),
         ("# the goal\ngoal = \"leads(S1) or\"", &["line 2", "leads"]),
         ("\nallow = \"crash restrat\"", &["line 2", "restart"]),
-        (
-            "allow = \"crash\"\ngoal = \"leads(S7)\"",
-            &["line 2", "there is no S7"],
-        ),
+        ("allow = \"crash\"\ngoal = \"leads(S7)\"", &["line 2", "there is no S7"]),
         ("\ntitle = { de = \"Wahl\" }", &["line 2", "de"]),
         ("before = []\ncolour = 1", &["line 2", "colour"]),
-        (
-            "before = []\nsettings = { stroes = 5 }",
-            &["line 2", "stroes"],
-        ),
-        (
-            "before = []\nsettings = { stores = 50 }",
-            &["stores: 50 is out of range (3 to 9)"],
-        ),
+        ("before = []\nsettings = { stroes = 5 }", &["line 2", "stroes"]),
+        ("before = []\nsettings = { stores = 50 }", &["stores: 50 is out of range (3 to 9)"]),
     ] {
-        let error = Scenario::read("a test", text)
-            .expect_err("the file should be rejected")
-            .to_string();
+        let error =
+            Scenario::read("a test", text).expect_err("the file should be rejected").to_string();
         for part in expected {
             assert!(error.contains(part), "{part} is missing: {error}");
         }
@@ -348,31 +296,13 @@ alone = { en = "a", zh = "b" }
     let step = |rest: &str| format!("before = []{LESSON}{STEP}{STEP}{rest}");
     let first = step("").lines().count() + 1;
     for (text, line) in [
-        (
-            "before = [\n  \"crash S1\",\n  \"crahs S1\",\n]".to_owned(),
-            3,
-        ),
-        (
-            "before = [\n  \"crash S1\",\n  \"crash S6\",\n]".to_owned(),
-            3,
-        ),
-        (
-            "before = [\n  \"crash S1\"\n  \"crash S2\",\n]".to_owned(),
-            3,
-        ),
+        ("before = [\n  \"crash S1\",\n  \"crahs S1\",\n]".to_owned(), 3),
+        ("before = [\n  \"crash S1\",\n  \"crash S6\",\n]".to_owned(), 3),
+        ("before = [\n  \"crash S1\"\n  \"crash S2\",\n]".to_owned(), 3),
         ("before = []\nafter = [\n\n7]".to_owned(), 4),
-        (
-            "before = []\n[settings]\nseed = 5\nstores = 50".to_owned(),
-            4,
-        ),
-        (
-            "before = []\n[settings]\nseed = 5\nstroes = 5".to_owned(),
-            4,
-        ),
-        (
-            "before = []\n\nsettings = { latency_ms_min = 90 }".to_owned(),
-            3,
-        ),
+        ("before = []\n[settings]\nseed = 5\nstores = 50".to_owned(), 4),
+        ("before = []\n[settings]\nseed = 5\nstroes = 5".to_owned(), 4),
+        ("before = []\n\nsettings = { latency_ms_min = 90 }".to_owned(), 3),
         (format!("before = []\n{LESSON}"), 3),
         (step("todo = [\n  \"crash S1\",\n  \"crash 2\"]"), first + 2),
         (step("until = [\n  \"up(S1)\",\n  \"up(S7)\"]"), first + 2),
@@ -382,19 +312,11 @@ alone = { en = "a", zh = "b" }
             first + 1,
         ),
         (step("todo = [\"crash S1\"]"), first - 5),
-        (
-            step("[[steps.answers]]\ntext.en = \"a\"\ntext.zh = 7"),
-            first + 2,
-        ),
+        (step("[[steps.answers]]\ntext.en = \"a\"\ntext.zh = 7"), first + 2),
     ] {
-        let error = Scenario::read("a test", &text)
-            .expect_err(&text)
-            .to_string();
+        let error = Scenario::read("a test", &text).expect_err(&text).to_string();
         let place = format!("line {line}:");
-        assert!(
-            error.contains(&place),
-            "expected {place}, got {error}\n{text}"
-        );
+        assert!(error.contains(&place), "expected {place}, got {error}\n{text}");
     }
 }
 
@@ -419,18 +341,12 @@ fn scene_parser_and_toml_parser_produce_same_run() {
         let scenario = Scenario::read(id, text).expect("invalid scene");
         let scene = Scene::parse(text).unwrap_or_else(|| panic!("failed to parse scene {id}"));
         assert_eq!(Ok(scene.settings), scenario.settings(&Changes::new()));
-        let parts = [
-            Script::read(scene.lines),
-            Script::read_continuation(scene.sequel),
-        ];
+        let parts = [Script::read(scene.lines), Script::read_continuation(scene.sequel)];
         let mut parts = parts.map(|part| part.expect("invalid script")).into_iter();
         let mut script = parts.next().expect("missing script");
         let mut run = Run::new(scene.settings, RULE_REGISTRIES);
         loop {
-            match script
-                .next(&run.frame())
-                .unwrap_or_else(|error| panic!("{id}: {error}"))
-            {
+            match script.next(&run.frame()).unwrap_or_else(|error| panic!("{id}: {error}")) {
                 ScriptStep::End => match parts.next() {
                     Some(sequel) => script = sequel,
                     None => break,

@@ -14,17 +14,8 @@ use symptoms::Library;
 
 /// Words that lesson texts must not use, because they praise the reader or judge how difficult
 /// something is.
-const BANNED_WORDS: [&str; 9] = [
-    "simply",
-    "just",
-    "obviously",
-    "easy",
-    "easily",
-    "hard",
-    "great",
-    "wrong",
-    "简单",
-];
+const BANNED_WORDS: [&str; 9] =
+    ["simply", "just", "obviously", "easy", "easily", "hard", "great", "wrong", "简单"];
 
 fn read_scenario_file(file: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios");
@@ -75,13 +66,7 @@ fn lesson_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for (id, scenario) in load_lessons() {
         let lesson = scenario.lesson.expect("not a lesson");
-        let Lesson {
-            title,
-            idea,
-            paper,
-            alone,
-            ..
-        } = &lesson;
+        let Lesson { title, idea, paper, alone, .. } = &lesson;
         let mut check = |what: String, text: &Text, (words, characters)| {
             if let Some(problem) = find_style_problem(text, words, characters) {
                 problems.push(format!("{id}, {what}: {problem}: {} {}", text.en, text.zh));
@@ -124,10 +109,7 @@ fn course_test_texts_follow_style_rules() {
 #[test]
 fn every_lesson_has_one_question_and_a_conclusion() {
     for (id, scenario) in load_lessons() {
-        let questions = scenario
-            .steps
-            .iter()
-            .filter(|step| !step.answers.is_empty());
+        let questions = scenario.steps.iter().filter(|step| !step.answers.is_empty());
         assert_eq!(questions.count(), 1, "{id}");
         let last = scenario.steps.last().expect("the lesson has no steps");
         assert!(last.answers.is_empty(), "{id}");
@@ -138,11 +120,8 @@ fn every_lesson_has_one_question_and_a_conclusion() {
 #[test]
 fn index_lists_every_lesson_once() {
     let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
-    let entries: Vec<Entry> = index
-        .chapters
-        .into_iter()
-        .flat_map(|chapter| chapter.lessons)
-        .collect();
+    let entries: Vec<Entry> =
+        index.chapters.into_iter().flat_map(|chapter| chapter.lessons).collect();
     let ids: BTreeSet<&String> = entries.iter().map(|entry| &entry.id).collect();
     let lessons = load_lessons();
     assert_eq!(ids, lessons.iter().map(|(id, _)| id).collect());
@@ -184,11 +163,7 @@ fn schema_matches_struct_fields_and_line_syntax() {
     let definitions = &schema["definitions"];
     let known = |name: &str| -> BTreeSet<String> {
         let properties = definitions[name]["properties"].as_object();
-        properties
-            .expect("missing properties")
-            .keys()
-            .cloned()
-            .collect()
+        properties.expect("missing properties").keys().cloned().collect()
     };
     assert_eq!(known("Scenario"), field_names::<Scenario>());
     assert_eq!(known("Lesson"), field_names::<Lesson>());
@@ -201,10 +176,7 @@ fn schema_matches_struct_fields_and_line_syntax() {
     };
     for line in examples("Instruction") {
         let read = Line::try_from(line.clone());
-        assert!(
-            matches!(read, Ok(Line::Do(_) | Line::Run(_))),
-            "{line}: {read:?}"
-        );
+        assert!(matches!(read, Ok(Line::Do(_) | Line::Run(_))), "{line}: {read:?}");
     }
     for line in examples("Condition") {
         let read = Condition::try_from(line.clone());
@@ -223,23 +195,16 @@ fn symptom_doc_links_are_valid() {
         count += 1;
         let value = |name: &str| {
             let mut pairs = link.split('&').filter_map(|pair| pair.split_once('='));
-            pairs
-                .find(|(known, _)| *known == name)
-                .map(|(_, value)| value)
+            pairs.find(|(known, _)| *known == name).map(|(_, value)| value)
         };
         if let Some(bug) = value("bug") {
             assert!(library.demo(bug).is_some(), "{link}");
         } else {
             let all = load_lessons();
-            let lesson = all
-                .iter()
-                .find(|(id, _)| Some(id.as_str()) == value("lesson"));
+            let lesson = all.iter().find(|(id, _)| Some(id.as_str()) == value("lesson"));
             let steps = lesson.map_or(0, |(_, lesson)| lesson.steps.len());
             let step = value("step").and_then(|step| step.parse().ok());
-            assert!(
-                step.is_some_and(|step| (1..=steps).contains(&step)),
-                "{link}"
-            );
+            assert!(step.is_some_and(|step| (1..=steps).contains(&step)), "{link}");
         }
     }
     assert_eq!(count, 11);

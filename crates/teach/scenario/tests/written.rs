@@ -59,13 +59,7 @@ const INSTRUCTIONS: [&str; 49] = [
 ];
 
 fn settings_with_seed(seed: u64) -> Settings {
-    Settings {
-        seed,
-        scheduler: true,
-        latency_ms_min: 1,
-        latency_ms_max: 5,
-        ..Settings::default()
-    }
+    Settings { seed, scheduler: true, latency_ms_min: 1, latency_ms_max: 5, ..Settings::default() }
 }
 
 proptest! {
@@ -105,19 +99,12 @@ proptest! {
 #[test]
 fn export_of_resumed_run_has_warning_and_relative_times() {
     let mut author = Run::new(settings_with_seed(1), RULE_REGISTRIES);
-    author
-        .execute(&Line::Run(5_000_000))
-        .expect("failed to advance time");
+    author.execute(&Line::Run(5_000_000)).expect("failed to advance time");
     author.sim_mut().reload();
-    author
-        .execute(&Line::Run(250_000))
-        .expect("failed to advance time");
+    author.execute(&Line::Run(250_000)).expect("failed to advance time");
     let recording = author.recording().expect("failed to record");
     let text = export_recording(&recording, RULE_REGISTRIES);
-    assert!(
-        text.contains("# A scenario starts with a new cluster"),
-        "{text}"
-    );
+    assert!(text.contains("# A scenario starts with a new cluster"), "{text}");
     assert!(text.contains("\"run 250 ms\""), "{text}");
 }
 
@@ -128,9 +115,6 @@ fn unsupported_action_is_exported_as_comment() {
     added.expect("failed to add a store");
     let recording = author.recording().expect("failed to record");
     let text = export_recording(&recording, RULE_REGISTRIES);
-    assert!(
-        text.contains("# Not supported in scenarios: a store was added"),
-        "{text}"
-    );
+    assert!(text.contains("# Not supported in scenarios: a store was added"), "{text}");
     assert!(Scenario::read("written", &text).is_ok(), "{text}");
 }

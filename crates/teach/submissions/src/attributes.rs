@@ -1,12 +1,8 @@
 //! Parses the attributes of an embed element that an instructor pasted from the course page.
 
 const OPENING_TAG: &str = "<raft-playground";
-const HTML_ENTITIES: [(&str, &str); 4] = [
-    ("&lt;", "<"),
-    ("&gt;", ">"),
-    ("&quot;", "\""),
-    ("&amp;", "&"),
-];
+const HTML_ENTITIES: [(&str, &str); 4] =
+    [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&amp;", "&")];
 
 /// Parses the attribute names and values of the first `<raft-playground>` element in `text`, or of
 /// a bare attribute list such as `stores=3 seed="7"`. Hyphens in names are replaced with

@@ -232,10 +232,7 @@ impl Start {
             Self::Recorded(recording) => {
                 let run = Continuation::new(recording, RULE_REGISTRIES);
                 let run = run.and_then(|run| run.advance(MAX_INSTANT));
-                Ok((
-                    Host::from_continued_run(run.map_err(to_start_error)?.finish()),
-                    None,
-                ))
+                Ok((Host::from_continued_run(run.map_err(to_start_error)?.finish()), None))
             }
             Self::Scenario(scenario) => {
                 let mut host = new(scenario.settings(&Changes::new())?);

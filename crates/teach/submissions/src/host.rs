@@ -35,11 +35,7 @@ impl Host {
 
     fn new(mut conductor: Conductor, mut stores: MemoryHost<Server>) -> Self {
         stores.settle(&mut conductor);
-        Self {
-            checker: HistoryChecker::new(conductor.event().segment == 1),
-            conductor,
-            stores,
-        }
+        Self { checker: HistoryChecker::new(conductor.event().segment == 1), conductor, stores }
     }
 
     /// Returns the current frame, including the linearizability verdict.
@@ -68,8 +64,7 @@ impl Host {
 
     /// Starts a round that contains only the next event. Returns `false` if no event is pending.
     pub(crate) fn open_single_event_round(&mut self) -> bool {
-        self.stores
-            .open_round(&mut self.conductor, Conductor::step_one)
+        self.stores.open_round(&mut self.conductor, Conductor::step_one)
     }
 
     /// Returns the cycle number of the last write persisted on a store's disk.

@@ -77,11 +77,7 @@ fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
         match after.strip_prefix('"') {
             Some(after) => rest = after,
             None => {
-                return after
-                    .chars()
-                    .next()
-                    .is_none_or(is_cell_delimiter)
-                    .then_some((cell, after));
+                return after.chars().next().is_none_or(is_cell_delimiter).then_some((cell, after));
             }
         }
         cell.push('"');
@@ -100,10 +96,7 @@ fn parse_submission(cells: &[String]) -> Submission {
         None => &words,
     };
     let name = name.join(" ");
-    let name = name
-        .trim_end_matches([',', ':'])
-        .chars()
-        .take(MAX_NAME_CHARS);
+    let name = name.trim_end_matches([',', ':']).chars().take(MAX_NAME_CHARS);
     let is_base64 = |ch: char| ch.is_ascii_alphanumeric() || ch == '-' || ch == '_';
     let mut runs = Vec::new();
     for rest in text.split(RUN).skip(1) {
@@ -111,10 +104,7 @@ fn parse_submission(cells: &[String]) -> Submission {
         runs.push(format!("{RUN}{}", run.unwrap_or_default()));
     }
     runs.dedup();
-    Submission {
-        name: sanitize(&name.collect::<String>()),
-        runs,
-    }
+    Submission { name: sanitize(&name.collect::<String>()), runs }
 }
 
 /// Replaces control characters and bidirectional overrides with spaces.

@@ -45,21 +45,13 @@ pub enum Ending {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refusal {
     /// The run's settings differ from the exercise's. Describes the first mismatch.
-    Setting {
-        name: &'static str,
-        found: String,
-        wanted: String,
-    },
+    Setting { name: &'static str, found: String, wanted: String },
     /// The run resumed a saved cluster, or its setup differs from the exercise's.
     OtherStart,
     /// The run ends before the exercise's setup is complete.
     EndsEarly,
     /// The run contains an action that the exercise's `allow` list does not permit.
-    Forbidden {
-        at: VirtualTime,
-        action: String,
-        permission: Permission,
-    },
+    Forbidden { at: VirtualTime, action: String, permission: Permission },
     /// Replaying the actions does not reproduce the recorded run.
     OtherRun,
 }

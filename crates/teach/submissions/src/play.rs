@@ -56,14 +56,8 @@ impl Exercise {
         segment: &Segment,
         is_overdue: &dyn Fn() -> bool,
     ) -> Result<Played, Outcome> {
-        let end = Position {
-            seq: segment.end.seq,
-            closed: true,
-            now: segment.end.now,
-        };
-        let mut inputs = self
-            .student_inputs(segment, end)
-            .map_err(Outcome::Refused)?;
+        let end = Position { seq: segment.end.seq, closed: true, now: segment.end.now };
+        let mut inputs = self.student_inputs(segment, end).map_err(Outcome::Refused)?;
         let mut player = Player {
             allowed: self.allowed.as_deref(),
             host: self.host.clone(),
@@ -97,10 +91,7 @@ impl Exercise {
         end: Position,
     ) -> Result<&'a [RecordedInput], Refusal> {
         let (found, wanted) = (&segment.saved.settings, &self.saved.settings);
-        if let Some(spec) = TABLE
-            .iter()
-            .find(|item| item.get(found) != item.get(wanted))
-        {
+        if let Some(spec) = TABLE.iter().find(|item| item.get(found) != item.get(wanted)) {
             return Err(Refusal::Setting {
                 name: spec.name,
                 found: spec.format(spec.get(found)),
@@ -191,9 +182,7 @@ impl Player<'_> {
                 match self.match_scripted_actions(inputs) {
                     Some((actions, used)) => {
                         count = used;
-                        actions
-                            .into_iter()
-                            .try_for_each(|item| self.apply_action(item))?;
+                        actions.into_iter().try_for_each(|item| self.apply_action(item))?;
                     }
                     None => self.apply_student_action(first, action)?,
                 }
@@ -228,9 +217,7 @@ impl Player<'_> {
             return;
         }
         let loaded = inputs.iter().find_map(|recorded| match recorded.input {
-            ExternalInput::Loaded {
-                store: id, cycle, ..
-            } if id == store => Some(cycle),
+            ExternalInput::Loaded { store: id, cycle, .. } if id == store => Some(cycle),
             _ => None,
         });
         if loaded > Some(self.host.last_persisted_cycle(store)) {
@@ -248,10 +235,7 @@ impl Player<'_> {
             return None;
         };
         let at = inputs.first()?.at;
-        let mut manual = inputs
-            .iter()
-            .enumerate()
-            .filter(|(_, item)| is_manual_input(item));
+        let mut manual = inputs.iter().enumerate().filter(|(_, item)| is_manual_input(item));
         let mut used = 0;
         for action in &actions {
             let (nth, found) = manual.next()?;
@@ -306,9 +290,7 @@ impl Player<'_> {
             if (conductor.event().seq, !is_open, now) == (at.seq, at.closed, at.now) {
                 return Ok(());
             }
-            let until = self
-                .next_wakeup
-                .map_or(at.now, |next_wakeup| next_wakeup.min(at.now));
+            let until = self.next_wakeup.map_or(at.now, |next_wakeup| next_wakeup.min(at.now));
             if is_open {
                 self.host.close_round();
             } else if !self.host.open_round(until) && now == at.now {
@@ -360,10 +342,7 @@ impl Player<'_> {
         let leaders = frame.stores.iter().filter(is_leader);
         let (inputs, actions): (Vec<RecordedInput>, _) = self.actions.iter().cloned().unzip();
         let injects = |item: &RecordedInput| {
-            matches!(
-                item.input,
-                ExternalInput::Act(Action::Rule { name: Some(_), .. })
-            )
+            matches!(item.input, ExternalInput::Act(Action::Rule { name: Some(_), .. }))
         };
         Played {
             ending,

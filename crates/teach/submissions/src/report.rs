@@ -45,23 +45,16 @@ pub fn build_result_row(submission: &Submission, outcome: &Outcome, locale: &Loc
             (Status::Reached, "submissions-reached", played.messages())
         }
         Outcome::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
-        Outcome::Refused(reason) => (
-            Status::Refused,
-            "submissions-refused",
-            vec![reason.message()],
-        ),
+        Outcome::Refused(reason) => {
+            (Status::Refused, "submissions-refused", vec![reason.message()])
+        }
         Outcome::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
             let status = Status::Empty;
-            return Row {
-                status,
-                ..Row::default()
-            };
+            return Row { status, ..Row::default() };
         }
-        Outcome::Unchecked(reason) => (
-            Status::Unchecked,
-            "submissions-unchecked",
-            vec![reason.message()],
-        ),
+        Outcome::Unchecked(reason) => {
+            (Status::Unchecked, "submissions-unchecked", vec![reason.message()])
+        }
     };
     let details = details.iter().map(|message| locale.translate(message));
     let details = details.reduce(|head, tail| join_sentences(head, tail, locale));
@@ -75,8 +68,7 @@ pub fn build_result_row(submission: &Submission, outcome: &Outcome, locale: &Loc
     };
     match outcome {
         Outcome::Played(played) => {
-            row.at
-                .extend((status == Status::Reached).then(|| format_seconds(played.at)));
+            row.at.extend((status == Status::Reached).then(|| format_seconds(played.at)));
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
         Outcome::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
@@ -140,11 +132,7 @@ impl Played {
             1..=MAX_ACTIONS_SHOWN => "submissions-actions",
             _ => "submissions-last-actions",
         });
-        messages.push(
-            actions
-                .with("actions", join_items(last))
-                .with("count", count),
-        );
+        messages.push(actions.with("actions", join_items(last)).with("count", count));
         if self.injects_bug {
             messages.push(Message::new("submissions-bug"));
         }
@@ -155,21 +143,13 @@ impl Played {
 impl Refusal {
     fn message(&self) -> Message {
         match self {
-            Self::Setting {
-                name,
-                found,
-                wanted,
-            } => Message::new("submissions-setting")
+            Self::Setting { name, found, wanted } => Message::new("submissions-setting")
                 .with("name", *name)
                 .with("found", found.as_str())
                 .with("wanted", wanted.as_str()),
             Self::OtherStart => Message::new("submissions-other-start"),
             Self::EndsEarly => Message::new("submissions-ends-early"),
-            Self::Forbidden {
-                at,
-                action,
-                permission,
-            } => {
+            Self::Forbidden { at, action, permission } => {
                 let word = PERMISSIONS.iter().find(|(_, other)| other == permission);
                 Message::new("submissions-forbidden")
                     .with("at", format_seconds(*at))
@@ -259,12 +239,8 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
 
 /// Formats the rows as tab-separated values with a header line.
 fn format_tsv(rows: &[Row], locale: &Locale) -> String {
-    let header = [
-        "submissions-name",
-        "submissions-goal",
-        "submissions-at-seconds",
-        "submissions-details",
-    ];
+    let header =
+        ["submissions-name", "submissions-goal", "submissions-at-seconds", "submissions-details"];
     let mut table = header.map(|key| locale.t(key)).join("\t") + "\n";
     for row in rows {
         let details = join_sentences(row.details.clone(), row.duplicate.clone(), locale);

@@ -31,18 +31,11 @@ const REFUSED_OTHER_START: Outcome = Outcome::Refused(Refusal::OtherStart);
 
 fn task_from_file(file: &str, goal: &str) -> Task {
     let (name, bytes) = ("week5.toml".to_owned(), file.into());
-    Task {
-        file: Some(File { name, bytes }),
-        goal: goal.to_owned(),
-        ..Task::default()
-    }
+    Task { file: Some(File { name, bytes }), goal: goal.to_owned(), ..Task::default() }
 }
 
 fn task_from_embed(attributes: &str) -> Task {
-    Task {
-        embed: attributes.to_owned(),
-        ..Task::default()
-    }
+    Task { embed: attributes.to_owned(), ..Task::default() }
 }
 
 fn execute_lines(run: &mut Run, lines: &[&str]) {
@@ -55,9 +48,7 @@ fn execute_lines(run: &mut Run, lines: &[&str]) {
 /// Simulates a student who opens `file` and executes `lines`.
 fn student_run(file: &str, lines: &[&str]) -> Run {
     let scenario = Scenario::read("file", file).expect("invalid scenario");
-    let settings = scenario
-        .settings(&Changes::new())
-        .expect("invalid settings");
+    let settings = scenario.settings(&Changes::new()).expect("invalid settings");
     let mut run = Run::new(settings, RULE_REGISTRIES);
     for line in &scenario.before {
         run.execute(line).expect("failed to execute");
@@ -67,16 +58,11 @@ fn student_run(file: &str, lines: &[&str]) -> Run {
 }
 
 fn record_student_run(file: &str, lines: &[&str]) -> Recording {
-    student_run(file, lines)
-        .recording()
-        .expect("failed to record")
+    student_run(file, lines).recording().expect("failed to record")
 }
 
 fn make_submission(name: &str, recording: &Recording) -> Submission {
-    Submission {
-        name: name.to_owned(),
-        runs: vec![encode_fragment(&recording.encode_link())],
-    }
+    Submission { name: name.to_owned(), runs: vec![encode_fragment(&recording.encode_link())] }
 }
 
 fn check_recording(task: &Task, recording: &Recording) -> Outcome {
@@ -99,9 +85,7 @@ fn expect_played(outcome: Outcome) -> Played {
 #[track_caller]
 fn expect_forbidden(outcome: Outcome) -> (String, Permission) {
     match outcome {
-        Outcome::Refused(Refusal::Forbidden {
-            action, permission, ..
-        }) => (action, permission),
+        Outcome::Refused(Refusal::Forbidden { action, permission, .. }) => (action, permission),
         other => panic!("{other:?}"),
     }
 }
@@ -110,16 +94,13 @@ fn expect_forbidden(outcome: Outcome) -> (String, Permission) {
 fn solution_ignores_actions_after_goal_is_reached() {
     let mut run = student_run(EXERCISE, &SOLUTION);
     let at = run.frame().now;
-    let first = expect_played(check_against_default_exercise(
-        &run.recording().expect("failed to record"),
-    ));
+    let first =
+        expect_played(check_against_default_exercise(&run.recording().expect("failed to record")));
     assert_eq!((&first.ending, first.at), (&Ending::Reached, at));
     assert_eq!(first.actions, ["partition S1 | S2 S3"]);
     execute_lines(&mut run, &["run 1 s", "heal", "run 1 s"]);
     assert_eq!(
-        expect_played(check_against_default_exercise(
-            &run.recording().expect("failed to record")
-        )),
+        expect_played(check_against_default_exercise(&run.recording().expect("failed to record"))),
         first
     );
 }
@@ -137,10 +118,7 @@ fn failed_run_reports_unmet_or_violated_conditions() {
     lenient.allow = "crash restart".to_owned();
     // No virtual time passes while S1 is down.
     let lines = ["crash S1", "restart S1", "leads(S2|S3)"];
-    let broke = expect_played(check_recording(
-        &lenient,
-        &record_student_run(EXERCISE, &lines),
-    ));
+    let broke = expect_played(check_recording(&lenient, &record_student_run(EXERCISE, &lines)));
     assert_eq!(broke.ending, Ending::Violated(vec!["up(S1)".to_owned()]));
     assert_eq!(broke.actions, ["crash S1"]);
 }
@@ -151,10 +129,7 @@ fn duration_goal_can_be_reached_between_events() {
     let due = run.frame().now.plus(50_000);
     execute_lines(&mut run, &["run 1 s"]);
     let goal = task_from_file(EXERCISE, "for 50 ms: partition(S1 | S2 S3)");
-    let result = expect_played(check_recording(
-        &goal,
-        &run.recording().expect("failed to record"),
-    ));
+    let result = expect_played(check_recording(&goal, &run.recording().expect("failed to record")));
     assert_eq!((result.ending, result.at), (Ending::Reached, due));
 }
 
@@ -172,22 +147,16 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
     let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
     let moments = (begin.get()..reached.get() + 200_000).step_by(23_456);
     for at in moments.map(VirtualTime::new).chain([reached]) {
-        playback
-            .seek(replay::Goal::Time(at))
-            .expect("invalid position");
+        playback.seek(replay::Goal::Time(at)).expect("invalid position");
         let result = expect_played(check_against_default_exercise(
-            &playback
-                .recording_up_to_position()
-                .expect("invalid position"),
+            &playback.recording_up_to_position().expect("invalid position"),
         ));
         assert_eq!(result.ending == Ending::Reached, at >= reached, "{at}");
     }
     let early = replay::Goal::Time(VirtualTime::new(50_000));
     playback.seek(early).expect("invalid position");
     let early = check_against_default_exercise(
-        &playback
-            .recording_up_to_position()
-            .expect("invalid position"),
+        &playback.recording_up_to_position().expect("invalid position"),
     );
     assert_eq!(early, Outcome::Refused(Refusal::EndsEarly));
 }
@@ -199,28 +168,23 @@ fn mid_round_crash_is_accepted_before_or_after_response() {
     const FILE: &str = "settings = { stores = 3 }";
     let store = StoreId::new(2);
     let crash = ExternalInput::Act(Action::Crash { store });
-    let hashes = [
-        vec![crash.clone()],
-        vec![ExternalInput::OutputReceived(store), crash],
-    ]
-    .map(|inputs| {
-        // The recording ends in the round in which all stores start.
-        let mut recording = record_student_run(FILE, &["up(S1 S2 S3)"]);
-        let segment = &mut recording.segments[0];
-        let (seq, now, closed) = (segment.end.seq, segment.end.now, false);
-        let at = Position { seq, closed, now };
-        let inputs = inputs.into_iter().map(|input| RecordedInput { at, input });
-        segment.inputs.extend(inputs);
-        segment.outputs.clear();
-        let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
-        playback.seek(replay::Goal::End).expect("replay failed");
-        let link = playback
-            .recording_up_to_position()
-            .expect("invalid position");
-        let result = expect_played(check_recording(&task_from_file(FILE, "down(S2)"), &link));
-        assert_eq!(result.ending, Ending::Reached);
-        link.segments[0].end.run_hash
-    });
+    let hashes =
+        [vec![crash.clone()], vec![ExternalInput::OutputReceived(store), crash]].map(|inputs| {
+            // The recording ends in the round in which all stores start.
+            let mut recording = record_student_run(FILE, &["up(S1 S2 S3)"]);
+            let segment = &mut recording.segments[0];
+            let (seq, now, closed) = (segment.end.seq, segment.end.now, false);
+            let at = Position { seq, closed, now };
+            let inputs = inputs.into_iter().map(|input| RecordedInput { at, input });
+            segment.inputs.extend(inputs);
+            segment.outputs.clear();
+            let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
+            playback.seek(replay::Goal::End).expect("replay failed");
+            let link = playback.recording_up_to_position().expect("invalid position");
+            let result = expect_played(check_recording(&task_from_file(FILE, "down(S2)"), &link));
+            assert_eq!(result.ending, Ending::Reached);
+            link.segments[0].end.run_hash
+        });
     assert_ne!(hashes[0], hashes[1]);
 }
 
@@ -229,9 +193,7 @@ fn mid_round_crash_is_accepted_before_or_after_response() {
 /// then crashes and restarts from that disk.
 fn record_mid_round_disk_fill(file: &str, answers: usize) -> Recording {
     let scenario = Scenario::read("file", file).expect("invalid scenario");
-    let settings = scenario
-        .settings(&Changes::new())
-        .expect("invalid settings");
+    let settings = scenario.settings(&Changes::new()).expect("invalid settings");
     let workload = None;
     let mut conductor = Conductor::create(ClusterConfig { settings, workload });
     let mut host = MemoryHost::<Server>::new(RULE_REGISTRIES);
@@ -264,10 +226,7 @@ fn mid_round_disk_fill_is_accepted_before_or_after_write() {
     const FILE: &str = "settings = { stores = 3 }";
     let hashes = [0, 1].map(|answers| {
         let link = record_mid_round_disk_fill(FILE, answers);
-        expect_played(check_recording(
-            &task_from_file(FILE, "regions = 99"),
-            &link,
-        ));
+        expect_played(check_recording(&task_from_file(FILE, "regions = 99"), &link));
         link.segments[0].end.run_hash
     });
     assert_ne!(hashes[0], hashes[1]);
@@ -281,15 +240,9 @@ fn forged_write_to_full_disk_is_rejected() {
     let mut forged = record_mid_round_disk_fill(FILE, 1);
     let inputs = &mut forged.segments[0].inputs;
     let is_action = |it: &RecordedInput| matches!(it.input, ExternalInput::Act(_));
-    let fill = inputs
-        .iter()
-        .position(is_action)
-        .expect("no recorded action");
+    let fill = inputs.iter().position(is_action).expect("no recorded action");
     inputs[fill].at = inputs[fill - 1].at;
-    assert_eq!(
-        check_recording(&task_from_file(FILE, "regions = 99"), &forged),
-        REFUSED_OTHER_RUN
-    );
+    assert_eq!(check_recording(&task_from_file(FILE, "regions = 99"), &forged), REFUSED_OTHER_RUN);
 }
 
 #[test]
@@ -303,9 +256,7 @@ fn scripted_actions_are_not_attributed_to_student() {
     let pause = ("pause S3".to_owned(), Permission::Pause);
     let early = ["run 300 ms", "pause S3"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(
-            EXERCISE, &early
-        ))),
+        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &early))),
         pause
     );
     let after_own_action = ["put a = 1", "run 300.001 ms", "pause S3"];
@@ -318,18 +269,12 @@ fn scripted_actions_are_not_attributed_to_student() {
     );
     let short = ["run 300.001 ms", "pause S3", "run 29 ms", "resume S3"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(
-            EXERCISE, &short
-        )))
-        .0,
+        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &short))).0,
         "resume S3"
     );
     let other = ["run 300.001 ms", "pause S2"];
     assert_eq!(
-        expect_forbidden(check_against_default_exercise(&record_student_run(
-            EXERCISE, &other
-        )))
-        .0,
+        expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &other))).0,
         "pause S2"
     );
 }
@@ -341,12 +286,7 @@ fn exercise_can_start_from_timestamp_or_settings_or_link() {
     let after = ["run 300.001 ms", "pause S3", "run 30 ms", "resume S3"];
     let lines = [&after[..], &["run 300 ms"], &SOLUTION].concat();
     assert_eq!(
-        expect_played(check_recording(
-            &later,
-            &record_student_run(EXERCISE, &lines)
-        ))
-        .actions
-        .len(),
+        expect_played(check_recording(&later, &record_student_run(EXERCISE, &lines))).actions.len(),
         1
     );
     assert_eq!(
@@ -359,22 +299,15 @@ fn exercise_can_start_from_timestamp_or_settings_or_link() {
         <raft-playground id=a stores="3" election-ticks='12' paused goal="leaders &gt;= 1" />"#,
     );
     let file = r#"settings = { stores = 3, election_ticks = 12, scheduler = "on" }"#;
-    let result = expect_played(check_recording(
-        &plain,
-        &record_student_run(file, &["leaders = 1"]),
-    ));
+    let result =
+        expect_played(check_recording(&plain, &record_student_run(file, &["leaders = 1"])));
     assert_eq!(result.ending, Ending::Reached);
 
     let start =
         &make_submission("", &record_student_run(EXERCISE, &["crash S2", "run 1 s"])).runs[0];
-    let linked = task_from_embed(&format!(
-        "link='https://a.b/{start}' goal=up(S2) allow=restart"
-    ));
+    let linked = task_from_embed(&format!("link='https://a.b/{start}' goal=up(S2) allow=restart"));
     let lines = ["crash S2", "run 1 s", "restart S2", "up(S2)"];
-    let result = expect_played(check_recording(
-        &linked,
-        &record_student_run(EXERCISE, &lines),
-    ));
+    let result = expect_played(check_recording(&linked, &record_student_run(EXERCISE, &lines)));
     assert_eq!((result.ending, result.actions.len()), (Ending::Reached, 1));
     assert_eq!(
         check_recording(&linked, &record_student_run(EXERCISE, &["run 2 s"])),
@@ -390,9 +323,8 @@ fn forbidden_action_is_rejected_even_after_goal() {
         ("inject longer_log_wins into S2", Permission::Bugs),
     ] {
         let lines = [&SOLUTION[..], &[line]].concat();
-        let found = expect_forbidden(check_against_default_exercise(&record_student_run(
-            EXERCISE, &lines,
-        )));
+        let found =
+            expect_forbidden(check_against_default_exercise(&record_student_run(EXERCISE, &lines)));
         assert_eq!(found, (line.to_owned(), permission));
     }
 }
@@ -404,11 +336,7 @@ fn different_initial_state_is_rejected() {
         &SOLUTION,
     ));
     let (name, found, wanted) = ("seed", "8".to_owned(), "7".to_owned());
-    let setting = Refusal::Setting {
-        name,
-        found,
-        wanted,
-    };
+    let setting = Refusal::Setting { name, found, wanted };
     assert_eq!(seed, Outcome::Refused(setting));
     for (honest, forged) in [
         ("\"campaign S1\", \"leads(S1)\"", "\"campaign S2\""),
@@ -426,23 +354,14 @@ fn different_initial_state_is_rejected() {
     }
     let mut with_bug = record_student_run(EXERCISE, &SOLUTION);
     with_bug.segments[0].saved.stores[1].rules = Some("longer_log_wins".to_owned());
-    assert_eq!(
-        check_against_default_exercise(&with_bug),
-        REFUSED_OTHER_START
-    );
+    assert_eq!(check_against_default_exercise(&with_bug), REFUSED_OTHER_START);
     let mut run = student_run(EXERCISE, &[]);
     run.sim_mut().reload();
     execute_lines(&mut run, &["leaders = 1"]);
     let mut reloaded = run.recording().expect("failed to record");
-    assert_eq!(
-        check_against_default_exercise(&reloaded),
-        REFUSED_OTHER_START
-    );
+    assert_eq!(check_against_default_exercise(&reloaded), REFUSED_OTHER_START);
     reloaded.segments.remove(0);
-    assert_eq!(
-        check_against_default_exercise(&reloaded),
-        REFUSED_OTHER_START
-    );
+    assert_eq!(check_against_default_exercise(&reloaded), REFUSED_OTHER_START);
 }
 
 /// Each forged recording replays without an error and appears to reach the goal.
@@ -465,19 +384,12 @@ fn forged_delays_crashes_and_clock_jumps_are_not_trusted() {
     );
 
     let mut died = record_student_run(EXERCISE, &SOLUTION[..2]);
-    let at = died.segments[0]
-        .inputs
-        .last()
-        .expect("no recorded action")
-        .at;
+    let at = died.segments[0].inputs.last().expect("no recorded action").at;
     let message = String::new();
     let input = ExternalInput::Exited(StoreId::new(1), Stop::Panic { message });
     died.segments[0].inputs.push(RecordedInput { at, input });
     replays(&died);
-    let result = expect_played(check_recording(
-        &task_from_file(EXERCISE, "down(S1)"),
-        &died,
-    ));
+    let result = expect_played(check_recording(&task_from_file(EXERCISE, "down(S1)"), &died));
     assert_eq!(result.ending, Ending::Unmet(vec!["down(S1)".to_owned()]));
 }
 
@@ -490,10 +402,7 @@ fn forged_end_position_and_oversized_run_are_rejected() {
     };
     assert_eq!(forged(|it| it.end.run_hash ^= 1), REFUSED_OTHER_RUN);
     assert_eq!(forged(|it| it.end.seq += 50), REFUSED_OTHER_RUN);
-    assert_eq!(
-        forged(|it| it.end.now = cluster::MAX_INSTANT),
-        REFUSED_OTHER_RUN
-    );
+    assert_eq!(forged(|it| it.end.now = cluster::MAX_INSTANT), REFUSED_OTHER_RUN);
     assert_eq!(forged(|it| drop(it.inputs.pop())), REFUSED_OTHER_RUN);
     let too_long = Outcome::Unchecked(Unchecked::TooLong);
     assert_eq!(forged(|it| it.end.seq = 1 << 40), too_long);
@@ -516,9 +425,7 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
     let mut bytes = recording.encode();
     bytes[4] += 1;
     let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
-    let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| {
-        false
-    });
+    let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| false);
     assert_eq!(outcome, Outcome::Unchecked(Unchecked::OtherEngine(300)));
 }
 
@@ -530,23 +437,11 @@ fn invalid_exercise_reports_cause() {
         (task_from_embed("goal='leads('"), "invalid goal"),
         (task_from_embed("goal=whole allow=crush"), "crush"),
         (task_from_embed("goal=whole stors=3"), "stors"),
-        (
-            task_from_embed("goal=whole scenario=week5.toml"),
-            "week5.toml",
-        ),
+        (task_from_embed("goal=whole scenario=week5.toml"), "week5.toml"),
         (task_from_embed("goal=whole disks=real"), "real disks"),
-        (
-            task_from_embed("goal=whole scenario=minority at=soon"),
-            "soon",
-        ),
-        (
-            task_from_file("\nbefore = [\"crush S1\"]", "whole"),
-            "line 2",
-        ),
-        (
-            task_from_file("before = [\"down(S1) within 1 s\"]", "whole"),
-            "line 1",
-        ),
+        (task_from_embed("goal=whole scenario=minority at=soon"), "soon"),
+        (task_from_file("\nbefore = [\"crush S1\"]", "whole"), "line 2"),
+        (task_from_file("before = [\"down(S1) within 1 s\"]", "whole"), "line 1"),
         (task_from_file(lesson, "whole"), "lesson"),
     ] {
         let error = Exercise::open(&task).expect_err(expected).to_string();
@@ -561,10 +456,7 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
         Li\t李\tjavascript:alert(1)#run=CC\nhttps://a.b/#run=DD Bob\n\
         Eve,\"#run=EE\nAda,#run=FF\"\n\"Max: https://a.b/\n\n";
     let list = parse_submission_list(list);
-    let found: Vec<(&str, String)> = list
-        .iter()
-        .map(|it| (&*it.name, it.runs.concat()))
-        .collect();
+    let found: Vec<(&str, String)> = list.iter().map(|it| (&*it.name, it.runs.concat())).collect();
     let expected = [
         ("Ada", "#run=AA"),
         ("Doe, \"Jo\"", "#run=BB"),
@@ -579,16 +471,10 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
 
 #[test]
 fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
-    let solved = make_submission("", &record_student_run(EXERCISE, &SOLUTION))
-        .runs
-        .remove(0);
+    let solved = make_submission("", &record_student_run(EXERCISE, &SOLUTION)).runs.remove(0);
     let longer = [&SOLUTION[..], &["run 1 s", "heal"]].concat();
-    let copied = make_submission("", &record_student_run(EXERCISE, &longer))
-        .runs
-        .remove(0);
-    let idle = make_submission("", &record_student_run(EXERCISE, &["run 1 s"]))
-        .runs
-        .remove(0);
+    let copied = make_submission("", &record_student_run(EXERCISE, &longer)).runs.remove(0);
+    let idle = make_submission("", &record_student_run(EXERCISE, &["run 1 s"])).runs.remove(0);
     let cut = &solved[..55];
     let list =
         format!("=1+1,{solved}\n\n\"a\tb\x1b\",{copied}\nIda,{idle}\nIvo,{idle}\nCut,{cut}\nNone");
@@ -597,12 +483,7 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
     let row =
         |one: &Submission| report::build_result_row(one, &exercise.check(one, &|| false), &locale);
     let rows = parse_submission_list(&list).iter().map(row).collect();
-    let Report {
-        summary,
-        rows,
-        table,
-        ..
-    } = report::build_report(&exercise, rows, &locale);
+    let Report { summary, rows, table, .. } = report::build_report(&exercise, rows, &locale);
     assert_eq!(summary, "2 of 6 reached the goal, 2 not checked");
     assert_eq!((rows[1].status, &rows[5].run), (Status::Empty, &None));
     let lines = table.lines().map(|line| line.split('\t').collect());

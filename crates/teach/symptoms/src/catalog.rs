@@ -84,20 +84,13 @@ impl Catalog {
         };
         let causes = read(&CAUSES)?;
         let mut symptoms = read(match course {
-            Course::TinyKv => &[
-                TINYKV_STORE_ERRORS,
-                TINYKV_RAFT_ERRORS,
-                GO_ERRORS,
-                BEHAVIORS,
-            ],
+            Course::TinyKv => &[TINYKV_STORE_ERRORS, TINYKV_RAFT_ERRORS, GO_ERRORS, BEHAVIORS],
             Course::Mit => &[MIT_ERRORS, GO_ERRORS, BEHAVIORS],
             Course::Etcd => &[ETCD_ERRORS],
         })?;
         // Drop symptoms from shared files whose causes all belong to other courses.
         symptoms.retain(|entry| !entry.get("cause").is_empty());
-        let symptoms = symptoms
-            .into_iter()
-            .map(|entry| Symptom::read(entry, &causes, demos));
+        let symptoms = symptoms.into_iter().map(|entry| Symptom::read(entry, &causes, demos));
         let mut groups = read(&[TESTS])?;
         groups.retain(|group| !group.get("labs").is_empty());
         let mut tests = BTreeMap::new();
@@ -109,12 +102,7 @@ impl Catalog {
                 }
             }
         }
-        Ok(Self {
-            course,
-            symptoms: symptoms.collect::<Result<_, _>>()?,
-            groups,
-            tests,
-        })
+        Ok(Self { course, symptoms: symptoms.collect::<Result<_, _>>()?, groups, tests })
     }
 
     /// Finds the symptoms whose error line appears in `input`, at most one per line. They are
@@ -124,18 +112,13 @@ impl Catalog {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
             if let Some(matched) = symptom.find(input) {
-                by_line
-                    .entry(input.line_bounds(matched.all.start))
-                    .or_insert((symptom, matched));
+                by_line.entry(input.line_bounds(matched.all.start)).or_insert((symptom, matched));
             }
         }
         let mut matches: Vec<_> = by_line.into_iter().collect();
         matches.sort_by_key(|((start, end), (symptom, _))| {
             let line = &input.lower[*start..*end];
-            (
-                symptom.rank,
-                !FATAL_MARKERS.iter().any(|word| line.contains(word)),
-            )
+            (symptom.rank, !FATAL_MARKERS.iter().any(|word| line.contains(word)))
         });
         matches.into_iter().map(|(_, found)| found).collect()
     }
@@ -144,15 +127,10 @@ impl Catalog {
     pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
         let has_words = |symptom: &&Symptom| {
             let entry = &symptom.entry;
-            let texts = ["sample", "en", "zh"]
-                .into_iter()
-                .flat_map(|field| entry.values(field));
+            let texts = ["sample", "en", "zh"].into_iter().flat_map(|field| entry.values(field));
             let text = texts.chain([entry.name]).collect::<Vec<_>>().join("\n");
             let text = text.to_ascii_lowercase();
-            input
-                .lower
-                .split_whitespace()
-                .all(|word| text.contains(word))
+            input.lower.split_whitespace().all(|word| text.contains(word))
         };
         self.symptoms.iter().filter(has_words).collect()
     }
@@ -167,9 +145,7 @@ impl Catalog {
         let is_separator = |char: char| !char.is_ascii_alphanumeric() && char != '_';
         match text.split_once("--- FAIL: ") {
             Some((_, rest)) => self.test_by_name(rest.split(is_separator).next()?),
-            None => text
-                .rsplit(is_separator)
-                .find_map(|word| self.test_by_name(word)),
+            None => text.rsplit(is_separator).find_map(|word| self.test_by_name(word)),
         }
     }
 
@@ -207,22 +183,12 @@ impl Symptom {
             let mut parts = line.split('|').map(str::trim);
             let [name, en, zh] = [(); 3].map(|()| parts.next().unwrap_or_default());
             let cause = named(causes, "cause", name)?;
-            let demo = cause
-                .values("demo")
-                .next()
-                .map(|name| named(demos, "demo", name));
-            Ok(Link {
-                demo: demo.transpose()?,
-                cause,
-                sign: [en, zh],
-            })
+            let demo = cause.values("demo").next().map(|name| named(demos, "demo", name));
+            Ok(Link { demo: demo.transpose()?, cause, sign: [en, zh] })
         };
         Ok(Self {
             rank,
-            templates: entry
-                .values("match")
-                .map(template)
-                .collect::<Result<_, _>>()?,
+            templates: entry.values("match").map(template).collect::<Result<_, _>>()?,
             links: entry.values("cause").map(link).collect::<Result<_, _>>()?,
             entry,
         })
@@ -230,10 +196,7 @@ impl Symptom {
 
     /// Finds the first occurrence of this symptom's error line in `input`.
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
-        let matches = self
-            .templates
-            .iter()
-            .filter_map(|template| template.find(&input.lower));
+        let matches = self.templates.iter().filter_map(|template| template.find(&input.lower));
         matches.min_by_key(|matched| matched.all.start)
     }
 
@@ -278,9 +241,7 @@ mod tests {
         let symptoms = catalogs.iter().flat_map(|catalog| &catalog.symptoms);
         let links = symptoms.flat_map(|symptom| &symptom.links);
         let linked: Vec<&str> = links.map(|link| link.cause.name).collect();
-        for cause in CAUSES
-            .iter()
-            .flat_map(|file| parse_entries(file, None).expect("valid causes"))
+        for cause in CAUSES.iter().flat_map(|file| parse_entries(file, None).expect("valid causes"))
         {
             assert!(linked.contains(&cause.name), "{}", cause.name);
         }
@@ -288,10 +249,7 @@ mod tests {
 
     #[test]
     fn every_symptom_is_listed_for_some_test() {
-        for catalog in load_catalogs()
-            .iter()
-            .filter(|catalog| !catalog.tests.is_empty())
-        {
+        for catalog in load_catalogs().iter().filter(|catalog| !catalog.tests.is_empty()) {
             for symptom in &catalog.symptoms {
                 let is_listed = catalog.tests.values().any(|test| symptom.applies_to(test));
                 assert!(is_listed, "{:?}: {}", catalog.course, symptom.entry.name);

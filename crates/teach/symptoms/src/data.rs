@@ -44,11 +44,7 @@ impl Entry {
 
     pub(crate) const fn value_error(&self, field: &'static str, value: &'static str) -> DataError {
         let entry = self.name;
-        DataError::Value {
-            entry,
-            field,
-            value,
-        }
+        DataError::Value { entry, field, value }
     }
 }
 
@@ -58,22 +54,14 @@ pub(crate) fn parse_entries(
     course: Option<Course>,
 ) -> Result<Vec<Entry>, DataError> {
     let mut entries: Vec<Entry> = Vec::new();
-    for line in file
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('#'))
-    {
-        if let Some(name) = line
-            .strip_prefix('[')
-            .and_then(|line| line.strip_suffix(']'))
-        {
+    for line in file.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        if let Some(name) = line.strip_prefix('[').and_then(|line| line.strip_suffix(']')) {
             let fields = Vec::new();
             entries.push(Entry { name, fields });
             continue;
         }
-        let (entry, (mut field, value)) = entries
-            .last_mut()
-            .zip(line.split_once(':'))
-            .ok_or(DataError::Syntax(line))?;
+        let (entry, (mut field, value)) =
+            entries.last_mut().zip(line.split_once(':')).ok_or(DataError::Syntax(line))?;
         if let Some((name, id)) = field.split_once('@') {
             let owner = Course::ALL.into_iter().find(|course| course.id() == id);
             if Some(owner.ok_or(DataError::Syntax(line))?) != course {
@@ -82,9 +70,7 @@ pub(crate) fn parse_entries(
             field = name;
         }
         // Strip only one space, because code keeps its indentation.
-        entry
-            .fields
-            .push((field, value.strip_prefix(' ').unwrap_or(value)));
+        entry.fields.push((field, value.strip_prefix(' ').unwrap_or(value)));
     }
     Ok(entries)
 }

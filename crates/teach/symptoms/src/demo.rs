@@ -118,9 +118,7 @@ impl Demo {
         let sees = entry.get("see").split(';').map(str::trim);
         let sees = sees.filter(|condition| !condition.is_empty());
         let mut look = entry.words("look");
-        let store = look
-            .next()
-            .and_then(|store| store.strip_prefix('S')?.parse().ok());
+        let store = look.next().and_then(|store| store.strip_prefix('S')?.parse().ok());
         Ok(Self {
             bug: entry.name.to_owned(),
             target,

@@ -41,9 +41,7 @@ impl Library {
     pub fn read() -> Result<Self, DataError> {
         let demos = parse_entries(DEMOS, None)?;
         let catalogs = Course::ALL.map(|course| Catalog::read(course, &demos));
-        let demos = demos
-            .iter()
-            .map(|entry| Ok((entry.name, Demo::read(entry, Lang::En)?)));
+        let demos = demos.iter().map(|entry| Ok((entry.name, Demo::read(entry, Lang::En)?)));
         Ok(Self {
             catalogs: catalogs.into_iter().collect::<Result<_, _>>()?,
             demos: demos.collect::<Result<_, DataError>>()?,
@@ -55,9 +53,7 @@ impl Library {
     /// candidate courses.
     #[must_use]
     pub fn answer(&self, question: &Question) -> Answer {
-        let mut answer = self
-            .lookup_bug(question)
-            .unwrap_or_else(|| self.search(question));
+        let mut answer = self.lookup_bug(question).unwrap_or_else(|| self.search(question));
         answer.number = question.number;
         answer
     }
@@ -82,16 +78,10 @@ impl Library {
         let mut catalogs = self.catalogs.iter().filter(|item| is_selected(item.course));
         catalogs.find_map(|catalog| {
             let mut symptoms = catalog.symptoms.iter();
-            let symptom = symptoms.find(|symptom| {
-                symptom
-                    .links
-                    .iter()
-                    .any(|link| link.cause.get("demo") == bug)
-            })?;
+            let symptom = symptoms
+                .find(|symptom| symptom.links.iter().any(|link| link.cause.get("demo") == bug))?;
             let mut found = symptom.to_catalog_entry(question.lang);
-            found
-                .causes
-                .retain(|cause| cause.demo.is_some() && cause.bug == *bug);
+            found.causes.retain(|cause| cause.demo.is_some() && cause.bug == *bug);
             found.causes.truncate(1);
             Some(Answer {
                 course: Some(catalog.course),
@@ -116,21 +106,12 @@ impl Library {
         let course = |lookup: &Lookup<'_>| lookup.catalog.course;
         let [chosen] = candidates[..] else {
             return Answer {
-                outcome: candidates
-                    .first()
-                    .map(|item| item.outcome)
-                    .unwrap_or_default(),
-                other_courses: candidates
-                    .into_iter()
-                    .filter(has_results)
-                    .map(course)
-                    .collect(),
+                outcome: candidates.first().map(|item| item.outcome).unwrap_or_default(),
+                other_courses: candidates.into_iter().filter(has_results).map(course).collect(),
                 ..Answer::default()
             };
         };
-        let better = lookups
-            .iter()
-            .filter(|lookup| lookup.outcome > chosen.outcome);
+        let better = lookups.iter().filter(|lookup| lookup.outcome > chosen.outcome);
         let mut answer = Answer {
             course: Some(course(chosen)),
             other_courses: better.map(course).collect(),
@@ -144,9 +125,7 @@ impl Library {
             let test = test.and_then(|name| catalog.test_by_name(name));
             let is_listed = |symptom: &&Symptom| test.is_none_or(|test| symptom.applies_to(test));
             let listed = catalog.symptoms.iter().filter(is_listed);
-            answer.found = listed
-                .map(|symptom| symptom.to_catalog_entry(lang))
-                .collect();
+            answer.found = listed.map(|symptom| symptom.to_catalog_entry(lang)).collect();
             answer.tests = catalog.test_groups(lang);
             answer.test = test.map(|test| test.name.clone()).unwrap_or_default();
         }
@@ -169,21 +148,10 @@ impl<'a> Lookup<'a> {
                 let symptoms = catalog.search_keywords(input).into_iter();
                 found.extend(symptoms.map(|symptom| symptom.to_catalog_entry(lang)));
             }
-            if found.is_empty() {
-                Outcome::NoMatch
-            } else {
-                Outcome::Keywords
-            }
+            if found.is_empty() { Outcome::NoMatch } else { Outcome::Keywords }
         };
-        let test = catalog
-            .find_test_in(&input.text)
-            .map(|test| test.name.as_str());
-        Self {
-            catalog,
-            outcome,
-            found,
-            test,
-        }
+        let test = catalog.find_test_in(&input.text).map(|test| test.name.as_str());
+        Self { catalog, outcome, found, test }
     }
 
     /// Returns a sort key for how well the query matches this course. A known test name counts

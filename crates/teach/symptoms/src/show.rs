@@ -50,21 +50,11 @@ impl Link {
         let cause = &self.cause;
         let text = |en, zh| cause.get(lang.pick(en, zh)).to_owned();
         let code = |line: &str| CodeLine {
-            mark: line
-                .chars()
-                .next()
-                .filter(|mark| "+-".contains(*mark))
-                .unwrap_or(' '),
-            text: line
-                .strip_prefix(['+', '-', ' '])
-                .unwrap_or(line)
-                .to_owned(),
+            mark: line.chars().next().filter(|mark| "+-".contains(*mark)).unwrap_or(' '),
+            text: line.strip_prefix(['+', '-', ' ']).unwrap_or(line).to_owned(),
         };
         // `Library::read` has validated every demo.
-        let demo = self
-            .demo
-            .as_ref()
-            .and_then(|demo| Demo::read(demo, lang).ok());
+        let demo = self.demo.as_ref().and_then(|demo| Demo::read(demo, lang).ok());
         Cause {
             id: cause.name.to_owned(),
             title: text("en", "zh"),
@@ -72,10 +62,7 @@ impl Link {
             check: text("en.check", "zh.check"),
             fix: text("en.fix", "zh.fix"),
             code: cause.values("code").map(code).collect(),
-            bug: demo
-                .as_ref()
-                .map_or(cause.get("bug"), |demo| &demo.bug)
-                .to_owned(),
+            bug: demo.as_ref().map_or(cause.get("bug"), |demo| &demo.bug).to_owned(),
             demo,
             lesson: cause.get("lesson").to_owned(),
             scene: cause.get("scene").to_owned(),
@@ -87,17 +74,9 @@ impl Link {
 /// captured nothing, `{1}` is removed.
 fn substitute_captures(text: &str, input: &Input, matched: Option<&Match>) -> String {
     let mut text = text.to_owned();
-    for (nth, capture) in matched
-        .iter()
-        .flat_map(|matched| &matched.captures)
-        .enumerate()
-    {
+    for (nth, capture) in matched.iter().flat_map(|matched| &matched.captures).enumerate() {
         let shown = &input.text[capture.at.clone()];
-        let shown = if capture.is_hex {
-            decode_hex(shown)
-        } else {
-            shown.to_owned()
-        };
+        let shown = if capture.is_hex { decode_hex(shown) } else { shown.to_owned() };
         let shown: String = shown.chars().take(MAX_CAPTURE_CHARS).collect();
         text = text.replace(&format!("{{{}}}", nth + 1), &shown);
     }
@@ -110,16 +89,10 @@ fn substitute_captures(text: &str, input: &Input, matched: Option<&Match>) -> St
 /// Decodes a key or value that TinyKV printed in hexadecimal: `6b313030` becomes `k100`.
 fn decode_hex(capture: &str) -> String {
     let is_hex = capture.len() >= 4 && capture.len().is_multiple_of(2);
-    let digit = |at: usize| {
-        capture
-            .get(at..at + 2)
-            .and_then(|two| u8::from_str_radix(two, 16).ok())
-    };
-    let bytes: Option<Vec<u8>> = (0..capture.len())
-        .step_by(2)
-        .take(MAX_CAPTURE_CHARS)
-        .map(digit)
-        .collect();
+    let digit =
+        |at: usize| capture.get(at..at + 2).and_then(|two| u8::from_str_radix(two, 16).ok());
+    let bytes: Option<Vec<u8>> =
+        (0..capture.len()).step_by(2).take(MAX_CAPTURE_CHARS).map(digit).collect();
     let is_text = |bytes: &Vec<u8>| bytes.iter().all(|byte| (b' '..=b'~').contains(byte));
     match bytes.filter(is_text) {
         Some(bytes) if is_hex => bytes.into_iter().map(char::from).collect(),
@@ -142,9 +115,7 @@ fn highlight_line(input: &Input, matched: &Match) -> Vec<Piece> {
     };
     // Truncate the text that precedes the match.
     let before: Vec<char> = input.text[begin..matched.all.start].chars().collect();
-    let before: String = before[before.len().saturating_sub(MAX_LINE_CHARS / 3)..]
-        .iter()
-        .collect();
+    let before: String = before[before.len().saturating_sub(MAX_LINE_CHARS / 3)..].iter().collect();
     add(false, &before);
     let mut at = matched.all.start;
     for capture in &matched.captures {

@@ -96,14 +96,9 @@ fn parse_segment(source: &str) -> Option<Segment> {
         (segment.after_number, left) = (true, rest);
     }
     while !left.is_empty() {
-        let placeholders = [
-            ("{n}", Part::Number),
-            ("{h}", Part::Hex),
-            ("{w}", Part::Word),
-        ];
-        if let Some((name, part)) = placeholders
-            .into_iter()
-            .find(|(name, _)| left.starts_with(name))
+        let placeholders = [("{n}", Part::Number), ("{h}", Part::Hex), ("{w}", Part::Word)];
+        if let Some((name, part)) =
+            placeholders.into_iter().find(|(name, _)| left.starts_with(name))
         {
             segment.rest.push(part);
             left = &left[name.len()..];
@@ -186,39 +181,22 @@ mod tests {
     use super::*;
 
     fn captured_values(template: &str, text: &str) -> Option<Vec<String>> {
-        let matched = Template::read(template)
-            .expect("invalid template")
-            .find(text)?;
-        Some(
-            matched
-                .captures
-                .into_iter()
-                .map(|capture| text[capture.at].to_owned())
-                .collect(),
-        )
+        let matched = Template::read(template).expect("invalid template").find(text)?;
+        Some(matched.captures.into_iter().map(|capture| text[capture.at].to_owned()).collect())
     }
 
     #[test]
     fn placeholders_are_captured_in_order() {
         let index = "lastIndex {n} < appliedIndex {n}";
         let some = |all: &[&str]| Some(all.iter().map(ToString::to_string).collect());
-        assert_eq!(
-            captured_values(index, "x lastindex 9 < appliedindex 26."),
-            some(&["9", "26"])
-        );
-        assert_eq!(
-            captured_values("{n} committed but", "a 12 committed but"),
-            some(&["12"])
-        );
+        assert_eq!(captured_values(index, "x lastindex 9 < appliedindex 26."), some(&["9", "26"]));
+        assert_eq!(captured_values("{n} committed but", "a 12 committed but"), some(&["12"]));
         assert_eq!(
             captured_values("gen_{n}_{w}.sst", "/gen_1_default.sst.tmp"),
             some(&["1", "default"])
         );
         assert_eq!(captured_values("state = {n}", "state = -1"), some(&["-1"]));
-        assert_eq!(
-            captured_values(index, "lastindex a < appliedindex 26"),
-            None
-        );
+        assert_eq!(captured_values(index, "lastindex a < appliedindex 26"), None);
         assert_eq!(captured_values("{n} committed but", " committed but"), None);
     }
 

@@ -13,11 +13,7 @@ const NIL_POINTER: &str = "panic: runtime error: invalid memory address or nil p
 
 fn make_question(text: &str, course: Option<Course>) -> Question {
     let text = text.to_owned();
-    Question {
-        text,
-        course,
-        ..Question::default()
-    }
+    Question { text, course, ..Question::default() }
 }
 
 fn lookup(text: &str, course: Option<Course>) -> Answer {
@@ -25,12 +21,7 @@ fn lookup(text: &str, course: Option<Course>) -> Answer {
 }
 
 fn list_catalog(course: Course, lang: Lang) -> Vec<Found> {
-    LIBRARY
-        .answer(&Question {
-            lang,
-            ..make_question("", Some(course))
-        })
-        .found
+    LIBRARY.answer(&Question { lang, ..make_question("", Some(course)) }).found
 }
 
 fn symptom_ids(answer: &Answer) -> Vec<&str> {
@@ -40,26 +31,16 @@ fn symptom_ids(answer: &Answer) -> Vec<&str> {
 #[test]
 fn catalogs_are_complete_in_both_languages() {
     for course in Course::ALL {
-        for (en, zh) in list_catalog(course, Lang::En)
-            .iter()
-            .zip(list_catalog(course, Lang::Zh))
-        {
+        for (en, zh) in list_catalog(course, Lang::En).iter().zip(list_catalog(course, Lang::Zh)) {
             assert_eq!(en.ask.is_empty(), zh.ask.is_empty(), "{}", en.id);
             for found in [en, &zh] {
                 let id = &found.id;
-                assert!(
-                    !found.meaning.is_empty() && !found.meaning.contains('{'),
-                    "{id}"
-                );
+                assert!(!found.meaning.is_empty() && !found.meaning.contains('{'), "{id}");
                 for cause in &found.causes {
                     let mut texts = vec![&cause.title, &cause.check, &cause.fix];
                     texts.extend(cause.demo.iter().map(|demo| &demo.effect));
                     texts.extend((found.causes.len() > 1).then_some(&cause.sign));
-                    assert!(
-                        texts.iter().all(|text| !text.is_empty()),
-                        "{id}: {}",
-                        cause.id
-                    );
+                    assert!(texts.iter().all(|text| !text.is_empty()), "{id}: {}", cause.id);
                 }
             }
         }
@@ -74,16 +55,10 @@ fn catalogs_do_not_mention_other_courses() {
     let mut mixed = Vec::new();
     for (course, foreign) in [
         (Course::TinyKv, [mit, etcd].join(" ")),
-        (
-            Course::Mit,
-            [tinykv, etcd, "Ready HardState MsgAppend"].join(" "),
-        ),
+        (Course::Mit, [tinykv, etcd, "Ready HardState MsgAppend"].join(" ")),
         (Course::Etcd, [tinykv, mit].join(" ")),
     ] {
-        for found in [Lang::En, Lang::Zh]
-            .map(|lang| list_catalog(course, lang))
-            .concat()
-        {
+        for found in [Lang::En, Lang::Zh].map(|lang| list_catalog(course, lang)).concat() {
             let text = format!("{found:?}");
             let words = foreign.split(' ').filter(|word| text.contains(word));
             mixed.extend(words.map(|word| format!("{course:?} [{}]: {word}", found.id)));
@@ -97,33 +72,13 @@ fn error_line_identifies_its_course() {
     for (text, course, symptom) in [
         ("panic: request timeout", Course::TinyKv, "request-timeout"),
         ("find no region", Course::TinyKv, "no-region"),
-        (
-            "logs were not trimmed (547 - 5 > 2*100)",
-            Course::TinyKv,
-            "logs-not-trimmed-tinykv",
-        ),
-        (
-            "logs were not trimmed (8001 > 8*1000)",
-            Course::Mit,
-            "logs-not-trimmed-mit",
-        ),
-        (
-            "one(101) failed to reach agreement",
-            Course::Mit,
-            "no-agreement",
-        ),
-        (
-            "panic: need non-empty snapshot",
-            Course::Etcd,
-            "need-snapshot",
-        ),
+        ("logs were not trimmed (547 - 5 > 2*100)", Course::TinyKv, "logs-not-trimmed-tinykv"),
+        ("logs were not trimmed (8001 > 8*1000)", Course::Mit, "logs-not-trimmed-mit"),
+        ("one(101) failed to reach agreement", Course::Mit, "no-agreement"),
+        ("panic: need non-empty snapshot", Course::Etcd, "need-snapshot"),
     ] {
         let answer = lookup(text, None);
-        assert_eq!(
-            (answer.course, answer.outcome),
-            (Some(course), Outcome::Match),
-            "{text}"
-        );
+        assert_eq!((answer.course, answer.outcome), (Some(course), Outcome::Match), "{text}");
         assert_eq!(symptom_ids(&answer), [symptom]);
         assert!(!answer.found[0].meaning.contains('{'), "{text}");
     }
@@ -134,25 +89,16 @@ fn generic_go_panic_requires_course_selection() {
     let answer = lookup(NIL_POINTER, None);
     assert_eq!((answer.course, answer.found.len()), (None, 0));
     assert_eq!(answer.other_courses, [Course::TinyKv, Course::Mit]);
-    for (test, course) in [
-        ("TestBasic2B", Course::TinyKv),
-        ("TestBackup3B", Course::Mit),
-    ] {
+    for (test, course) in [("TestBasic2B", Course::TinyKv), ("TestBackup3B", Course::Mit)] {
         let selected = lookup(NIL_POINTER, Some(course));
         assert_eq!(symptom_ids(&selected), ["nil-pointer"]);
-        assert_eq!(
-            lookup(&format!("=== RUN   {test}\n{NIL_POINTER}"), None),
-            selected
-        );
+        assert_eq!(lookup(&format!("=== RUN   {test}\n{NIL_POINTER}"), None), selected);
     }
 }
 
 #[test]
 fn error_from_unselected_course_does_not_match() {
-    let answer = lookup(
-        "config.go:545: one(101) failed to reach agreement",
-        Some(Course::TinyKv),
-    );
+    let answer = lookup("config.go:545: one(101) failed to reach agreement", Some(Course::TinyKv));
     assert_eq!(answer.outcome, Outcome::NoMatch);
     assert_eq!(answer.other_courses, [Course::Mit]);
     assert_eq!(answer.found, list_catalog(Course::TinyKv, Lang::En));
@@ -183,11 +129,7 @@ fn prose_and_unrelated_output_do_not_match() {
         "no_such_bug",
     ] {
         let answer = lookup(text, None);
-        assert_eq!(
-            (answer.outcome, answer.found.len()),
-            (Outcome::NoMatch, 0),
-            "{text}"
-        );
+        assert_eq!((answer.outcome, answer.found.len()), (Outcome::NoMatch, 0), "{text}");
         assert_eq!(answer.other_courses, [], "{text}");
     }
     assert_eq!(lookup(" \n ", None).outcome, Outcome::Empty);
@@ -214,34 +156,21 @@ fn keywords_filter_the_catalog() {
 fn failing_test_filters_the_catalog() {
     let output = "--- PASS: TestRejoin3B (4s)\n--- FAIL: TestRPCBytes3B (1s)\n=== RUN TestCount3B";
     let answer = lookup(output, None);
-    assert_eq!(
-        (answer.course, answer.outcome),
-        (Some(Course::Mit), Outcome::NoMatch)
-    );
+    assert_eq!((answer.course, answer.outcome), (Some(Course::Mit), Outcome::NoMatch));
     assert_eq!(answer.test, "TestRPCBytes2B");
     assert!(symptom_ids(&answer).contains(&"too-many-bytes"));
     assert!(!symptom_ids(&answer).contains(&"element-twice"));
     let test = Some(String::new());
-    let all = LIBRARY.answer(&Question {
-        test,
-        ..make_question(output, None)
-    });
+    let all = LIBRARY.answer(&Question { test, ..make_question(output, None) });
     assert_eq!(all.found, list_catalog(Course::Mit, Lang::En));
 }
 
 #[test]
 fn every_listed_test_can_be_selected() {
     for course in Course::ALL {
-        for name in lookup("", Some(course))
-            .tests
-            .into_iter()
-            .flat_map(|group| group.tests)
-        {
+        for name in lookup("", Some(course)).tests.into_iter().flat_map(|group| group.tests) {
             let test = Some(name.clone());
-            let answer = LIBRARY.answer(&Question {
-                test,
-                ..make_question("", Some(course))
-            });
+            let answer = LIBRARY.answer(&Question { test, ..make_question("", Some(course)) });
             assert_eq!(answer.test, name);
             assert_eq!(lookup(&name, None).course, Some(course), "{name}");
         }
@@ -277,11 +206,7 @@ fn fatal_line_comes_first_in_colored_output() {
 fn large_input_is_scanned_in_linear_time() {
     for line in ["msgs = ", "key lastIndex 1 < \n", "Test", "Test ", "1"] {
         let text = line.repeat(3_000_000 / line.len()) + "\npanic: request timeout";
-        assert_eq!(
-            symptom_ids(&lookup(&text, None)),
-            ["request-timeout"],
-            "{line}"
-        );
+        assert_eq!(symptom_ids(&lookup(&text, None)), ["request-timeout"], "{line}");
     }
 }
 

@@ -40,11 +40,7 @@ impl Traffic {
             | MessageKind::ReadIndexResponse => Self::Requests,
             _ => return None,
         };
-        Some(if message.region == shown {
-            traffic
-        } else {
-            Self::OtherRegions
-        })
+        Some(if message.region == shown { traffic } else { Self::OtherRegions })
     }
 }
 
@@ -144,10 +140,7 @@ mod tests {
     const SHOWN: RegionId = RegionId::new(1);
 
     fn of_kind(kind: MessageKind) -> MessageFrame {
-        MessageFrame {
-            kind,
-            ..message(1, 0, 0)
-        }
+        MessageFrame { kind, ..message(1, 0, 0) }
     }
 
     /// Counts `messages` once in each of 50 intervals of `interval_ms`.
@@ -201,10 +194,8 @@ mod tests {
     #[test]
     fn hundred_regions_share_one_line() {
         let mut flows = Flows::default();
-        let heartbeat = |id| MessageFrame {
-            region: RegionId::new(id),
-            ..of_kind(MessageKind::Heartbeat)
-        };
+        let heartbeat =
+            |id| MessageFrame { region: RegionId::new(id), ..of_kind(MessageKind::Heartbeat) };
         let heartbeats: Vec<_> = (1..=100).map(heartbeat).collect();
         repeat(&mut flows, &heartbeats, 100.0);
         assert_eq!(lines(&flows), [(Traffic::Heartbeats, 6)]);

@@ -82,19 +82,13 @@ pub struct Flight {
 impl Flight {
     /// All messages in a frame, in flight, arrived or lost.
     pub fn all_in(frame: &Frame) -> impl Iterator<Item = Self> {
-        let flight = |message: &MessageFrame, end, is_lost| Self {
-            message: message.clone(),
-            end,
-            is_lost,
-        };
+        let flight =
+            |message: &MessageFrame, end, is_lost| Self { message: message.clone(), end, is_lost };
         let arrived = frame.arrived.iter();
         let arrived = arrived.map(move |item| flight(item, Some(item.due), false));
         let lost = frame.lost.iter();
         let lost = lost.map(move |item| flight(&item.message, Some(item.at), true));
-        let flying = frame
-            .messages
-            .iter()
-            .map(move |item| flight(item, None, false));
+        let flying = frame.messages.iter().map(move |item| flight(item, None, false));
         arrived.chain(lost).chain(flying)
     }
 }
@@ -124,9 +118,8 @@ impl Motion {
     /// Starts playing the next frame at real time `real_ms`.
     pub fn push_frame(&mut self, frame: Rc<Frame>, real_ms: f64) {
         let last = self.newest.take();
-        let is_continuation = last
-            .as_ref()
-            .is_some_and(|last| last.now <= frame.now && last.event <= frame.event);
+        let is_continuation =
+            last.as_ref().is_some_and(|last| last.now <= frame.now && last.event <= frame.event);
         let from = if is_continuation {
             self.remaining_interval(real_ms).from
         } else {
@@ -136,16 +129,12 @@ impl Motion {
             frame.now
         };
         // Keep drawing earlier messages that arrive or are lost after `from`.
-        self.flights
-            .retain(|_, flight| flight.end.is_some_and(|end| end > from));
+        self.flights.retain(|_, flight| flight.end.is_some_and(|end| end > from));
         let visible =
             Flight::all_in(&frame).filter(|flight| flight.end.is_none_or(|end| end > from));
-        self.flights
-            .extend(visible.map(|flight| (key(&flight.message), flight)));
+        self.flights.extend(visible.map(|flight| (key(&flight.message), flight)));
         let timers = last.iter().flat_map(|last| &last.stores);
-        self.timers = timers
-            .filter_map(|store| Some((store.id, store.timer?)))
-            .collect();
+        self.timers = timers.filter_map(|store| Some((store.id, store.timer?))).collect();
         let (to, ms) = (frame.now, FRAME_PLAYBACK_MS);
         self.play = Play { from, to, ms };
         let frame = Rc::clone(self.newest.insert(frame));
@@ -235,11 +224,7 @@ impl Motion {
         // Avoid `clamp`, because its panic message would add the float formatting code to the
         // binary.
         let elapsed = (real_ms - self.started_ms).max(0.0).min(self.play.ms);
-        Play {
-            from: self.play.time_after(elapsed),
-            to: self.play.to,
-            ms: self.play.ms - elapsed,
-        }
+        Play { from: self.play.time_after(elapsed), to: self.play.to, ms: self.play.ms - elapsed }
     }
 
     /// The messages drawn as dots during `play`, ordered by id.
@@ -274,11 +259,7 @@ impl Motion {
         };
         let speed = pace.requested_permille.max(1);
         let travel_ms = message.due.since(message.sent) / u64::from(speed);
-        let count = if is_rare(message) {
-            self.rare_count
-        } else {
-            self.flights.len()
-        };
+        let count = if is_rare(message) { self.rare_count } else { self.flights.len() };
         let is_crowded = speed > MAX_DOT_SPEED || count > MAX_DOTS;
         is_crowded || (travel_ms < FLASH_MS && message.held.is_none())
     }
@@ -485,15 +466,8 @@ mod tests {
         second.messages = vec![message(2, 1_015_000, 1_030_000)];
         second.pace.running = false;
         motion.push_frame(Rc::new(second.clone()), 100.0);
-        assert_eq!(
-            visible_dots(&motion, 100.0).len(),
-            2,
-            "first message is still in flight"
-        );
-        assert_eq!(
-            visible_dots(&motion, 100.0 + FRAME_PLAYBACK_MS),
-            second.messages
-        );
+        assert_eq!(visible_dots(&motion, 100.0).len(), 2, "first message is still in flight");
+        assert_eq!(visible_dots(&motion, 100.0 + FRAME_PLAYBACK_MS), second.messages);
     }
 
     #[test]
@@ -523,10 +497,7 @@ mod tests {
         }];
         motion.push_frame(Rc::new(next.clone()), 100.0);
         assert_eq!(visible_dots(&motion, 100.0).len(), 1);
-        assert_eq!(
-            visible_dots(&motion, 100.0 + 0.6 * FRAME_PLAYBACK_MS).len(),
-            0
-        );
+        assert_eq!(visible_dots(&motion, 100.0 + 0.6 * FRAME_PLAYBACK_MS).len(), 0);
         next.pace.requested_permille = 1_000;
         motion.push_frame(Rc::new(next), 100.0);
         assert_eq!(motion.flashes(VirtualTime::ZERO).count(), 0);
@@ -544,11 +515,7 @@ mod tests {
         assert_eq!(visible_dots(&motion, 0.0), [held.clone()]);
         assert!((progress(&held, VirtualTime::new(1_200_000)) - 0.25).abs() < 1e-9);
         motion.push_frame(Rc::new(frame(1_201_000)), 100.0);
-        assert_eq!(
-            visible_dots(&motion, 100.0),
-            [],
-            "released message has arrived"
-        );
+        assert_eq!(visible_dots(&motion, 100.0), [], "released message has arrived");
     }
 
     #[test]

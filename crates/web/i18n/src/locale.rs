@@ -37,11 +37,7 @@ impl Locale {
             }
             at += line.len();
         }
-        Self {
-            lang,
-            file: text.to_owned(),
-            offsets,
-        }
+        Self { lang, file: text.to_owned(), offsets }
     }
 
     /// Returns a copy with the content of another locale file in the same language added.
@@ -285,10 +281,7 @@ named = { $store } leads, { $count ->
                 }
             };
             let is_variable = matches!(variable, InlineExpression::VariableReference { .. });
-            assert!(
-                is_variable,
-                "only variables and selectors are supported: {expression:?}"
-            );
+            assert!(is_variable, "only variables and selectors are supported: {expression:?}");
         }
         text
     }
@@ -296,9 +289,7 @@ named = { $store } leads, { $count ->
     /// The names of all variables in a text.
     fn variable_names(text: &str) -> Vec<&str> {
         let named = text.split('$').skip(1);
-        named
-            .filter_map(|rest| rest.split([' ', '}']).next())
-            .collect()
+        named.filter_map(|rest| rest.split([' ', '}']).next()).collect()
     }
 
     #[test]
@@ -306,15 +297,11 @@ named = { $store } leads, { $count ->
         let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/locales");
         for entry in std::fs::read_dir(directory).expect("the directory exists") {
             let path = entry.expect("a readable entry").path();
-            let tag = path
-                .to_str()
-                .and_then(|path| path.rsplit(['.', '/']).nth(1));
+            let tag = path.to_str().and_then(|path| path.rsplit(['.', '/']).nth(1));
             let lang = tag.and_then(Lang::from_tag).expect("a language tag");
             let file = &*std::fs::read_to_string(&path).expect("a readable file");
             let locale = Locale::parse(lang, file);
-            let messages = parser::parse_runtime(file)
-                .expect("valid Fluent syntax")
-                .body;
+            let messages = parser::parse_runtime(file).expect("valid Fluent syntax").body;
             for message in messages {
                 let Entry::Message(message) = message else {
                     continue;

@@ -49,10 +49,7 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
     }
 
     fn connect(worker: Worker, on_data: impl Fn(Result<JsValue, Error>) + 'static) -> Self {
-        Self {
-            connection: Connection::new(worker, Rc::new(on_data)),
-            types: PhantomData,
-        }
+        Self { connection: Connection::new(worker, Rc::new(on_data)), types: PhantomData }
     }
 
     pub fn send(&self, request: &Req) {
@@ -62,9 +59,7 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
     /// Forwards a request that is already encoded.
     pub fn send_encoded(&self, request: &[u8]) {
         let worker = &self.connection.worker;
-        post_bytes(request, |buffer, transfer| {
-            worker.post_message_with_transfer(buffer, transfer)
-        });
+        post_bytes(request, |buffer, transfer| worker.post_message_with_transfer(buffer, transfer));
     }
 
     /// Sends a JavaScript value that cannot be serialized. The worker must receive it with
@@ -102,11 +97,7 @@ impl Connection {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onmessageerror(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Self {
-            worker,
-            _on_message: on_message,
-            _on_error: on_error,
-        }
+        Self { worker, _on_message: on_message, _on_error: on_error }
     }
 }
 

@@ -104,9 +104,7 @@ pub fn log_error(line: &str) {
 /// Microseconds of real time since this worker started.
 #[must_use]
 pub fn real_us() -> u64 {
-    let ms = global_scope()
-        .performance()
-        .map_or(0.0, |clock| clock.now());
+    let ms = global_scope().performance().map_or(0.0, |clock| clock.now());
     // The cast cannot overflow: the value is non-negative and far below 2^53.
     (ms * 1_000.0) as u64
 }

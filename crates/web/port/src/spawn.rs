@@ -17,9 +17,7 @@ use crate::{Error, global_scope};
 /// Returns an error if the browser refuses to start the worker.
 pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
     let is_opaque = Reflect::get(&js_sys::global(), &"origin".into())? == "null";
-    let worker = (!is_opaque)
-        .then(|| spawn_by_url(role, script).ok())
-        .flatten();
+    let worker = (!is_opaque).then(|| spawn_by_url(role, script).ok()).flatten();
     let worker = worker.map_or_else(|| spawn_from_blob(role, script), Ok)?;
     send_module(worker, &JsValue::NULL)
 }

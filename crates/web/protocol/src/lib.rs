@@ -57,10 +57,7 @@ impl ClusterName {
     /// and persisted as a recording instead of disks. `early.js` has the same check.
     #[must_use]
     pub fn is_branch(&self) -> bool {
-        let number = self
-            .0
-            .strip_prefix(BRANCH_PREFIX)
-            .and_then(|it| it.strip_prefix('-'));
+        let number = self.0.strip_prefix(BRANCH_PREFIX).and_then(|it| it.strip_prefix('-'));
         number.is_some_and(|number| number.parse::<u32>().is_ok())
     }
 }

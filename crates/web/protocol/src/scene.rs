@@ -8,10 +8,7 @@ use crate::lesson::Text;
 /// Default settings for a cluster without a scene. URL parameters can override them.
 #[must_use]
 pub fn default_settings() -> Settings {
-    Settings {
-        scheduler: true,
-        ..Settings::default()
-    }
+    Settings { scheduler: true, ..Settings::default() }
 }
 
 /// An instructor's scenario, as parsed by the lesson worker.

@@ -80,20 +80,14 @@ pub async fn acquire(
     mode: LockMode,
     on_stolen: impl FnOnce() + 'static,
 ) -> Result<Option<Lock>, LockError> {
-    let to_lock_error = |error: &JsValue| LockError {
-        reason: js::error_message(error),
-    };
+    let to_lock_error = |error: &JsValue| LockError { reason: js::error_message(error) };
     let manager = lock_manager()?;
     let (held, release, _) = new_promise();
     let (granted, grant, deny) = new_promise();
     let callback = Closure::once_into_js(move |lock: JsValue| -> JsValue {
         let is_unavailable = lock.is_null();
         let _ = grant.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!is_unavailable));
-        if is_unavailable {
-            JsValue::UNDEFINED
-        } else {
-            held.into()
-        }
+        if is_unavailable { JsValue::UNDEFINED } else { held.into() }
     });
     let ended = manager
         .request(name, &build_request_options(mode), callback.unchecked_ref())
@@ -110,17 +104,14 @@ pub async fn acquire(
 
 fn lock_manager() -> Result<LockManager, LockError> {
     let get = |target: &JsValue, name: &str| {
-        Reflect::get(target, &JsValue::from_str(name)).map_err(|error| LockError {
-            reason: js::error_message(&error),
-        })
+        Reflect::get(target, &JsValue::from_str(name))
+            .map_err(|error| LockError { reason: js::error_message(&error) })
     };
     let manager = get(&get(&js_sys::global(), "navigator")?, "locks")?;
     if manager.is_object() {
         Ok(manager.unchecked_into())
     } else {
-        Err(LockError {
-            reason: "not available in this browser or on this page".to_owned(),
-        })
+        Err(LockError { reason: "not available in this browser or on this page".to_owned() })
     }
 }
 

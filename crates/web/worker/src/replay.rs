@@ -64,19 +64,14 @@ pub(crate) fn run() {
         on_message(message, &mut checker, &mut playback);
         enforce_memory_limit(&mut memory, &mut playback);
     });
-    CONDUCTOR.send(&FromReplay::Announce {
-        build: crate::BUILD.to_owned(),
-    });
+    CONDUCTOR.send(&FromReplay::Announce { build: crate::BUILD.to_owned() });
 }
 
 /// Evicts half of the keyframes if memory exceeds `limit`, then raises the limit to 25% above the
 /// current size. WebAssembly memory never shrinks, but freed memory is reused.
 fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback<Server>>) {
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
-    let bytes = memory
-        .buffer()
-        .unchecked_into::<ArrayBuffer>()
-        .byte_length();
+    let bytes = memory.buffer().unchecked_into::<ArrayBuffer>().byte_length();
     if bytes > *limit {
         *limit = bytes.saturating_add(bytes / 4);
         playback.as_mut().map(Playback::thin_keyframes);
@@ -91,20 +86,14 @@ fn on_message(
     match message {
         ToReplay::Job { id, job, recording } => {
             let result = run_job(&job, &recording, playback);
-            let new = playback
-                .as_ref()
-                .and_then(|playback| build_cluster_to_save(job, playback));
+            let new = playback.as_ref().and_then(|playback| build_cluster_to_save(job, playback));
             let done = move |result| CONDUCTOR.send(&FromReplay::done(id, result));
             match (result, new) {
                 (Ok(_), Some(new)) => spawn_local(async move { done(save_cluster(new).await) }),
                 (result, _) => done(result),
             }
         }
-        ToReplay::Begin {
-            is_fresh,
-            checker: saved,
-            ..
-        } => {
+        ToReplay::Begin { is_fresh, checker: saved, .. } => {
             *checker = match saved {
                 Some(saved) => codec::decode(&saved).expect("invalid checker state"),
                 None => HistoryChecker::new(is_fresh),
@@ -147,12 +136,7 @@ fn build_cluster_to_save(
         ReplayJob::OnRealDisks { stem, settings, .. } => {
             run.saved_state_and_disks().map(|(mut saved, disks)| {
                 saved.settings = *settings;
-                NewCluster {
-                    stem,
-                    saved,
-                    disks,
-                    recording: None,
-                }
+                NewCluster { stem, saved, disks, recording: None }
             })
         }
         ReplayJob::Branch { actions } => run
@@ -171,13 +155,8 @@ fn build_cluster_to_save(
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
     let saved = save_new_cluster(new?).await;
-    let cluster = saved.map_err(|error| ReplayError::Unsaved {
-        reason: error.to_string(),
-    })?;
-    Ok(ReplayResult {
-        cluster: Some(Box::new(cluster)),
-        ..ReplayResult::default()
-    })
+    let cluster = saved.map_err(|error| ReplayError::Unsaved { reason: error.to_string() })?;
+    Ok(ReplayResult { cluster: Some(Box::new(cluster)), ..ReplayResult::default() })
 }
 
 /// Results from running a scene, a bug demo or a course test.
@@ -276,9 +255,7 @@ fn run_job(
     };
     let playback = match other_run {
         Some(recording) => playback.insert(Playback::new(recording, RULE_REGISTRIES)),
-        None => playback
-            .as_mut()
-            .ok_or_else(|| unreadable("no recording is open"))?,
+        None => playback.as_mut().ok_or_else(|| unreadable("no recording is open"))?,
     };
 
     // Nothing waits for a background catch-up, so it reports no progress.
@@ -298,11 +275,7 @@ fn run_job(
             seek(playback, to_seek_goal(to))?;
             result.frame = playback.frame(Some(region)).map(Box::new);
         }
-        ReplayJob::Why {
-            topic,
-            region,
-            is_live,
-        } => {
+        ReplayJob::Why { topic, region, is_live } => {
             seek_to_end_if_live(playback, is_live)?;
             result.happenings = playback.explain(topic, region).map_err(to_replay_error)?;
         }
@@ -393,9 +366,7 @@ fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
         SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
-        SeekError::Diverged(divergence) => ReplayError::Diverged {
-            reason: divergence.to_string(),
-        },
+        SeekError::Diverged(divergence) => ReplayError::Diverged { reason: divergence.to_string() },
     }
 }
 
@@ -429,9 +400,7 @@ fn sample_frames(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayEr
 fn compare_demo_runs(demo: &Demo) -> Result<Compared, ReplayError> {
     let sample = |has_bug| {
         let run = scenario::bug::record_demo(demo, has_bug, RULE_REGISTRIES);
-        let recording = run.map_err(|error| ReplayError::Prepared {
-            reason: error.to_string(),
-        })?;
+        let recording = run.map_err(|error| ReplayError::Prepared { reason: error.to_string() })?;
         sample_frames(&mut Playback::new(recording, RULE_REGISTRIES))
     };
     let (with_bug, without) = (sample(true)?, sample(false)?);
@@ -456,17 +425,14 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
         }
         Query::Hashes => {
             let end = playback.hashes();
-            let end = end.ok_or_else(|| QueryError::Disk {
-                reason: no_position_error().to_string(),
-            })?;
+            let end =
+                end.ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
             Ok(Answer::Hashes(to_hashes(&end)))
         }
         Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
         Query::Disks => {
             let saved = playback.saved_state_and_disks();
-            Ok(Answer::Disks(
-                saved.map(|(_, disks)| disks).unwrap_or_default(),
-            ))
+            Ok(Answer::Disks(saved.map(|(_, disks)| disks).unwrap_or_default()))
         }
     }
 }

@@ -109,11 +109,7 @@ impl StoreWorker {
             match lock_and_load_disk(&name, may_create).await {
                 Ok((disk, lock, image)) => {
                     let disk = RefCell::new(Rc::new(disk));
-                    let open = OpenDisk {
-                        name,
-                        disk,
-                        _lock: lock,
-                    };
+                    let open = OpenDisk { name, disk, _lock: lock };
                     self.disk.replace(Some(Rc::new(open)));
                     return Ok(image);
                 }
@@ -125,13 +121,7 @@ impl StoreWorker {
     fn handle_request(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
         let mut output = Box::<Output>::default();
         let image = || self.image.take().expect("no disk image to boot from");
-        call_node(
-            &mut self.server.borrow_mut(),
-            request,
-            &RULE_REGISTRIES,
-            image,
-            &mut output,
-        );
+        call_node(&mut self.server.borrow_mut(), request, &RULE_REGISTRIES, image, &mut output);
         let write = output.write.clone();
         let crashes = crashes_at_vote && has_voted(&output);
         CONDUCTOR.send(&FromStore::Report(Report::Output(output)));
@@ -213,11 +203,8 @@ async fn lock_and_load_disk(
     may_create: bool,
 ) -> Result<(Disk, Lock, DiskImage), DiskError> {
     let lock = lock_disk(name).await?;
-    let disk = if may_create {
-        Disk::open_or_create(name).await?
-    } else {
-        Disk::upgrade(name).await?
-    };
+    let disk =
+        if may_create { Disk::open_or_create(name).await? } else { Disk::upgrade(name).await? };
     let image = match disk.load().await {
         Err(DiskError::Emptied) if may_create => {
             disk.wipe().await?;

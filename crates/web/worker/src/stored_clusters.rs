@@ -54,9 +54,7 @@ fn database_owner(cluster: &ClusterName, name: &str) -> Option<StoreId> {
 }
 
 fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
-    names
-        .iter()
-        .any(|name| database_owner(cluster, name).is_some())
+    names.iter().any(|name| database_owner(cluster, name).is_some())
 }
 
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
@@ -126,11 +124,8 @@ pub(crate) async fn save_new_cluster(new: NewCluster) -> Result<ClusterName, Dis
             let disk = Disk::open_or_create(&name).await?;
             disk.write(&DiskWrite { cycle, ops }).await?;
         }
-        let chunks: Vec<Chunk> = new
-            .recording
-            .into_iter()
-            .map(Chunk::from_earlier_segments)
-            .collect();
+        let chunks: Vec<Chunk> =
+            new.recording.into_iter().map(Chunk::from_earlier_segments).collect();
         db.create(&new.saved, &chunks).await
     };
     if let Err(error) = written.await {
@@ -168,10 +163,8 @@ pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskErro
 pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
     match Database::list_names().await {
         Some(names) => {
-            let mut stores: Vec<StoreId> = names
-                .iter()
-                .filter_map(|name| database_owner(cluster, name))
-                .collect();
+            let mut stores: Vec<StoreId> =
+                names.iter().filter_map(|name| database_owner(cluster, name)).collect();
             sort::ascending(&mut stores);
             stores
         }
@@ -213,10 +206,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
 pub(crate) async fn query_storage_usage() -> StorageUse {
     let names = Database::list_names().await.unwrap_or_default();
     let parse_name = |name: &String| {
-        let name = name
-            .strip_prefix(&locks::name_prefix())?
-            .split('/')
-            .next()?;
+        let name = name.strip_prefix(&locks::name_prefix())?.split('/').next()?;
         ClusterName::try_from(name.to_owned()).ok()
     };
     let mut clusters: Vec<ClusterName> = names.iter().filter_map(parse_name).collect();

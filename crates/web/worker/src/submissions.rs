@@ -40,11 +40,7 @@ pub(crate) fn run_checker() {
             let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
             let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
             let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
-            COORDINATOR.send(&Some(report::build_result_row(
-                &submission,
-                &outcome,
-                locale,
-            )));
+            COORDINATOR.send(&Some(report::build_result_row(&submission, &outcome, locale)));
         }
     });
 }

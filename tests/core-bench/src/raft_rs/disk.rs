@@ -14,11 +14,7 @@ pub(super) struct Disk<E, S> {
 
 impl<E, S: Default> Default for Disk<E, S> {
     fn default() -> Self {
-        Self {
-            truncated: 0,
-            entries: VecDeque::new(),
-            state: S::default(),
-        }
+        Self { truncated: 0, entries: VecDeque::new(), state: S::default() }
     }
 }
 

@@ -28,9 +28,7 @@ impl Core for RaftRs {
     fn new(id: u64, voters: u64, _seed: u64) -> Self {
         let voters: Vec<u64> = (1..=voters).collect();
         let storage = MemStorage::new_with_conf_state((voters, Vec::new()));
-        Self {
-            node: super::new_node(id, storage),
-        }
+        Self { node: super::new_node(id, storage) }
     }
 
     fn campaign(&mut self) {
@@ -43,9 +41,7 @@ impl Core for RaftRs {
 
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         for data in batch {
-            self.node
-                .propose(Vec::new(), data)
-                .expect("the leader should accept proposals");
+            self.node.propose(Vec::new(), data).expect("the leader should accept proposals");
         }
     }
 
@@ -67,9 +63,7 @@ impl Core for RaftRs {
             apply(&ready.take_committed_entries(), applied);
             if !ready.entries().is_empty() {
                 let mut store = self.node.mut_store().wl();
-                store
-                    .append(ready.entries())
-                    .expect("failed to append entries");
+                store.append(ready.entries()).expect("failed to append entries");
             }
             if let Some(state) = ready.hs() {
                 self.node.mut_store().wl().set_hardstate(state.clone());
@@ -97,9 +91,6 @@ impl Core for RaftRs {
         let last = store.last_index().expect("failed to read the last index");
         // The index of the first entry to keep.
         let first = (last + 1).saturating_sub(keep);
-        store
-            .wl()
-            .compact(first)
-            .expect("failed to compact the log");
+        store.wl().compact(first).expect("failed to compact the log");
     }
 }

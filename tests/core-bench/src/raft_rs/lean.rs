@@ -88,9 +88,7 @@ impl Core for RaftRsLean {
             truncated_term: 0,
             voters: (1..=voters).collect(),
         };
-        Self {
-            node: super::new_node(id, storage),
-        }
+        Self { node: super::new_node(id, storage) }
     }
 
     fn campaign(&mut self) {
@@ -104,24 +102,17 @@ impl Core for RaftRsLean {
     fn propose(&mut self, mut batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         if batch.len() == 1 {
             let data = batch.next().expect("batch has one command");
-            self.node
-                .propose(Vec::new(), data)
-                .expect("the leader should accept proposals");
+            self.node.propose(Vec::new(), data).expect("the leader should accept proposals");
             return;
         }
-        let entry = |data| Entry {
-            data,
-            ..Entry::default()
-        };
+        let entry = |data| Entry { data, ..Entry::default() };
         let mut message = Message {
             from: self.node.raft.id,
             entries: batch.map(entry).collect(),
             ..Message::default()
         };
         message.set_msg_type(MessageType::MsgPropose);
-        self.node
-            .step(message)
-            .expect("the leader should accept proposals");
+        self.node.step(message).expect("the leader should accept proposals");
     }
 
     fn tick(&mut self) {

@@ -74,10 +74,7 @@ mod tests {
     #[test]
     fn detects_leader_restoring_snapshot() {
         let mut cluster = TestCluster::settled();
-        let restored = RaftFact::SnapshotRestored {
-            last: log_position(3, 1),
-            prefix_hash: 0,
-        };
+        let restored = RaftFact::SnapshotRestored { last: log_position(3, 1), prefix_hash: 0 };
         assert_eq!(
             expect_violation(cluster.report_raft_fact(1, restored)),
             Invariant::LeaderAppendOnly

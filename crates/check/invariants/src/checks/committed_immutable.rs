@@ -35,10 +35,7 @@ pub(crate) fn check_truncate(replica: &Replica, from: LogIndex, ledger: &Ledger)
     } else {
         return Ok(());
     };
-    let message = format!(
-        "{} truncated its log at {from}, but {message}",
-        replica.peer
-    );
+    let message = format!("{} truncated its log at {from}, but {message}", replica.peer);
     Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
@@ -195,10 +192,7 @@ mod tests {
         cluster.follow_leader(1, 3, 3);
         cluster.copy_log(3, 1);
         let change = DiskChange {
-            log: Some(LogChange {
-                from: index(1),
-                entries: Vec::new(),
-            }),
+            log: Some(LogChange { from: index(1), entries: Vec::new() }),
             ..DiskChange::default()
         };
         assert_eq!(
@@ -216,10 +210,7 @@ mod tests {
         cluster.enter_term(1, 4);
         cluster.replicate(2, 1);
         let change = DiskChange {
-            log: Some(LogChange {
-                from: index(3),
-                entries: Vec::new(),
-            }),
+            log: Some(LogChange { from: index(3), entries: Vec::new() }),
             ..DiskChange::default()
         };
         assert_eq!(
@@ -242,10 +233,7 @@ mod tests {
         let mut cluster = cluster_with_stale_tail();
         cluster.peer_mut(3).hard_state.commit = index(4);
         cluster.persist(3);
-        assert_eq!(
-            expect_violation(cluster.start(3)),
-            Invariant::CommittedImmutable
-        );
+        assert_eq!(expect_violation(cluster.start(3)), Invariant::CommittedImmutable);
     }
 
     #[test]
@@ -262,10 +250,7 @@ mod tests {
     fn detects_committed_entry_lost_from_disk() {
         let mut cluster = TestCluster::settled();
         let change = DiskChange {
-            log: Some(LogChange {
-                from: index(3),
-                entries: Vec::new(),
-            }),
+            log: Some(LogChange { from: index(3), entries: Vec::new() }),
             ..DiskChange::default()
         };
         assert_eq!(
@@ -287,19 +272,14 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        cluster
-            .report_disk_write(2, change)
-            .expect("rewriting identical entries should pass");
+        cluster.report_disk_write(2, change).expect("rewriting identical entries should pass");
     }
 
     #[test]
     fn detects_uncommitted_snapshot_on_send_and_restore() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        let restored = RaftFact::SnapshotRestored {
-            last: log_position(4, 1),
-            prefix_hash: 0,
-        };
+        let restored = RaftFact::SnapshotRestored { last: log_position(4, 1), prefix_hash: 0 };
         assert_eq!(
             expect_violation(cluster.clone().report_raft_fact(3, restored)),
             Invariant::CommittedImmutable
@@ -309,12 +289,7 @@ mod tests {
             conf_state: cluster.conf.clone(),
             ..Snapshot::default()
         };
-        let body = MessageBody::Snapshot {
-            snapshot: Box::new(snapshot),
-        };
-        assert_eq!(
-            expect_violation(cluster.send(1, 3, 1, body)),
-            Invariant::CommittedImmutable
-        );
+        let body = MessageBody::Snapshot { snapshot: Box::new(snapshot) };
+        assert_eq!(expect_violation(cluster.send(1, 3, 1, body)), Invariant::CommittedImmutable);
     }
 }

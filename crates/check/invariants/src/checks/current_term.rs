@@ -58,9 +58,8 @@ mod tests {
     #[test]
     fn detects_quorum_commit_of_old_term_entry() {
         let mut cluster = figure_8_cluster();
-        let violation = cluster
-            .report_quorum_commit(1, 1)
-            .expect_err("the entry is from an older term");
+        let violation =
+            cluster.report_quorum_commit(1, 1).expect_err("the entry is from an older term");
         assert_eq!(violation.invariant, Invariant::CurrentTermCommit);
         assert_eq!((violation.index.get(), violation.term.get()), (1, 4));
     }

@@ -65,12 +65,7 @@ pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
         }
         None => "its membership was never reported".to_owned(),
     };
-    Err(failure(
-        Invariant::ElectionSafety,
-        term,
-        LogIndex::ZERO,
-        message,
-    ))
+    Err(failure(Invariant::ElectionSafety, term, LogIndex::ZERO, message))
 }
 
 #[cfg(test)]
@@ -86,9 +81,7 @@ mod tests {
         cluster.grant_vote(4, 1, 1);
         cluster.elect(2, 2, &[3, 5]);
         cluster.grant_vote(3, 2, 2);
-        cluster
-            .report_vote_counted(1, 5)
-            .expect("a delayed vote should count");
+        cluster.report_vote_counted(1, 5).expect("a delayed vote should count");
         cluster.become_leader(1, 1);
         assert_eq!(cluster.checker.counts().leaders, 2);
         assert_eq!(cluster.checker.counts().leader_changes, 1);
@@ -101,22 +94,16 @@ mod tests {
         cluster.elect(3, 3, &[1, 2]);
         cluster.restart(2);
         cluster.restart(1);
-        let violation = cluster
-            .report_role(1, Role::Leader, 3)
-            .expect_err("peer 3 already won term 3");
+        let violation =
+            cluster.report_role(1, Role::Leader, 3).expect_err("peer 3 already won term 3");
         assert_eq!(violation.invariant, Invariant::ElectionSafety);
-        assert!(
-            violation.to_string().contains("S1 became leader of T3"),
-            "{violation}"
-        );
+        assert!(violation.to_string().contains("S1 became leader of T3"), "{violation}");
     }
 
     #[test]
     fn detects_same_store_winning_term_twice() {
         let mut cluster = TestCluster::settled();
-        cluster
-            .report_role(1, Role::Follower, 1)
-            .expect("a leader may step down");
+        cluster.report_role(1, Role::Follower, 1).expect("a leader may step down");
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 1)),
             Invariant::ElectionSafety
@@ -127,9 +114,7 @@ mod tests {
     fn detects_election_without_joint_quorum() {
         let mut cluster = TestCluster::settled();
         for new_peer in [4, 5] {
-            cluster
-                .start(new_peer)
-                .expect("an empty peer is always valid");
+            cluster.start(new_peer).expect("an empty peer is always valid");
             cluster.follow_leader(new_peer, 1, 1);
         }
         let joint = ConfState {
@@ -160,10 +145,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("an empty peer is always valid");
         cluster.follow_leader(4, 1, 1);
-        let learning = ConfState {
-            learners: vec![peer(4)],
-            ..conf_with_voters(&[1, 2, 3])
-        };
+        let learning = ConfState { learners: vec![peer(4)], ..conf_with_voters(&[1, 2, 3]) };
         cluster.change_membership(1, &[2, 3], &learning);
         cluster.campaign(1, 2);
         cluster.grant_vote(4, 1, 2);

@@ -27,12 +27,7 @@ impl FollowerReads {
     pub(crate) fn on_request(&mut self, store: StoreId, request: &Request, commit: LogIndex) {
         if request.command.consistency() == Some(Consistency::Linearizable) {
             let (request, region) = (request.id, request.region);
-            self.0.push(FollowerRead {
-                store,
-                request,
-                region,
-                commit,
-            });
+            self.0.push(FollowerRead { store, request, region, commit });
         }
     }
 

@@ -38,12 +38,7 @@ fn check_has_entry(replica: &Replica, term: Term, committed: LogPosition) -> Che
         replica.peer,
         replica.log.last()
     );
-    Err(failure(
-        Invariant::LeaderCompleteness,
-        term,
-        committed.index,
-        message,
-    ))
+    Err(failure(Invariant::LeaderCompleteness, term, committed.index, message))
 }
 
 #[cfg(test)]
@@ -68,9 +63,7 @@ mod tests {
         cluster.campaign(1, 1);
         cluster.elect(2, 2, &[3]);
         cluster.write_entry(2, &[3], EntryKind::NoOp);
-        cluster
-            .report_vote_counted(1, 3)
-            .expect("a delayed vote should count");
+        cluster.report_vote_counted(1, 3).expect("a delayed vote should count");
         cluster.become_leader(1, 1);
         assert_eq!(cluster.last_index(1), 0);
     }
@@ -84,9 +77,8 @@ mod tests {
         cluster.commit_all(1);
         cluster.campaign(3, 2);
         cluster.grant_vote(2, 3, 2);
-        let violation = cluster
-            .report_role(3, Role::Leader, 2)
-            .expect_err("the new leader lacks entry 4");
+        let violation =
+            cluster.report_role(3, Role::Leader, 2).expect_err("the new leader lacks entry 4");
         assert_eq!(violation.invariant, Invariant::LeaderCompleteness);
         assert_eq!(violation.index.get(), last);
     }

@@ -36,10 +36,7 @@ pub(crate) fn check_converged(
     if is_written {
         Ok(())
     } else {
-        let message = format!(
-            "{written} is not committed; the commit index is {}",
-            leader.commit
-        );
+        let message = format!("{written} is not committed; the commit index is {}", leader.commit);
         Err(liveness_failure(leader, message))
     }
 }
@@ -151,11 +148,8 @@ mod tests {
 
     fn check_cluster_converged(cluster: &TestCluster, written: u64) -> Outcome {
         let stores = [1, 2, 3].map(StoreId::new);
-        let input = ConvergenceInput {
-            region: REGION,
-            stores: &stores,
-            written: LogIndex::new(written),
-        };
+        let input =
+            ConvergenceInput { region: REGION, stores: &stores, written: LogIndex::new(written) };
         cluster.checker.check_converged(cluster.moment(), &input)
     }
 
@@ -176,26 +170,17 @@ mod tests {
     fn detects_missing_leader() {
         let mut cluster = TestCluster::settled();
         cluster.restart(1);
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 3)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 3)), Invariant::Liveness);
     }
 
     #[test]
     fn detects_follower_with_wrong_leader_or_term() {
         let mut cluster = TestCluster::settled();
         cluster.follow_leader(3, 2, 1);
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 3)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 3)), Invariant::Liveness);
         let mut cluster = TestCluster::settled();
         cluster.enter_term(3, 2);
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 3)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 3)), Invariant::Liveness);
     }
 
     #[test]
@@ -204,10 +189,7 @@ mod tests {
         cluster.write_entry(1, &[2], EntryKind::Normal);
         let violation = check_cluster_converged(&cluster, 4).expect_err("peer 3 is lagging");
         assert_eq!(violation.invariant, Invariant::Liveness);
-        assert!(
-            violation.message.contains("P3 has last entry 3@T1"),
-            "{violation}"
-        );
+        assert!(violation.message.contains("P3 has last entry 3@T1"), "{violation}");
     }
 
     #[test]
@@ -224,10 +206,7 @@ mod tests {
             cluster.advance_follower_commit(other, 4);
         }
         cluster.apply(2);
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 4)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 4)), Invariant::Liveness);
         cluster.apply(3);
         check_cluster_converged(&cluster, 4).expect("should pass once all peers have applied");
     }
@@ -240,10 +219,7 @@ mod tests {
         for other in [2, 3] {
             cluster.replicate(1, other);
         }
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 3)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 3)), Invariant::Liveness);
         cluster.commit_all(1);
         cluster.apply(1);
         for other in [2, 3] {
@@ -256,10 +232,7 @@ mod tests {
     #[test]
     fn detects_uncommitted_write() {
         let cluster = TestCluster::settled();
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 4)),
-            Invariant::Liveness
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 4)), Invariant::Liveness);
     }
 
     #[test]
@@ -292,11 +265,7 @@ mod tests {
         cluster.commit_all(1);
         cluster.peer_mut(1).applied = 1;
         let stores = [StoreId::new(1)];
-        let input = ConvergenceInput {
-            region: REGION,
-            stores: &stores,
-            written: LogIndex::new(1),
-        };
+        let input = ConvergenceInput { region: REGION, stores: &stores, written: LogIndex::new(1) };
         let converged =
             |cluster: &TestCluster| cluster.checker.check_converged(cluster.moment(), &input);
         assert_eq!(expect_violation(converged(&cluster)), Invariant::Liveness);
@@ -308,11 +277,7 @@ mod tests {
     fn detects_store_that_never_started() {
         let cluster = TestCluster::settled();
         let stores = [1, 2, 3, 4].map(StoreId::new);
-        let input = ConvergenceInput {
-            region: REGION,
-            stores: &stores,
-            written: LogIndex::new(3),
-        };
+        let input = ConvergenceInput { region: REGION, stores: &stores, written: LogIndex::new(3) };
         let outcome = cluster.checker.check_converged(cluster.moment(), &input);
         assert_eq!(expect_violation(outcome), Invariant::Liveness);
     }
@@ -325,10 +290,7 @@ mod tests {
             ..conf_with_voters(&[1, 2])
         };
         cluster.change_membership(1, &[2, 3], &joint);
-        assert_eq!(
-            expect_violation(check_cluster_converged(&cluster, 4)),
-            Invariant::Membership
-        );
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 4)), Invariant::Membership);
         cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
         check_cluster_converged(&cluster, 5).expect("should pass after leaving the joint state");
     }

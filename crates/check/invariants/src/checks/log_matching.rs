@@ -24,10 +24,7 @@ pub(crate) fn check_append(
         check_contiguous(before, entry)?;
         let at = entry_position(entry);
         if entry.term > replica.term {
-            let message = format!(
-                "an entry from {} was appended in {}",
-                entry.term, replica.term
-            );
+            let message = format!("an entry from {} was appended in {}", entry.term, replica.term);
             return Err(replica.failure(Invariant::LogMatching, at.index, message));
         }
         let is_new = record_entry(ledger, before.term, entry)?;
@@ -104,15 +101,13 @@ fn record_entry(
     entry: &EntryBrief,
 ) -> Result<bool, FailedCheck> {
     let at = entry_position(entry);
-    ledger
-        .record_entry(at, before, entry.kind)
-        .map_err(|(term, kind)| {
-            let message = format!(
-                "entry {at} is a {:?} after {before}, but elsewhere a {kind:?} after {term}",
-                entry.kind
-            );
-            failure(Invariant::LogMatching, at.term, at.index, message)
-        })
+    ledger.record_entry(at, before, entry.kind).map_err(|(term, kind)| {
+        let message = format!(
+            "entry {at} is a {:?} after {before}, but elsewhere a {kind:?} after {term}",
+            entry.kind
+        );
+        failure(Invariant::LogMatching, at.term, at.index, message)
+    })
 }
 
 #[cfg(test)]
@@ -124,14 +119,8 @@ mod tests {
     use types::view::FactBody;
 
     fn log_disk_change(from: u64, entries: &[EntryBrief]) -> DiskChange {
-        let log = LogChange {
-            from: index(from),
-            entries: entries.to_vec(),
-        };
-        DiskChange {
-            log: Some(log),
-            ..DiskChange::default()
-        }
+        let log = LogChange { from: index(from), entries: entries.to_vec() };
+        DiskChange { log: Some(log), ..DiskChange::default() }
     }
 
     #[test]
@@ -183,9 +172,7 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         let same = entry_brief(4, 1, EntryKind::Normal);
         let wrong = cluster.prefix_hash(1, 4) + 1;
-        let violation = cluster
-            .report_append(2, &[same], wrong)
-            .expect_err("expected a violation");
+        let violation = cluster.report_append(2, &[same], wrong).expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::LogMatching);
         assert_eq!((violation.index, violation.term), (index(4), same.term));
     }
@@ -228,9 +215,7 @@ mod tests {
     fn detects_disk_mismatch_on_write_and_load() {
         let mut cluster = TestCluster::settled();
         let invalid = entry_brief(3, 1, EntryKind::NoOp);
-        let outcome = cluster
-            .clone()
-            .report_disk_write(2, log_disk_change(3, &[invalid]));
+        let outcome = cluster.clone().report_disk_write(2, log_disk_change(3, &[invalid]));
         assert_eq!(expect_violation(outcome), Invariant::LogMatching);
         let FactBody::Started {
             incarnation,
@@ -254,10 +239,7 @@ mod tests {
             entries,
             applied,
         };
-        assert_eq!(
-            expect_violation(cluster.report_fact(2, started)),
-            Invariant::LogMatching
-        );
+        assert_eq!(expect_violation(cluster.report_fact(2, started)), Invariant::LogMatching);
     }
 
     #[test]
@@ -271,8 +253,6 @@ mod tests {
             .report_disk_write(2, log_disk_change(2, &run))
             .expect("compacted entries should be ignored");
         let to = index(4);
-        cluster
-            .report_raft_fact(2, RaftFact::Durable { to })
-            .expect("the entry is persisted");
+        cluster.report_raft_fact(2, RaftFact::Durable { to }).expect("the entry is persisted");
     }
 }

@@ -86,10 +86,7 @@ impl AppliedConfig {
                 .cloned(),
             phase: Phase::Started,
             done: start.applied,
-            entries: unapplied
-                .filter(is_conf_change)
-                .map(|entry| entry.index)
-                .collect(),
+            entries: unapplied.filter(is_conf_change).map(|entry| entry.index).collect(),
         }
     }
 
@@ -192,10 +189,8 @@ impl Memberships {
             replica.applied_config.mark_applied(index);
             change
         } else {
-            let message = format!(
-                "the membership became {} without a log entry",
-                format_members(reported)
-            );
+            let message =
+                format!("the membership became {} without a log entry", format_members(reported));
             return Err(replica.failure(
                 Invariant::Membership,
                 replica.effective_applied_index(),
@@ -212,15 +207,11 @@ impl Memberships {
     /// a different membership, or else the oldest candidate overall.
     fn find_change_entry(&self, replica: &Replica, reported: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
-        let mut committed = committed
-            .take_while(|index| *index <= replica.commit)
-            .peekable();
+        let mut committed = committed.take_while(|index| *index <= replica.commit).peekable();
         let oldest = committed.peek().copied();
         let fits = |index: &LogIndex| {
             !self.has_change_since(*index)
-                || self
-                    .membership_at(*index)
-                    .is_none_or(|known| known == reported)
+                || self.membership_at(*index).is_none_or(|known| known == reported)
         };
         committed.find(fits).or(oldest)
     }
@@ -258,11 +249,7 @@ impl Memberships {
                 _ => Ok(Change::default()),
             };
         }
-        let before = replica
-            .applied_config
-            .membership
-            .clone()
-            .unwrap_or_default();
+        let before = replica.applied_config.membership.clone().unwrap_or_default();
         if let Some(reason) = invalid_change_reason(&before, reported) {
             return fail(format!(
                 "from {} to {}: {reason}",
@@ -283,15 +270,9 @@ pub(crate) fn check_append(replica: &Replica, entries: &[EntryBrief]) -> CheckRe
     if !replica.is_leader() {
         return Ok(());
     }
-    let applied = replica
-        .effective_applied_index()
-        .max(replica.applied_config.done);
-    let mut waiting = replica
-        .applied_config
-        .entries
-        .back()
-        .copied()
-        .filter(|index| *index > applied);
+    let applied = replica.effective_applied_index().max(replica.applied_config.done);
+    let mut waiting =
+        replica.applied_config.entries.back().copied().filter(|index| *index > applied);
     for entry in entries.iter().filter(is_conf_change) {
         if let Some(earlier) = waiting {
             let message = format!(
@@ -335,12 +316,8 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
 /// if the peer's log contains a change that no peer has reported yet, since that change may be the
 /// removal.
 pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> CheckResult {
-    let (peer, applied) = (
-        replica.peer,
-        replica
-            .effective_applied_index()
-            .max(replica.applied_config.done),
-    );
+    let (peer, applied) =
+        (replica.peer, replica.effective_applied_index().max(replica.applied_config.done));
     let is_unreported = |index: &LogIndex| !memberships.has_change_since(*index);
     if !memberships.is_complete
         || replica.is_uninitialized()

@@ -11,10 +11,7 @@ pub(crate) fn check_term_change(replica: &Replica, from: Term, to: Term) -> Chec
     if from == replica.term && to > from {
         return Ok(());
     }
-    let message = format!(
-        "{} went from {from} to {to} while in {}",
-        replica.peer, replica.term
-    );
+    let message = format!("{} went from {from} to {to} while in {}", replica.peer, replica.term);
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
@@ -23,10 +20,7 @@ pub(crate) fn check_role_change(replica: &Replica, term: Term) -> CheckResult {
     if term >= replica.term {
         return Ok(());
     }
-    let message = format!(
-        "{} changed role in {term} while in {}",
-        replica.peer, replica.term
-    );
+    let message = format!("{} changed role in {term} while in {}", replica.peer, replica.term);
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
@@ -44,32 +38,18 @@ pub(crate) fn check_restore(replica: &Replica, last: LogIndex) -> CheckResult {
 }
 
 pub(crate) fn check_compaction(replica: &Replica, to: LogIndex) -> CheckResult {
-    check_not_decreased(
-        replica,
-        "truncated index",
-        replica.log.truncated().index,
-        to,
-    )
+    check_not_decreased(replica, "truncated index", replica.log.truncated().index, to)
 }
 
 /// Checks that a disk write does not lower the term or any persisted index.
 pub(crate) fn check_write(replica: &Replica, change: &DiskChange) -> CheckResult {
-    let Disk {
-        hard_state,
-        log,
-        applied,
-    } = &replica.disk;
+    let Disk { hard_state, log, applied } = &replica.disk;
     if let Some(next) = change.hard_state {
         if next.term < hard_state.term {
             let message = format!("persisted {} after {}", next.term, hard_state.term);
             return Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message));
         }
-        check_not_decreased(
-            replica,
-            "durable commit index",
-            hard_state.commit,
-            next.commit,
-        )?;
+        check_not_decreased(replica, "durable commit index", hard_state.commit, next.commit)?;
     }
     if let Some(next) = change.truncated {
         let before = log.truncated().index;
@@ -85,19 +65,15 @@ pub(crate) fn check_write(replica: &Replica, change: &DiskChange) -> CheckResult
 /// the restart.
 pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult {
     if start.incarnation <= before.incarnation {
-        let message = format!(
-            "incarnation {} after incarnation {}",
-            start.incarnation, before.incarnation
-        );
+        let message =
+            format!("incarnation {} after incarnation {}", start.incarnation, before.incarnation);
         return Err(before.failure(Invariant::Monotonic, LogIndex::ZERO, message));
     }
     check_hard_state_retained(before, start.hard_state)?;
     let disk = &before.disk;
     if start.applied < disk.applied {
-        let message = format!(
-            "applied index {}, but had persisted {}",
-            start.applied, disk.applied
-        );
+        let message =
+            format!("applied index {}, but had persisted {}", start.applied, disk.applied);
         return Err(state_lost_failure(before, disk.applied, &message));
     }
     let truncated = disk.log.truncated();
@@ -141,10 +117,7 @@ fn check_hard_state_retained(before: &Replica, now: HardState) -> CheckResult {
         return Err(state_lost_failure(before, LogIndex::ZERO, &message));
     }
     if now.commit < durable.commit {
-        let message = format!(
-            "commit index {}, but had persisted {}",
-            now.commit, durable.commit
-        );
+        let message = format!("commit index {}, but had persisted {}", now.commit, durable.commit);
         return Err(state_lost_failure(before, durable.commit, &message));
     }
     Ok(())
@@ -154,10 +127,7 @@ fn check_not_decreased(replica: &Replica, what: &str, from: LogIndex, to: LogInd
     if to >= from {
         return Ok(());
     }
-    let message = format!(
-        "the {what} of {} decreased from {from} to {to}",
-        replica.peer
-    );
+    let message = format!("the {what} of {} decreased from {from} to {to}", replica.peer);
     Err(replica.failure(Invariant::Monotonic, to, message))
 }
 
@@ -213,18 +183,9 @@ mod tests {
             expect_violation(cluster.clone().report_role(1, Role::Follower, 3)),
             Invariant::Monotonic
         );
-        let hard_state = Some(HardState {
-            term: term(3),
-            ..HardState::default()
-        });
-        let change = DiskChange {
-            hard_state,
-            ..DiskChange::default()
-        };
-        assert_eq!(
-            expect_violation(cluster.report_disk_write(1, change)),
-            Invariant::Monotonic
-        );
+        let hard_state = Some(HardState { term: term(3), ..HardState::default() });
+        let change = DiskChange { hard_state, ..DiskChange::default() };
+        assert_eq!(expect_violation(cluster.report_disk_write(1, change)), Invariant::Monotonic);
     }
 
     #[test]
@@ -235,19 +196,14 @@ mod tests {
             Invariant::Monotonic
         );
         let hash = cluster.prefix_hash(2, 2) + 1;
-        assert_eq!(
-            expect_violation(cluster.report_apply(2, 2, hash)),
-            Invariant::Monotonic
-        );
+        assert_eq!(expect_violation(cluster.report_apply(2, 2, hash)), Invariant::Monotonic);
     }
 
     #[test]
     fn detects_truncated_index_regression() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
-        let fact = RaftFact::Compacted {
-            to: log_position(2, 1),
-        };
+        let fact = RaftFact::Compacted { to: log_position(2, 1) };
         assert_eq!(
             expect_violation(cluster.clone().report_raft_fact(2, fact)),
             Invariant::Monotonic
@@ -261,14 +217,8 @@ mod tests {
     #[test]
     fn detects_snapshot_below_commit_index() {
         let mut cluster = TestCluster::settled();
-        let fact = RaftFact::SnapshotRestored {
-            last: log_position(2, 1),
-            prefix_hash: 0,
-        };
-        assert_eq!(
-            expect_violation(cluster.report_raft_fact(2, fact)),
-            Invariant::Monotonic
-        );
+        let fact = RaftFact::SnapshotRestored { last: log_position(2, 1), prefix_hash: 0 };
+        assert_eq!(expect_violation(cluster.report_raft_fact(2, fact)), Invariant::Monotonic);
     }
 
     /// Returns a disk write that stores peer 4's region metadata with `peers` as the members.
@@ -293,66 +243,35 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let template = cluster.started_fact(2);
         let mut blank = template.clone();
-        let voted = HardState {
-            term: term(6),
-            vote: Some(peer(1)),
-            commit: LogIndex::ZERO,
-        };
-        if let FactBody::Started {
-            peer: name,
-            hard_state,
-            entries,
-            applied,
-            ..
-        } = &mut blank
-        {
+        let voted = HardState { term: term(6), vote: Some(peer(1)), commit: LogIndex::ZERO };
+        if let FactBody::Started { peer: name, hard_state, entries, applied, .. } = &mut blank {
             *name = peer(4);
             *hard_state = voted;
             entries.clear();
             *applied = LogIndex::ZERO;
         }
-        cluster
-            .report_fact(4, blank)
-            .expect("a message may create an empty peer");
+        cluster.report_fact(4, blank).expect("a message may create an empty peer");
         let starts = |state: HardState| {
             let mut child = template.clone();
-            if let FactBody::Started {
-                peer: name,
-                hard_state,
-                ..
-            } = &mut child
-            {
+            if let FactBody::Started { peer: name, hard_state, .. } = &mut child {
                 *name = peer(4);
                 *hard_state = state;
             }
             child
         };
-        let changed_vote = starts(HardState {
-            vote: Some(peer(2)),
-            ..voted
-        });
+        let changed_vote = starts(HardState { vote: Some(peer(2)), ..voted });
         assert_eq!(
             expect_violation(cluster.clone().report_fact(4, changed_vote)),
             Invariant::Monotonic
         );
         let kept = starts(voted);
-        cluster
-            .report_fact(4, kept.clone())
-            .expect("the split may initialize the peer");
-        cluster
-            .report_disk_write(4, region_disk_change(&[]))
-            .expect("the empty peer may write");
-        cluster
-            .clone()
-            .report_fact(4, kept.clone())
-            .expect("the peer is still uninitialized");
+        cluster.report_fact(4, kept.clone()).expect("the split may initialize the peer");
+        cluster.report_disk_write(4, region_disk_change(&[])).expect("the empty peer may write");
+        cluster.clone().report_fact(4, kept.clone()).expect("the peer is still uninitialized");
         let (id, store) = (peer(4), StoreId::new(4));
         let created = cluster.report_disk_write(4, region_disk_change(&[PeerMeta { id, store }]));
         created.expect("the split may initialize the peer");
-        assert_eq!(
-            expect_violation(cluster.report_fact(4, kept)),
-            Invariant::Monotonic
-        );
+        assert_eq!(expect_violation(cluster.report_fact(4, kept)), Invariant::Monotonic);
     }
 
     /// Restarts peer 2 with a modified disk and returns the violated invariant.
@@ -360,10 +279,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
         let mut started = cluster.started_fact(2);
-        cluster
-            .clone()
-            .report_fact(2, started.clone())
-            .expect("an unchanged restart should pass");
+        cluster.clone().report_fact(2, started.clone()).expect("an unchanged restart should pass");
         change(&mut started);
         expect_violation(cluster.report_fact(2, started))
     }
@@ -379,10 +295,7 @@ mod tests {
         };
         assert_eq!(with(|state| state.term = term(1)), Invariant::Monotonic);
         assert_eq!(with(|state| state.vote = None), Invariant::Monotonic);
-        assert_eq!(
-            with(|state| state.vote = Some(peer(3))),
-            Invariant::Monotonic
-        );
+        assert_eq!(with(|state| state.vote = Some(peer(3))), Invariant::Monotonic);
         assert_eq!(with(|state| state.commit = index(1)), Invariant::Monotonic);
     }
 
@@ -411,23 +324,13 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         let entry = cluster.peers[&1].log[3];
-        cluster
-            .observe(1, crate::Observation::Down)
-            .expect("a crash should pass");
+        cluster.observe(1, crate::Observation::Down).expect("a crash should pass");
         let change = DiskChange {
-            log: Some(LogChange {
-                from: index(4),
-                entries: vec![entry],
-            }),
+            log: Some(LogChange { from: index(4), entries: vec![entry] }),
             ..DiskChange::default()
         };
         let before = cluster.started_fact(1);
-        cluster
-            .report_disk_write(1, change)
-            .expect("a write may complete after a crash");
-        assert_eq!(
-            expect_violation(cluster.report_fact(1, before)),
-            Invariant::Monotonic
-        );
+        cluster.report_disk_write(1, change).expect("a write may complete after a crash");
+        assert_eq!(expect_violation(cluster.report_fact(1, before)), Invariant::Monotonic);
     }
 }

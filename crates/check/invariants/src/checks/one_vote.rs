@@ -27,12 +27,7 @@ pub(crate) fn check_write(replica: &Replica, next: HardState) -> CheckResult {
         Some(vote) if next.term == before.term && next.vote != Some(vote) => {
             let now = or_none(next.vote);
             let message = format!("its persisted vote changed from {vote} to {now}");
-            Err(failure(
-                Invariant::OneVotePerTerm,
-                next.term,
-                LogIndex::ZERO,
-                message,
-            ))
+            Err(failure(Invariant::OneVotePerTerm, next.term, LogIndex::ZERO, message))
         }
         _ => Ok(()),
     }
@@ -46,24 +41,16 @@ mod tests {
     use types::raft::Role;
 
     fn hard_state_disk_change(vote: Option<u64>, in_term: u64) -> DiskChange {
-        let hard_state = HardState {
-            term: term(in_term),
-            vote: vote.map(peer),
-            ..HardState::default()
-        };
-        DiskChange {
-            hard_state: Some(hard_state),
-            ..DiskChange::default()
-        }
+        let hard_state =
+            HardState { term: term(in_term), vote: vote.map(peer), ..HardState::default() };
+        DiskChange { hard_state: Some(hard_state), ..DiskChange::default() }
     }
 
     #[test]
     fn peer_may_repeat_vote_or_change_it_in_next_term() {
         let mut cluster = TestCluster::new(3);
         cluster.elect(1, 1, &[2, 3]);
-        cluster
-            .report_vote(2, 1, 1)
-            .expect("a vote may be repeated");
+        cluster.report_vote(2, 1, 1).expect("a vote may be repeated");
         cluster
             .report_disk_write(2, hard_state_disk_change(Some(1), 1))
             .expect("the same vote may be rewritten");
@@ -96,18 +83,12 @@ mod tests {
             .expect("the first vote should pass");
         assert_eq!(
             expect_violation(
-                cluster
-                    .clone()
-                    .report_disk_write(2, hard_state_disk_change(Some(3), 1))
+                cluster.clone().report_disk_write(2, hard_state_disk_change(Some(3), 1))
             ),
             Invariant::OneVotePerTerm
         );
         assert_eq!(
-            expect_violation(
-                cluster
-                    .clone()
-                    .report_disk_write(2, hard_state_disk_change(None, 1))
-            ),
+            expect_violation(cluster.clone().report_disk_write(2, hard_state_disk_change(None, 1))),
             Invariant::OneVotePerTerm
         );
         cluster
@@ -120,12 +101,8 @@ mod tests {
         let mut cluster = TestCluster::new(3);
         cluster.enter_term(2, 1);
         cluster.persist(2);
-        cluster
-            .report_vote(2, 1, 1)
-            .expect("the first vote should pass");
+        cluster.report_vote(2, 1, 1).expect("the first vote should pass");
         cluster.restart(2);
-        cluster
-            .report_vote(2, 3, 1)
-            .expect("the first vote was never sent");
+        cluster.report_vote(2, 3, 1).expect("the first vote was never sent");
     }
 }

@@ -17,12 +17,7 @@ pub(crate) fn check_start(start: &Start<'_>) -> CheckResult {
         "{} started with truncated {truncated}, applied {applied}, commit {commit}, last {last}",
         start.peer
     );
-    Err(failure(
-        Invariant::Order,
-        start.hard_state.term,
-        applied,
-        message,
-    ))
+    Err(failure(Invariant::Order, start.hard_state.term, applied, message))
 }
 
 /// Checks that the commit index does not exceed the last log index.
@@ -38,20 +33,15 @@ pub(crate) fn check_commit(replica: &Replica, to: LogIndex) -> CheckResult {
 /// Checks that applied entries are committed and persisted locally.
 pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     if to > replica.commit {
-        let message = format!(
-            "{} applied {to} but committed only {}",
-            replica.peer, replica.commit
-        );
+        let message =
+            format!("{} applied {to} but committed only {}", replica.peer, replica.commit);
         return Err(replica.failure(Invariant::Order, to, message));
     }
     if replica.is_durable(to) {
         return Ok(());
     }
     let last = replica.disk.log.last();
-    let message = format!(
-        "{} applied {to}, but its log on disk ends at {last}",
-        replica.peer
-    );
+    let message = format!("{} applied {to}, but its log on disk ends at {last}", replica.peer);
     Err(replica.failure(Invariant::Order, to, message))
 }
 
@@ -65,10 +55,8 @@ pub(crate) fn check_compaction(replica: &Replica, to: LogPosition) -> CheckResul
     if let Some(term) = replica.log.term(to.index)
         && term != to.term
     {
-        let message = format!(
-            "{} compacted its log up to {to}, but that entry has {term}",
-            replica.peer
-        );
+        let message =
+            format!("{} compacted its log up to {to}, but that entry has {term}", replica.peer);
         return Err(replica.failure(Invariant::Order, to.index, message));
     }
     check_not_beyond_applied_index(replica, "compacted its log", to.index)
@@ -96,10 +84,7 @@ fn check_not_beyond_applied_index(replica: &Replica, action: &str, to: LogIndex)
     if to <= reached {
         return Ok(());
     }
-    let message = format!(
-        "{} {action} up to {to} but applied only {reached}",
-        replica.peer
-    );
+    let message = format!("{} {action} up to {to} but applied only {reached}", replica.peer);
     Err(replica.failure(Invariant::Order, to, message))
 }
 
@@ -115,9 +100,7 @@ mod tests {
     fn applied_entries_may_be_flushed_and_compacted() {
         let mut cluster = TestCluster::settled();
         let to = index(3);
-        cluster
-            .report_fact(1, FactBody::Flushed { to })
-            .expect("the entry is applied");
+        cluster.report_fact(1, FactBody::Flushed { to }).expect("the entry is applied");
         cluster.compact(1);
         cluster.persist(2);
         cluster.restart(2);
@@ -132,10 +115,7 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         cluster.commit_all(1);
-        assert_eq!(
-            expect_violation(cluster.report_follower_commit(3, 4)),
-            Invariant::Order
-        );
+        assert_eq!(expect_violation(cluster.report_follower_commit(3, 4)), Invariant::Order);
     }
 
     #[test]
@@ -143,10 +123,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
-        assert_eq!(
-            expect_violation(cluster.report_apply(1, 4, 1)),
-            Invariant::Order
-        );
+        assert_eq!(expect_violation(cluster.report_apply(1, 4, 1)), Invariant::Order);
     }
 
     #[test]
@@ -159,14 +136,9 @@ mod tests {
         cluster.copy_log(1, 3);
         cluster.advance_follower_commit(3, 4);
         let hash = cluster.prefix_hash(3, 4) + 1;
-        assert_eq!(
-            expect_violation(cluster.clone().report_apply(3, 4, hash)),
-            Invariant::Order
-        );
+        assert_eq!(expect_violation(cluster.clone().report_apply(3, 4, hash)), Invariant::Order);
         cluster.persist(3);
-        cluster
-            .report_apply(3, 4, hash)
-            .expect("the entry is persisted");
+        cluster.report_apply(3, 4, hash).expect("the entry is persisted");
     }
 
     #[test]
@@ -177,29 +149,16 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.commit_all(1);
         let flushed = FactBody::Flushed { to: index(4) };
-        assert_eq!(
-            expect_violation(cluster.clone().report_fact(1, flushed)),
-            Invariant::Order
-        );
-        let compacted = RaftFact::Compacted {
-            to: log_position(4, 1),
-        };
-        assert_eq!(
-            expect_violation(cluster.report_raft_fact(1, compacted)),
-            Invariant::Order
-        );
+        assert_eq!(expect_violation(cluster.clone().report_fact(1, flushed)), Invariant::Order);
+        let compacted = RaftFact::Compacted { to: log_position(4, 1) };
+        assert_eq!(expect_violation(cluster.report_raft_fact(1, compacted)), Invariant::Order);
     }
 
     #[test]
     fn detects_compaction_with_wrong_term() {
         let mut cluster = TestCluster::settled();
-        let compacted = RaftFact::Compacted {
-            to: log_position(2, 2),
-        };
-        assert_eq!(
-            expect_violation(cluster.report_raft_fact(1, compacted)),
-            Invariant::Order
-        );
+        let compacted = RaftFact::Compacted { to: log_position(2, 2) };
+        assert_eq!(expect_violation(cluster.report_raft_fact(1, compacted)), Invariant::Order);
     }
 
     #[test]
@@ -214,13 +173,8 @@ mod tests {
             conf_state: cluster.conf.clone(),
             ..Snapshot::default()
         };
-        let body = MessageBody::Snapshot {
-            snapshot: Box::new(snapshot),
-        };
-        assert_eq!(
-            expect_violation(cluster.clone().send(1, 3, 1, body.clone())),
-            Invariant::Order
-        );
+        let body = MessageBody::Snapshot { snapshot: Box::new(snapshot) };
+        assert_eq!(expect_violation(cluster.clone().send(1, 3, 1, body.clone())), Invariant::Order);
         cluster.apply(1);
         cluster.send(1, 3, 1, body).expect("the entry is applied");
     }
@@ -233,10 +187,7 @@ mod tests {
             applied: Some(index(2)),
             ..DiskChange::default()
         };
-        assert_eq!(
-            expect_violation(cluster.report_disk_write(1, change)),
-            Invariant::Order
-        );
+        assert_eq!(expect_violation(cluster.report_disk_write(1, change)), Invariant::Order);
     }
 
     #[test]
@@ -245,10 +196,7 @@ mod tests {
             let started = Start {
                 incarnation: types::id::Incarnation::new(1),
                 peer: types::id::PeerId::new(1),
-                hard_state: HardState {
-                    commit: index(commit),
-                    ..HardState::default()
-                },
+                hard_state: HardState { commit: index(commit), ..HardState::default() },
                 truncated: log_position(truncated, 1),
                 entries: &[],
                 applied: index(applied),

@@ -24,12 +24,7 @@ pub(crate) fn check_own_vote(replica: &Replica) -> CheckResult {
         return Ok(());
     }
     let action = format!("counted its own vote in {}", replica.term);
-    Err(not_persisted_failure(
-        replica,
-        replica.term,
-        LogIndex::ZERO,
-        &action,
-    ))
+    Err(not_persisted_failure(replica, replica.term, LogIndex::ZERO, &action))
 }
 
 /// Checks that a new leader has persisted its term.
@@ -38,12 +33,7 @@ pub(crate) fn check_election(replica: &Replica, term: Term) -> CheckResult {
         return Ok(());
     }
     let action = format!("became leader of {term}");
-    Err(not_persisted_failure(
-        replica,
-        term,
-        LogIndex::ZERO,
-        &action,
-    ))
+    Err(not_persisted_failure(replica, term, LogIndex::ZERO, &action))
 }
 
 /// Checks that the log is really on disk up to index `to` when a peer reports it as persisted.
@@ -75,9 +65,9 @@ pub(crate) fn check_message(
             let action = format!("voted for {} in {}", message.to, message.term);
             check_vote_persisted(replica, message.term, message.to, &action)
         }
-        MessageBody::AppendResponse {
-            result: AppendResult::Matched { index },
-        } => check_append_ack(replica, message.term, *index, leader),
+        MessageBody::AppendResponse { result: AppendResult::Matched { index } } => {
+            check_append_ack(replica, message.term, *index, leader)
+        }
         _ => Ok(()),
     }
 }
@@ -173,11 +163,7 @@ mod tests {
     const EXPECTED_INVARIANT: Invariant = Invariant::PersistBeforePromise;
 
     fn vote_request(last: LogPosition) -> MessageBody {
-        MessageBody::RequestVote {
-            last,
-            transfer: false,
-            commit: LogPosition::default(),
-        }
+        MessageBody::RequestVote { last, transfer: false, commit: LogPosition::default() }
     }
 
     #[test]
@@ -185,30 +171,16 @@ mod tests {
         let mut cluster = TestCluster::new(3);
         cluster.enter_term(1, 7);
         let (last, commit) = (log_position(9, 6), log_position(3, 6));
-        let result = AppendResult::Rejected {
-            refused: index(9),
-            hint: last,
-        };
+        let result = AppendResult::Rejected { refused: index(9), hint: last };
         let free = [
             MessageBody::PreVote { last, commit },
-            MessageBody::PreVoteResponse {
-                granted: true,
-                commit,
-            },
-            MessageBody::RequestVoteResponse {
-                granted: false,
-                commit,
-            },
+            MessageBody::PreVoteResponse { granted: true, commit },
+            MessageBody::RequestVoteResponse { granted: false, commit },
             MessageBody::AppendResponse { result },
-            MessageBody::Heartbeat {
-                commit: index(0),
-                round: 0,
-            },
+            MessageBody::Heartbeat { commit: index(0), round: 0 },
         ];
         for body in free {
-            cluster
-                .send(1, 2, 7, body)
-                .expect("the message needs no persistence");
+            cluster.send(1, 2, 7, body).expect("the message needs no persistence");
         }
     }
 
@@ -217,22 +189,12 @@ mod tests {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.enter_term(2, 1);
-        cluster
-            .report_vote(2, 1, 1)
-            .expect("an in-memory change should pass");
-        assert_eq!(
-            expect_violation(cluster.clone().send_vote(2, 1, 1)),
-            EXPECTED_INVARIANT
-        );
+        cluster.report_vote(2, 1, 1).expect("an in-memory change should pass");
+        assert_eq!(expect_violation(cluster.clone().send_vote(2, 1, 1)), EXPECTED_INVARIANT);
         cluster.persist(2);
-        let violation = cluster
-            .send_vote(2, 1, 1)
-            .expect_err("only the term is durable");
+        let violation = cluster.send_vote(2, 1, 1).expect_err("only the term is durable");
         assert_eq!(violation.invariant, EXPECTED_INVARIANT);
-        assert!(
-            violation.message.contains("its disk holds T1, vote none"),
-            "{violation}"
-        );
+        assert!(violation.message.contains("its disk holds T1, vote none"), "{violation}");
     }
 
     #[test]
@@ -240,10 +202,7 @@ mod tests {
         let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.grant_vote(2, 1, 1);
-        assert_eq!(
-            expect_violation(cluster.send_vote(2, 3, 1)),
-            EXPECTED_INVARIANT
-        );
+        assert_eq!(expect_violation(cluster.send_vote(2, 3, 1)), EXPECTED_INVARIANT);
     }
 
     #[test]
@@ -253,9 +212,7 @@ mod tests {
         cluster.grant_vote(2, 1, 1);
         cluster.enter_term(2, 2);
         cluster.persist(2);
-        cluster
-            .send_vote(2, 1, 1)
-            .expect("the vote can no longer change");
+        cluster.send_vote(2, 1, 1).expect("the vote can no longer change");
         cluster
             .send(1, 3, 1, vote_request(log_position(0, 0)))
             .expect("peer 1 is still a candidate");
@@ -265,9 +222,7 @@ mod tests {
     fn detects_vote_request_before_hard_state_persists() {
         let mut cluster = TestCluster::new(3);
         cluster.enter_term(1, 1);
-        cluster
-            .report_role(1, Role::Candidate, 1)
-            .expect("an in-memory change should pass");
+        cluster.report_role(1, Role::Candidate, 1).expect("an in-memory change should pass");
         assert_eq!(
             expect_violation(cluster.send(1, 2, 1, vote_request(log_position(0, 0)))),
             EXPECTED_INVARIANT
@@ -280,51 +235,26 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.copy_log(1, 2);
         cluster.enter_term(2, 2);
-        cluster
-            .report_role(2, Role::Candidate, 2)
-            .expect("an in-memory change should pass");
+        cluster.report_role(2, Role::Candidate, 2).expect("an in-memory change should pass");
         cluster.peer_mut(2).hard_state.vote = Some(peer(2));
-        let hard_state = Some(HardState {
-            term: term(2),
-            vote: Some(peer(2)),
-            commit: index(3),
-        });
-        let change = DiskChange {
-            hard_state,
-            ..DiskChange::default()
-        };
-        cluster
-            .report_disk_write(2, change)
-            .expect("the hard state may be written alone");
+        let hard_state = Some(HardState { term: term(2), vote: Some(peer(2)), commit: index(3) });
+        let change = DiskChange { hard_state, ..DiskChange::default() };
+        cluster.report_disk_write(2, change).expect("the hard state may be written alone");
         assert_eq!(
-            expect_violation(
-                cluster
-                    .clone()
-                    .send(2, 3, 2, vote_request(log_position(4, 1)))
-            ),
+            expect_violation(cluster.clone().send(2, 3, 2, vote_request(log_position(4, 1)))),
             EXPECTED_INVARIANT
         );
         cluster.persist(2);
-        cluster
-            .send(2, 3, 2, vote_request(log_position(4, 1)))
-            .expect("the log is persisted");
+        cluster.send(2, 3, 2, vote_request(log_position(4, 1))).expect("the log is persisted");
     }
 
     #[test]
     fn detects_candidate_counting_its_unpersisted_vote() {
         let mut cluster = TestCluster::new(1);
         cluster.enter_term(1, 1);
-        cluster
-            .report_role(1, Role::Candidate, 1)
-            .expect("an in-memory change should pass");
-        assert_eq!(
-            expect_violation(cluster.clone().report_vote_counted(1, 1)),
-            EXPECTED_INVARIANT
-        );
-        assert_eq!(
-            expect_violation(cluster.report_role(1, Role::Leader, 1)),
-            EXPECTED_INVARIANT
-        );
+        cluster.report_role(1, Role::Candidate, 1).expect("an in-memory change should pass");
+        assert_eq!(expect_violation(cluster.clone().report_vote_counted(1, 1)), EXPECTED_INVARIANT);
+        assert_eq!(expect_violation(cluster.report_role(1, Role::Leader, 1)), EXPECTED_INVARIANT);
     }
 
     #[test]
@@ -332,21 +262,13 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.copy_log(1, 2);
-        assert_eq!(
-            expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
-            EXPECTED_INVARIANT
-        );
+        assert_eq!(expect_violation(cluster.send_append_ack(2, 1, 1, 4)), EXPECTED_INVARIANT);
         let mut cluster = TestCluster::settled();
         cluster.elect(3, 2, &[1]);
         cluster.enter_term(2, 2);
-        assert_eq!(
-            expect_violation(cluster.send_append_ack(2, 3, 2, 3)),
-            EXPECTED_INVARIANT
-        );
+        assert_eq!(expect_violation(cluster.send_append_ack(2, 3, 2, 3)), EXPECTED_INVARIANT);
         cluster.persist(2);
-        cluster
-            .send_append_ack(2, 3, 2, 3)
-            .expect("the entries are already persisted");
+        cluster.send_append_ack(2, 3, 2, 3).expect("the entries are already persisted");
     }
 
     #[test]
@@ -378,32 +300,20 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.enter_term(2, 2);
         cluster.persist(2);
-        cluster
-            .send_append_ack(2, 1, 1, 4)
-            .expect("the entry is still on disk");
+        cluster.send_append_ack(2, 1, 1, 4).expect("the entry is still on disk");
         let change = DiskChange {
-            log: Some(LogChange {
-                from: index(4),
-                entries: Vec::new(),
-            }),
+            log: Some(LogChange { from: index(4), entries: Vec::new() }),
             ..DiskChange::default()
         };
-        cluster
-            .report_disk_write(2, change)
-            .expect("the entry is uncommitted");
-        assert_eq!(
-            expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
-            EXPECTED_INVARIANT
-        );
+        cluster.report_disk_write(2, change).expect("the entry is uncommitted");
+        assert_eq!(expect_violation(cluster.send_append_ack(2, 1, 1, 4)), EXPECTED_INVARIANT);
     }
 
     #[test]
     fn ack_below_truncated_index_is_allowed() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
-        cluster
-            .send_append_ack(2, 1, 1, 2)
-            .expect("the entry is compacted");
+        cluster.send_append_ack(2, 1, 1, 2).expect("the entry is compacted");
     }
 
     #[test]
@@ -420,19 +330,10 @@ mod tests {
         };
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
         cluster
-            .send(
-                1,
-                4,
-                1,
-                MessageBody::Snapshot {
-                    snapshot: Box::new(snapshot),
-                },
-            )
+            .send(1, 4, 1, MessageBody::Snapshot { snapshot: Box::new(snapshot) })
             .expect("the snapshot's entries are applied");
         let restored = RaftFact::SnapshotRestored { last, prefix_hash };
-        cluster
-            .report_raft_fact(4, restored)
-            .expect("an in-memory change should pass");
+        cluster.report_raft_fact(4, restored).expect("an in-memory change should pass");
         assert_eq!(
             expect_violation(cluster.clone().send_append_ack(4, 1, 1, 3)),
             EXPECTED_INVARIANT
@@ -442,12 +343,8 @@ mod tests {
             applied: Some(last.index),
             ..DiskChange::default()
         };
-        cluster
-            .report_disk_write(4, change)
-            .expect("the snapshot write should pass");
-        cluster
-            .send_append_ack(4, 1, 1, 3)
-            .expect("the snapshot is persisted");
+        cluster.report_disk_write(4, change).expect("the snapshot write should pass");
+        cluster.send_append_ack(4, 1, 1, 3).expect("the snapshot is persisted");
         assert_eq!(cluster.checker.counts().snapshots, 1);
     }
 
@@ -457,11 +354,7 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let to = index(last);
         assert_eq!(
-            expect_violation(
-                cluster
-                    .clone()
-                    .report_raft_fact(1, RaftFact::Durable { to })
-            ),
+            expect_violation(cluster.clone().report_raft_fact(1, RaftFact::Durable { to })),
             EXPECTED_INVARIANT
         );
         cluster.replicate(1, 2);
@@ -471,9 +364,6 @@ mod tests {
             term: term(1),
             joint: None,
         };
-        assert_eq!(
-            expect_violation(cluster.report_commit(1, last, evidence)),
-            EXPECTED_INVARIANT
-        );
+        assert_eq!(expect_violation(cluster.report_commit(1, last, evidence)), EXPECTED_INVARIANT);
     }
 }

@@ -21,10 +21,7 @@ pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>)
         check_match_index_below_next_index(replica, seen.peer, seen.matched, seen.next)?;
         check_inflight_limits(replica, seen, report.limits)?;
         check_no_entries_during_snapshot(replica, seen)?;
-        let now = FollowerView {
-            kind: seen.kind,
-            appends: 0,
-        };
+        let now = FollowerView { kind: seen.kind, appends: 0 };
         replica.follower_views.insert(seen.peer, now);
     }
     Ok(())
@@ -90,10 +87,7 @@ fn check_no_entries_during_snapshot(replica: &Replica, seen: &FollowerProgress) 
     let snapshot = ProgressKind::Snapshot;
     match replica.follower_views.get(&seen.peer) {
         Some(report) if report.kind == snapshot && seen.kind == snapshot && report.appends > 0 => {
-            let message = format!(
-                "{} was sent entries while waiting for a snapshot",
-                seen.peer
-            );
+            let message = format!("{} was sent entries while waiting for a snapshot", seen.peer);
             Err(replica.failure(Invariant::Progress, seen.next, message))
         }
         _ => Ok(()),
@@ -110,11 +104,8 @@ mod tests {
     use bytes::Bytes;
     use types::raft::{Entry, EntryKind, RaftFact};
 
-    const LIMITS: ProgressLimits = ProgressLimits {
-        in_flight_appends: 4,
-        in_flight_bytes: 1_000,
-        append_bytes: 100,
-    };
+    const LIMITS: ProgressLimits =
+        ProgressLimits { in_flight_appends: 4, in_flight_bytes: 1_000, append_bytes: 100 };
 
     fn follower_progress(
         kind: ProgressKind,
@@ -143,12 +134,8 @@ mod tests {
     }
 
     fn send_append(cluster: &mut TestCluster, entries: usize) {
-        let entry = Entry {
-            term: term(1),
-            index: index(4),
-            kind: EntryKind::Normal,
-            data: Bytes::new(),
-        };
+        let entry =
+            Entry { term: term(1), index: index(4), kind: EntryKind::Normal, data: Bytes::new() };
         let body = MessageBody::Append {
             prev: log_position(3, 1),
             entries: vec![entry; entries].into(),
@@ -171,24 +158,13 @@ mod tests {
         let mut cluster = TestCluster::settled();
         report_progress(&mut cluster, follower_progress(ProgressKind::Probe, 1, 0))
             .expect("one probe is allowed");
-        report_progress(
-            &mut cluster,
-            follower_progress(ProgressKind::Replicate, 4, 1_100),
-        )
-        .expect("exactly at the limits");
-        report_progress(
-            &mut cluster,
-            follower_progress(ProgressKind::Replicate, 1, 9_999),
-        )
-        .expect("one large append is allowed");
-        report_progress(
-            &mut cluster,
-            follower_progress(ProgressKind::Snapshot, 0, 0),
-        )
-        .expect("a snapshot is allowed");
-        cluster
-            .report_raft_fact(1, progress_fact(3, 4))
-            .expect("next index is above match index");
+        report_progress(&mut cluster, follower_progress(ProgressKind::Replicate, 4, 1_100))
+            .expect("exactly at the limits");
+        report_progress(&mut cluster, follower_progress(ProgressKind::Replicate, 1, 9_999))
+            .expect("one large append is allowed");
+        report_progress(&mut cluster, follower_progress(ProgressKind::Snapshot, 0, 0))
+            .expect("a snapshot is allowed");
+        cluster.report_raft_fact(1, progress_fact(3, 4)).expect("next index is above match index");
     }
 
     #[test]
@@ -198,14 +174,9 @@ mod tests {
             expect_violation(cluster.clone().report_raft_fact(1, progress_fact(4, 4))),
             Invariant::Progress
         );
-        let invalid = FollowerProgress {
-            next: index(3),
-            ..follower_progress(ProgressKind::Replicate, 0, 0)
-        };
-        assert_eq!(
-            expect_violation(report_progress(&mut cluster, invalid)),
-            Invariant::Progress
-        );
+        let invalid =
+            FollowerProgress { next: index(3), ..follower_progress(ProgressKind::Replicate, 0, 0) };
+        assert_eq!(expect_violation(report_progress(&mut cluster, invalid)), Invariant::Progress);
     }
 
     #[test]
@@ -245,17 +216,12 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let in_snapshot = follower_progress(ProgressKind::Snapshot, 0, 0);
         report_progress(&mut cluster, in_snapshot).expect("waiting for a snapshot is allowed");
-        cluster
-            .report_raft_fact(1, progress_fact(3, 4))
-            .expect("the snapshot has finished");
+        cluster.report_raft_fact(1, progress_fact(3, 4)).expect("the snapshot has finished");
         send_append(&mut cluster, 1);
         report_progress(&mut cluster, in_snapshot).expect("this is a second snapshot");
         send_append(&mut cluster, 1);
-        report_progress(
-            &mut cluster,
-            follower_progress(ProgressKind::Replicate, 1, 0),
-        )
-        .expect("the snapshot has finished");
+        report_progress(&mut cluster, follower_progress(ProgressKind::Replicate, 1, 0))
+            .expect("the snapshot has finished");
     }
 
     #[test]

@@ -40,10 +40,8 @@ impl Disks<'_> {
 /// Checks that a quorum has the entry at `to` on disk when a leader commits it.
 pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> CheckResult {
     if !leader.is_leader() {
-        let message = format!(
-            "{}, a {:?}, committed {to} by counting replicas",
-            leader.peer, leader.role
-        );
+        let message =
+            format!("{}, a {:?}, committed {to} by counting replicas", leader.peer, leader.role);
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     }
     let Some(membership) = leader.applied_config.membership() else {
@@ -54,9 +52,7 @@ pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, disks: Disks<'
         let message = format!("{} committed {to}, which is not in its log", leader.peer);
         return Err(leader.failure(Invariant::CommittedOnQuorum, to, message));
     };
-    if is_quorum(membership, |peer| {
-        disks.has_persisted(peer, at) == Some(true)
-    }) {
+    if is_quorum(membership, |peer| disks.has_persisted(peer, at) == Some(true)) {
         Ok(())
     } else {
         Err(no_quorum_failure(leader, at, membership, disks))
@@ -112,9 +108,7 @@ fn no_quorum_failure(
     disks: Disks<'_>,
 ) -> FailedCheck {
     let names = |peers: &[PeerId]| {
-        let durable = peers
-            .iter()
-            .filter(|peer| disks.has_persisted(**peer, at) == Some(true));
+        let durable = peers.iter().filter(|peer| disks.has_persisted(**peer, at) == Some(true));
         let names: Vec<String> = durable.map(ToString::to_string).collect();
         format!("[{}] of {}", names.join(" "), peers.len())
     };
@@ -155,14 +149,9 @@ mod tests {
         cluster.persist(1);
         cluster.copy_log(1, 2);
         cluster.copy_log(1, 3);
-        let violation = cluster
-            .report_quorum_commit(1, last)
-            .expect_err("expected a violation");
+        let violation = cluster.report_quorum_commit(1, last).expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::CommittedOnQuorum);
-        assert!(
-            violation.message.contains("only on [P1] of 3"),
-            "{violation}"
-        );
+        assert!(violation.message.contains("only on [P1] of 3"), "{violation}");
     }
 
     #[test]
@@ -174,10 +163,7 @@ mod tests {
         cluster
             .report_fact(2, FactBody::PeerRemoved { peer: peer(2) })
             .expect("the removal should pass");
-        cluster
-            .clone()
-            .report_quorum_commit(1, last)
-            .expect("two of three peers had the entry");
+        cluster.clone().report_quorum_commit(1, last).expect("two of three peers had the entry");
         let later = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         assert_eq!(
@@ -191,10 +177,8 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer should start");
         cluster.start(5).expect("a new peer should start");
-        let joint = ConfState {
-            outgoing: cluster.conf.voters.clone(),
-            ..conf_with_voters(&[1, 4, 5])
-        };
+        let joint =
+            ConfState { outgoing: cluster.conf.voters.clone(), ..conf_with_voters(&[1, 4, 5]) };
         cluster.change_membership(1, &[2, 3], &joint);
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -204,19 +188,14 @@ mod tests {
         let outcome = cluster.clone().report_quorum_commit(1, last);
         assert_eq!(expect_violation(outcome), Invariant::CommittedOnQuorum);
         cluster.replicate(1, 4);
-        cluster
-            .report_quorum_commit(1, last)
-            .expect("both majorities have the entry");
+        cluster.report_quorum_commit(1, last).expect("both majorities have the entry");
     }
 
     #[test]
     fn learner_does_not_count_toward_quorum() {
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("a new peer should start");
-        let with_learner = ConfState {
-            learners: vec![peer(4)],
-            ..cluster.conf.clone()
-        };
+        let with_learner = ConfState { learners: vec![peer(4)], ..cluster.conf.clone() };
         cluster.change_membership(1, &[2, 3], &with_learner);
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -234,9 +213,7 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster
-            .report_role(1, Role::Follower, 1)
-            .expect("a leader may step down");
+        cluster.report_role(1, Role::Follower, 1).expect("a leader may step down");
         assert_eq!(
             expect_violation(cluster.report_quorum_commit(1, 4)),
             Invariant::CommittedOnQuorum
@@ -267,14 +244,10 @@ mod tests {
         for (cluster, is_held) in [(&mut cluster, true), (&mut alone, false)] {
             cluster.peer_mut(1).hard_state.commit = index(last);
             cluster.persist(1);
-            cluster
-                .observe(1, crate::Observation::Down)
-                .expect("a crash should pass");
+            cluster.observe(1, crate::Observation::Down).expect("a crash should pass");
             let started: FactBody = cluster.started_fact(1);
             assert_eq!(cluster.report_fact(1, started).is_ok(), is_held);
         }
-        cluster
-            .report_commit(1, last, CommitEvidence::Restart)
-            .expect("a quorum has the entry");
+        cluster.report_commit(1, last, CommitEvidence::Restart).expect("a quorum has the entry");
     }
 }

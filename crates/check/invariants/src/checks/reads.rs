@@ -67,10 +67,8 @@ impl Reads {
         now: VirtualTime,
     ) -> CheckResult {
         let holds = |(old, until): (Term, VirtualTime)| old < term && now < until;
-        let other = self
-            .leases
-            .iter()
-            .find(|(store, lease)| **store != leader.store && holds(**lease));
+        let other =
+            self.leases.iter().find(|(store, lease)| **store != leader.store && holds(**lease));
         let Some((store, (old, until))) = other else {
             return Ok(());
         };
@@ -104,10 +102,8 @@ impl Reads {
                 Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             None if !self.has_evicted => {
-                let message = format!(
-                    "read {} from {from} was confirmed but never requested",
-                    id.0
-                );
+                let message =
+                    format!("read {} from {from} was confirmed but never requested", id.0);
                 Err(leader.failure(Invariant::ReadSafety, index, message))
             }
             _ => Ok(()),
@@ -127,9 +123,9 @@ pub(crate) fn check_read_evidence(
         ReadEvidence::Round { needed, answered } => {
             heartbeat_quorum_error(leader, *needed, answered)
         }
-        ReadEvidence::Lease { now_us, until_us } if now_us >= until_us => Some(format!(
-            "a lease until {until_us} us was used at {now_us} us"
-        )),
+        ReadEvidence::Lease { now_us, until_us } if now_us >= until_us => {
+            Some(format!("a lease until {until_us} us was used at {now_us} us"))
+        }
         ReadEvidence::Lease { .. } => newest
             .filter(|(term, _)| *term > leader.term)
             .map(|(term, store)| format!("a lease was used while {store} leads {term}")),
@@ -149,9 +145,7 @@ fn heartbeat_quorum_error(
 ) -> Option<String> {
     let has_acked = |peer: PeerId| {
         peer == leader.peer
-            || answered
-                .iter()
-                .any(|(voter, round)| *voter == peer && *round >= needed)
+            || answered.iter().any(|(voter, round)| *voter == peer && *round >= needed)
     };
     let is_confirmed = leader
         .applied_config
@@ -172,14 +166,9 @@ mod tests {
     use types::raft::{EntryKind, RaftFact, Role};
 
     fn request_read(cluster: &mut TestCluster, at: u64, from: u64, id: u64) {
-        let requested = RaftFact::ReadAsked {
-            from: peer(from),
-            id: ReadId(id),
-            commit: LogIndex::ZERO,
-        };
-        cluster
-            .report_raft_fact(at, requested)
-            .expect("a read request should pass");
+        let requested =
+            RaftFact::ReadAsked { from: peer(from), id: ReadId(id), commit: LogIndex::ZERO };
+        cluster.report_raft_fact(at, requested).expect("a read request should pass");
     }
 
     fn confirm_read_by_heartbeat(
@@ -189,10 +178,7 @@ mod tests {
         id: u64,
         read_index: u64,
     ) -> Outcome {
-        let round = ReadEvidence::Round {
-            needed: 3,
-            answered: vec![(peer(2), 3), (peer(3), 2)],
-        };
+        let round = ReadEvidence::Round { needed: 3, answered: vec![(peer(2), 3), (peer(3), 2)] };
         confirm_read(cluster, at, from, id, read_index, round)
     }
 
@@ -214,10 +200,7 @@ mod tests {
     }
 
     fn lease_evidence(now_us: u64) -> ReadEvidence {
-        ReadEvidence::Lease {
-            now_us,
-            until_us: 1_000,
-        }
+        ReadEvidence::Lease { now_us, until_us: 1_000 }
     }
 
     #[test]
@@ -285,9 +268,7 @@ mod tests {
         handed_over
             .report_raft_fact(1, RaftFact::TransferStarted { to })
             .expect("a transfer should pass");
-        handed_over
-            .report_role(2, Role::Leader, 2)
-            .expect("the transfer released the lease");
+        handed_over.report_role(2, Role::Leader, 2).expect("the transfer released the lease");
     }
 
     #[test]
@@ -300,9 +281,7 @@ mod tests {
             "the read was never requested"
         );
         request_read(&mut cluster, 1, 1, 1);
-        cluster
-            .report_role(1, Role::Follower, 1)
-            .expect("a leader may step down");
+        cluster.report_role(1, Role::Follower, 1).expect("a leader may step down");
         assert_eq!(
             expect_violation(confirm_read_by_heartbeat(&mut cluster, 1, 1, 1, 3)),
             Invariant::ReadSafety

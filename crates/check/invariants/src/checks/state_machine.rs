@@ -65,9 +65,7 @@ mod tests {
         cluster.persist(2);
         cluster.restart(2);
         let hash = cluster.prefix_hash(2, 3) + 2;
-        let violation = cluster
-            .report_apply(2, 3, hash)
-            .expect_err("expected a violation");
+        let violation = cluster.report_apply(2, 3, hash).expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::StateMachineSafety);
         assert_eq!((violation.store.get(), violation.index.get()), (2, 3));
     }
@@ -80,15 +78,8 @@ mod tests {
         cluster.append(1, types::raft::EntryKind::Normal);
         cluster.persist(1);
         cluster.commit_all(1);
-        cluster
-            .report_apply(1, 1, 7)
-            .expect("a no-op changes nothing");
-        cluster
-            .report_apply(1, 2, 7)
-            .expect("an entry may leave the data unchanged");
-        assert_eq!(
-            expect_violation(cluster.report_apply(1, 2, 8)),
-            Invariant::StateMachineSafety
-        );
+        cluster.report_apply(1, 1, 7).expect("a no-op changes nothing");
+        cluster.report_apply(1, 2, 7).expect("an entry may leave the data unchanged");
+        assert_eq!(expect_violation(cluster.report_apply(1, 2, 8)), Invariant::StateMachineSafety);
     }
 }

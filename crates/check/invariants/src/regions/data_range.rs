@@ -40,9 +40,7 @@ impl DataRanges {
     pub(super) fn on_start(&mut self, store: StoreId, region: &Region) {
         let disk = self.disks.entry(store).or_default();
         if !region.peers.is_empty() && disk.keys.is_empty() {
-            disk.regions
-                .entry(region.id)
-                .or_insert_with(|| region.clone());
+            disk.regions.entry(region.id).or_insert_with(|| region.clone());
         }
     }
 
@@ -84,9 +82,7 @@ impl DataRanges {
             disk.keys.insert(key.clone());
         }
         let affected = gone.iter().find_map(|key| {
-            let owner = disk
-                .owning_region(key)
-                .filter(|owner| !changed.contains(owner));
+            let owner = disk.owning_region(key).filter(|owner| !changed.contains(owner));
             owner.map(|owner| (key, owner))
         });
         if let Some((key, owner)) = affected {
@@ -127,19 +123,13 @@ mod tests {
     }
 
     fn put_keys_change(keys: &[&'static str]) -> DataChange {
-        DataChange {
-            put: keys.iter().copied().map(data_key).collect(),
-            ..DataChange::default()
-        }
+        DataChange { put: keys.iter().copied().map(data_key).collect(), ..DataChange::default() }
     }
 
     fn peer_disk_change(region: &Region) -> DiskChange {
         DiskChange {
             region: region.id,
-            peer: Some(PeerOnDisk::Present {
-                peer: PeerId::new(1),
-                region: region.clone(),
-            }),
+            peer: Some(PeerOnDisk::Present { peer: PeerId::new(1), region: region.clone() }),
             ..DiskChange::default()
         }
     }
@@ -150,10 +140,7 @@ mod tests {
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
             ranges.on_disk_write(S1, &peer_disk_change(&region));
         }
-        assert_eq!(
-            ranges.check_write(S1, &put_keys_change(&["a", "x"])),
-            Ok(())
-        );
+        assert_eq!(ranges.check_write(S1, &put_keys_change(&["a", "x"])), Ok(()));
         ranges
     }
 
@@ -161,20 +148,15 @@ mod tests {
     fn detects_key_outside_regions_after_write_or_peer_removal() {
         let gone = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Tombstone {
-                peer: PeerId::new(1),
-                conf_ver: 2,
-            }),
+            peer: Some(PeerOnDisk::Tombstone { peer: PeerId::new(1), conf_ver: 2 }),
             ..DiskChange::default()
         };
         let mut left_over = two_region_disk();
         left_over.on_disk_write(S1, &gone);
         let invalid = left_over.clone().check_write(S1, &DataChange::default());
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
-        let removal = DataChange {
-            removed: vec![(data_key("m"), data_key("zz"))],
-            ..DataChange::default()
-        };
+        let removal =
+            DataChange { removed: vec![(data_key("m"), data_key("zz"))], ..DataChange::default() };
         assert_eq!(left_over.check_write(S1, &removal), Ok(()));
         let invalid = left_over.check_write(S1, &put_keys_change(&["y"]));
         assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
@@ -182,10 +164,8 @@ mod tests {
 
     #[test]
     fn detects_range_deletion_in_other_region() {
-        let removal = DataChange {
-            removed: vec![(data_key(""), data_key("zz"))],
-            ..DataChange::default()
-        };
+        let removal =
+            DataChange { removed: vec![(data_key(""), data_key("zz"))], ..DataChange::default() };
         let mut ranges = two_region_disk();
         ranges.on_disk_write(S1, &peer_disk_change(&region(1, "", "m", (2, 2))));
         let invalid = ranges.check_write(S1, &removal);

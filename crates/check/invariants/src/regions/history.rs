@@ -33,11 +33,7 @@ impl RegionHistory {
     pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact) -> CheckResult {
         match &fact.body {
             FactBody::Started { region, .. } => self.check_region(store, region, None),
-            FactBody::RegionChanged {
-                region,
-                members,
-                by,
-            } => {
+            FactBody::RegionChanged { region, members, by } => {
                 self.check_region(store, region, Some(*by))?;
                 self.check_conf_ver(region, members)
             }
@@ -221,20 +217,11 @@ mod tests {
     fn single_store_history(is_split: bool) -> RegionHistory {
         let mut history = RegionHistory::default();
         let whole = region(1, "", "", (1, 1));
-        assert_eq!(
-            report_region_change(&mut history, &whole, RegionChange::Snapshot),
-            None
-        );
+        assert_eq!(report_region_change(&mut history, &whole, RegionChange::Snapshot), None);
         if is_split {
             let (left, right) = (region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2)));
-            assert_eq!(
-                report_region_change(&mut history, &left, RegionChange::Split),
-                None
-            );
-            assert_eq!(
-                report_region_change(&mut history, &right, RegionChange::Split),
-                None
-            );
+            assert_eq!(report_region_change(&mut history, &left, RegionChange::Split), None);
+            assert_eq!(report_region_change(&mut history, &right, RegionChange::Split), None);
         }
         history
     }
@@ -253,19 +240,13 @@ mod tests {
     #[test]
     fn detects_epoch_regression_and_ambiguous_epoch() {
         let older = region(1, "", "", (1, 1));
-        let found = report_region_change(
-            &mut single_store_history(true),
-            &older,
-            RegionChange::Snapshot,
-        );
+        let found =
+            report_region_change(&mut single_store_history(true), &older, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::EpochConsistency));
         let mut other = region(1, "", "", (1, 1));
         other.end = Bytes::from_static(b"z");
-        let found = report_region_change(
-            &mut single_store_history(false),
-            &other,
-            RegionChange::Snapshot,
-        );
+        let found =
+            report_region_change(&mut single_store_history(false), &other, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::EpochConsistency));
     }
 
@@ -288,10 +269,7 @@ mod tests {
     fn detects_gap_after_split() {
         let mut history = single_store_history(false);
         let left = region(1, "", "m", (1, 2));
-        assert_eq!(
-            report_region_change(&mut history, &left, RegionChange::Split),
-            None
-        );
+        assert_eq!(report_region_change(&mut history, &left, RegionChange::Split), None);
         let child = region(2, "n", "", (1, 2));
         let found = report_region_change(&mut history, &child, RegionChange::Split);
         assert_eq!(found, Some(Invariant::SplitCoverage));
@@ -307,10 +285,7 @@ mod tests {
         let found = report_region_change(&mut history.clone(), &same, RegionChange::Snapshot);
         assert_eq!(found, Some(Invariant::RemovalPermanent));
         let later = region(1, "", "", (3, 1));
-        assert_eq!(
-            report_region_change(&mut history, &later, RegionChange::Snapshot),
-            None
-        );
+        assert_eq!(report_region_change(&mut history, &later, RegionChange::Snapshot), None);
     }
 
     #[test]

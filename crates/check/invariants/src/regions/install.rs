@@ -76,21 +76,11 @@ mod tests {
         let region = region(1, "", "", (1, 1));
         DiskChange {
             region: region.id,
-            hard_state: Some(HardState {
-                term: Term::new(6),
-                vote: None,
-                commit: index,
-            }),
-            truncated: Some(LogPosition {
-                index,
-                term: Term::new(6),
-            }),
+            hard_state: Some(HardState { term: Term::new(6), vote: None, commit: index }),
+            truncated: Some(LogPosition { index, term: Term::new(6) }),
             applied: Some(index),
             replaces_log: true,
-            peer: Some(PeerOnDisk::Present {
-                peer: PeerId::new(11),
-                region,
-            }),
+            peer: Some(PeerOnDisk::Present { peer: PeerId::new(11), region }),
             ..DiskChange::default()
         }
     }
@@ -98,10 +88,7 @@ mod tests {
     #[test]
     fn detects_partial_snapshot_install() {
         let mut installs = Installs::default();
-        assert_eq!(
-            installs.check_disk_write(S1, &complete_snapshot_write()),
-            Ok(())
-        );
+        assert_eq!(installs.check_disk_write(S1, &complete_snapshot_write()), Ok(()));
         let mutations: [fn(&mut DiskChange); 5] = [
             |change| change.truncated = None,
             |change| change.applied = Some(LogIndex::new(19)),
@@ -113,11 +100,7 @@ mod tests {
             let mut change = complete_snapshot_write();
             mutate(&mut change);
             let invalid = installs.clone().check_disk_write(S1, &change);
-            assert_eq!(
-                violated_invariant(invalid),
-                Some(Invariant::AtomicSnapshot),
-                "{nth}"
-            );
+            assert_eq!(violated_invariant(invalid), Some(Invariant::AtomicSnapshot), "{nth}");
         }
     }
 
@@ -126,10 +109,7 @@ mod tests {
         let gone = DiskChange {
             region: RegionId::new(1),
             replaces_log: true,
-            peer: Some(PeerOnDisk::Tombstone {
-                peer: PeerId::new(11),
-                conf_ver: 2,
-            }),
+            peer: Some(PeerOnDisk::Tombstone { peer: PeerId::new(11), conf_ver: 2 }),
             ..DiskChange::default()
         };
         assert_eq!(Installs::default().check_disk_write(S1, &gone), Ok(()));

@@ -73,9 +73,6 @@ mod tests {
         let invalid = tracker_with_tombstone(4).check_split(S1, &child);
         assert_eq!(violated_invariant(invalid), Some(Invariant::StaleSplit));
         assert_eq!(tracker_with_tombstone(3).check_split(S1, &child), Ok(()));
-        assert_eq!(
-            tracker_with_tombstone(4).check_split(StoreId::new(2), &child),
-            Ok(())
-        );
+        assert_eq!(tracker_with_tombstone(4).check_split(StoreId::new(2), &child), Ok(()));
     }
 }

@@ -55,31 +55,14 @@ impl Merges {
         if held.is_some_and(|held| self.is_superseded(held)) {
             return Ok(());
         }
-        let position = self
-            .by_source
-            .iter()
-            .position(|attempt| attempt.source.id == id);
+        let position = self.by_source.iter().position(|attempt| attempt.source.id == id);
         let attempt = position.map(|at| &mut self.by_source[at]);
         match (&fact.body, attempt) {
-            (
-                FactBody::RegionChanged {
-                    region,
-                    by: RegionChange::PrepareMerge,
-                    ..
-                },
-                _,
-            ) => {
+            (FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. }, _) => {
                 self.on_prepare(region, hashes.last_two(store, id).1);
                 Ok(())
             }
-            (
-                FactBody::RegionChanged {
-                    region,
-                    by: RegionChange::CommitMerge,
-                    ..
-                },
-                _,
-            ) => {
+            (FactBody::RegionChanged { region, by: RegionChange::CommitMerge, .. }, _) => {
                 let source = self.destroyed.remove(&(store, id));
                 let source = source.and_then(|at| self.by_source.get(usize::try_from(at).ok()?));
                 match source.zip(held) {
@@ -90,31 +73,24 @@ impl Merges {
                 }
             }
             (
-                FactBody::RegionChanged {
-                    region,
-                    by: RegionChange::RollbackMerge,
-                    ..
-                },
+                FactBody::RegionChanged { region, by: RegionChange::RollbackMerge, .. },
                 Some(attempt),
             ) if region.epoch.version > attempt.source.epoch.version => {
                 attempt.end(Outcome::RolledBack)
             }
             (FactBody::Merged { target }, Some(attempt)) => {
-                self.destroyed
-                    .insert((store, *target), position.unwrap_or_default() as u64);
+                self.destroyed.insert((store, *target), position.unwrap_or_default() as u64);
                 attempt.end(Outcome::Committed)
             }
-            (FactBody::Merged { target }, None) if self.sees_whole_run => unsafe_merge(format!(
-                "{id} was merged into {target} without being prepared"
-            )),
+            (FactBody::Merged { target }, None) if self.sees_whole_run => {
+                unsafe_merge(format!("{id} was merged into {target} without being prepared"))
+            }
             (FactBody::Applied { to, data_hash }, Some(attempt))
                 if held == Some(&attempt.source)
                     && !attempt.restored.contains(&store)
                     && attempt.data_hash.is_some_and(|frozen| frozen != *data_hash) =>
             {
-                unsafe_merge(format!(
-                    "{id} is frozen for a merge, but its data changed at {to}"
-                ))
+                unsafe_merge(format!("{id} is frozen for a merge, but its data changed at {to}"))
             }
             _ => Ok(()),
         }
@@ -138,17 +114,9 @@ impl Merges {
     }
 
     fn on_prepare(&mut self, source: &Region, data_hash: Option<u64>) {
-        let new = Attempt {
-            source: source.clone(),
-            data_hash,
-            outcome: None,
-            restored: Vec::new(),
-        };
-        match self
-            .by_source
-            .iter_mut()
-            .find(|known| known.source.id == source.id)
-        {
+        let new =
+            Attempt { source: source.clone(), data_hash, outcome: None, restored: Vec::new() };
+        match self.by_source.iter_mut().find(|known| known.source.id == source.id) {
             Some(known) if known.source.epoch.version < source.epoch.version => *known = new,
             Some(_) => {}
             None => self.by_source.push(new),
@@ -161,10 +129,7 @@ impl Attempt {
         if *self.outcome.get_or_insert(outcome) == outcome {
             return Ok(());
         }
-        unsafe_merge(format!(
-            "the merge of {} was both committed and rolled back",
-            self.source.id
-        ))
+        unsafe_merge(format!("the merge of {} was both committed and rolled back", self.source.id))
     }
 
     /// Checks the target `before` and `after` the merge. `hashes` are its data hashes at those
@@ -181,9 +146,7 @@ impl Attempt {
             && (&after.start, &after.end) == (&source.start, &before.end)
             && after.epoch.version > source.epoch.version.max(before.epoch.version);
         if !is_valid {
-            return unsafe_merge(format!(
-                "{source:?} and {before:?} were merged into {after:?}"
-            ));
+            return unsafe_merge(format!("{source:?} and {before:?} were merged into {after:?}"));
         }
         match (self.data_hash, hashes) {
             (Some(left), (Some(right), Some(whole))) if left.wrapping_add(right) != whole => {
@@ -215,26 +178,13 @@ mod tests {
     /// Merges regions with the data hashes 3 and 4, resulting in `merged` and `hash`.
     fn check_merge(merged: &Region, hash: u64) -> Option<Invariant> {
         let (source, target) = (region(1, "", "m", (1, 3)), region(2, "m", "", (1, 2)));
-        let applied = |id, data_hash| {
-            fact(
-                id,
-                FactBody::Applied {
-                    to: LogIndex::ZERO,
-                    data_hash,
-                },
-            )
-        };
+        let applied = |id, data_hash| fact(id, FactBody::Applied { to: LogIndex::ZERO, data_hash });
         let facts = [
             started_fact(&target),
             applied(source.id, 3),
             region_changed_fact(&source, RegionChange::PrepareMerge),
             fact(source.id, FactBody::Merged { target: target.id }),
-            fact(
-                source.id,
-                FactBody::PeerRemoved {
-                    peer: source.peers[0].id,
-                },
-            ),
+            fact(source.id, FactBody::PeerRemoved { peer: source.peers[0].id }),
             applied(target.id, 4),
             applied(target.id, hash),
             region_changed_fact(merged, RegionChange::CommitMerge),

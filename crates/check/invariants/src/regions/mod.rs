@@ -168,29 +168,18 @@ mod test_regions {
         end: &'static str,
         epoch: (u64, u64),
     ) -> Region {
-        let peer = |n| PeerMeta {
-            id: PeerId::new(10 * id + n),
-            store: StoreId::new(n),
-        };
+        let peer = |n| PeerMeta { id: PeerId::new(10 * id + n), store: StoreId::new(n) };
         Region {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch {
-                conf_ver: epoch.0,
-                version: epoch.1,
-            },
+            epoch: RegionEpoch { conf_ver: epoch.0, version: epoch.1 },
             peers: (1..=3).map(peer).collect(),
         }
     }
 
     pub(super) fn fact(region: RegionId, body: FactBody) -> Fact {
-        Fact {
-            cause: EventId::default(),
-            waited_for: None,
-            region,
-            body,
-        }
+        Fact { cause: EventId::default(), waited_for: None, region, body }
     }
 
     pub(super) fn region_changed_fact(region: &Region, by: RegionChange) -> Fact {

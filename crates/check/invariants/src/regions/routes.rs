@@ -26,18 +26,11 @@ impl Routes {
             let (current, known) = (current.epoch, known.epoch);
             current.version < known.version || current.conf_ver < known.conf_ver
         };
-        if let Some(known) = self
-            .returned
-            .get(&current.id)
-            .filter(|known| is_older(known))
-        {
+        if let Some(known) = self.returned.get(&current.id).filter(|known| is_older(known)) {
             let message = format!("{current:?} was returned after {known:?}");
             return Err(region_failure(Invariant::MonotonicRoutes, message));
         }
-        let others = self
-            .returned
-            .values()
-            .filter(|known| known.id != current.id);
+        let others = self.returned.values().filter(|known| known.id != current.id);
         let mut others = others.filter(|known| known.overlaps(current));
         if let Some(newer) = others.find(|known| known.epoch.version > current.epoch.version) {
             let message = format!("{current:?} was returned but overlaps the newer {newer:?}");
@@ -65,10 +58,7 @@ mod tests {
     use super::*;
 
     fn check_route_reply(routes: &mut Routes, region: Region) -> Option<Invariant> {
-        let id = RequestId {
-            client: ClientId::new(1),
-            seq: 1,
-        };
+        let id = RequestId { client: ClientId::new(1), seq: 1 };
         let leader = None;
         let route = Some(Route { region, leader });
         violated_invariant(routes.check_route(&RouteReply { id, route }))
@@ -77,29 +67,14 @@ mod tests {
     #[test]
     fn detects_route_regression() {
         let mut routes = Routes::default();
-        assert_eq!(
-            check_route_reply(&mut routes, region(1, "", "", (3, 1))),
-            None
-        );
+        assert_eq!(check_route_reply(&mut routes, region(1, "", "", (3, 1))), None);
         let older = region(1, "", "", (2, 1));
-        assert_eq!(
-            check_route_reply(&mut routes.clone(), older),
-            Some(Invariant::MonotonicRoutes)
-        );
-        assert_eq!(
-            check_route_reply(&mut routes, region(2, "m", "", (3, 2))),
-            None
-        );
+        assert_eq!(check_route_reply(&mut routes.clone(), older), Some(Invariant::MonotonicRoutes));
+        assert_eq!(check_route_reply(&mut routes, region(2, "m", "", (3, 2))), None);
         let over = region(3, "", "", (9, 1));
-        assert_eq!(
-            check_route_reply(&mut routes.clone(), over),
-            Some(Invariant::MonotonicRoutes)
-        );
+        assert_eq!(check_route_reply(&mut routes.clone(), over), Some(Invariant::MonotonicRoutes));
         routes.discard_state();
-        assert_eq!(
-            check_route_reply(&mut routes, region(3, "", "", (9, 1))),
-            None
-        );
+        assert_eq!(check_route_reply(&mut routes, region(3, "", "", (9, 1))), None);
     }
 
     #[test]
@@ -108,9 +83,6 @@ mod tests {
         let mut right = region(2, "m", "", (1, 2));
         right.end = Bytes::from_static(b"x");
         assert_eq!(check_route_reply(&mut routes, right), None);
-        assert_eq!(
-            check_route_reply(&mut routes, region(1, "x", "", (1, 1))),
-            None
-        );
+        assert_eq!(check_route_reply(&mut routes, region(1, "x", "", (1, 1))), None);
     }
 }

@@ -75,10 +75,7 @@ impl RequestTracker {
             _ => return,
         };
         let key = (store, fact.region);
-        let empty = RecentVersions {
-            event,
-            all: Vec::new(),
-        };
+        let empty = RecentVersions { event, all: Vec::new() };
         let known = self.versions.entry(key).or_insert(empty);
         if known.event != event {
             let last = known.all.len().saturating_sub(1);
@@ -102,19 +99,11 @@ impl RequestTracker {
         let Some(versions) = self.versions.get(&(store, tracked.region)) else {
             return Ok(());
         };
-        let from = if versions.event == event {
-            0
-        } else {
-            versions.all.len().saturating_sub(1)
-        };
+        let from = if versions.event == event { 0 } else { versions.all.len().saturating_sub(1) };
         let possible = &versions.all[from..];
         let has_version = |metadata: &&Region| metadata.epoch.version == tracked.epoch.version;
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
-        let TrackedRequest {
-            region,
-            epoch,
-            keys,
-        } = tracked;
+        let TrackedRequest { region, epoch, keys } = tracked;
         if matching.is_empty() {
             let message = format!("a request for {region} at {epoch} was served by {possible:?}");
             return Err(region_failure(Invariant::EpochChecked, message));
@@ -146,15 +135,9 @@ mod tests {
 
     fn build_get_request(key: &'static str, version: u64, session: Option<u64>) -> Request {
         Request {
-            id: RequestId {
-                client: ClientId::new(1),
-                seq: 1,
-            },
+            id: RequestId { client: ClientId::new(1), seq: 1 },
             region: RegionId::new(1),
-            epoch: RegionEpoch {
-                conf_ver: 1,
-                version,
-            },
+            epoch: RegionEpoch { conf_ver: 1, version },
             command: Command::get(Bytes::from_static(key.as_bytes())),
             session,
         }
@@ -162,10 +145,7 @@ mod tests {
 
     fn ok_reply(request: &Request) -> Reply {
         let value = None;
-        Reply {
-            id: request.id,
-            result: Ok(CommandResult::Get { value }),
-        }
+        Reply { id: request.id, result: Ok(CommandResult::Get { value }) }
     }
 
     #[test]
@@ -184,11 +164,7 @@ mod tests {
         let mut served = RequestTracker::default();
         served.on_fact(event_id(1), S1, &started_fact(&region(1, "", "", (1, 1))));
         let left = region(1, "", "m", (1, 2));
-        served.on_fact(
-            event_id(5),
-            S1,
-            &region_changed_fact(&left, RegionChange::Split),
-        );
+        served.on_fact(event_id(5), S1, &region_changed_fact(&left, RegionChange::Split));
         served
     }
 
@@ -217,11 +193,7 @@ mod tests {
     #[test]
     fn reply_in_split_event_may_use_old_range() {
         assert_eq!(
-            serve_request(
-                &mut tracker_after_split(),
-                5,
-                &build_get_request("x", 1, None)
-            ),
+            serve_request(&mut tracker_after_split(), 5, &build_get_request("x", 1, None)),
             None
         );
     }
@@ -231,9 +203,6 @@ mod tests {
         let mut served = tracker_after_split();
         let first = build_get_request("a", 2, Some(7));
         assert_eq!(serve_request(&mut served, 6, &first), None);
-        assert_eq!(
-            serve_request(&mut served, 7, &build_get_request("x", 1, Some(7))),
-            None
-        );
+        assert_eq!(serve_request(&mut served, 7, &build_get_request("x", 1, Some(7))), None);
     }
 }

@@ -58,18 +58,12 @@ impl Tiling {
         let known = self.newest.get(&region.id);
         let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
         // Replicas from before an unsafe recovery can go on splitting keys that they no longer own.
-        let is_superseded = || {
-            self.newest
-                .values()
-                .any(|it| it.supersedes(region.epoch, &region.start))
-        };
-        let is_merged = self
-            .merged
-            .contains(&(region.id, region.epoch.generation()));
+        let is_superseded =
+            || self.newest.values().any(|it| it.supersedes(region.epoch, &region.start));
+        let is_merged = self.merged.contains(&(region.id, region.epoch.generation()));
         let exists = !region.peers.is_empty() && !is_merged;
         if self.sees_whole_run && is_newer && exists && !is_superseded() {
-            self.newest
-                .retain(|_, old| !region.supersedes(old.epoch, &old.start));
+            self.newest.retain(|_, old| !region.supersedes(old.epoch, &old.start));
             self.newest.insert(region.id, region.clone());
             self.open = Some(output);
         }

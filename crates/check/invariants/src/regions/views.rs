@@ -56,10 +56,7 @@ pub(crate) fn find_leftover_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPee
         "{} left {} but is still on {}",
         removed_peer.peer, removed_peer.region, removed_peer.store
     );
-    Some((
-        removed_peer,
-        region_failure(Invariant::PeerCleanup, message),
-    ))
+    Some((removed_peer, region_failure(Invariant::PeerCleanup, message)))
 }
 
 #[cfg(test)]
@@ -87,10 +84,7 @@ mod tests {
             let peers = [&together[..1], std::slice::from_ref(&removed_peer)].concat();
             let (found, failure) =
                 find_leftover_peer(&peers).expect("the removed peer should be found");
-            assert_eq!(
-                (found, failure.invariant),
-                (&removed_peer, Invariant::PeerCleanup)
-            );
+            assert_eq!((found, failure.invariant), (&removed_peer, Invariant::PeerCleanup));
         }
     }
 

@@ -29,10 +29,7 @@ impl Version {
         Self {
             state,
             until: Time::MAX,
-            operations: Order {
-                newest: writer.into_iter().collect(),
-                earlier: 0,
-            },
+            operations: Order { newest: writer.into_iter().collect(), earlier: 0 },
         }
     }
 }
@@ -53,10 +50,7 @@ pub(super) struct Zone {
 
 impl Zone {
     pub(super) const fn of_operation(invoked: Time, returned: Time) -> Self {
-        Self {
-            first_response: returned,
-            last_invocation: invoked,
-        }
+        Self { first_response: returned, last_invocation: invoked }
     }
 
     pub(super) fn merge(self, other: Self) -> Self {

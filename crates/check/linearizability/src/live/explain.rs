@@ -95,11 +95,7 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     pub(super) const fn new(pending: &'a Pending, read: &'a Read) -> Self {
-        Self {
-            pending,
-            read,
-            steps: 0,
-        }
+        Self { pending, read, steps: 0 }
     }
 
     /// Whether the search gave up, so that explanations may be missing.
@@ -182,9 +178,7 @@ impl<'a> Search<'a> {
         let pending = pending.filter_map(|(invoked, request)| {
             let (expected, bytes) = match request {
                 Action::Append { value } => (None, value),
-                Action::CompareAndSet {
-                    expected, value, ..
-                } => (Some(expected), value),
+                Action::CompareAndSet { expected, value, .. } => (Some(expected), value),
                 _ => return None,
             };
             Some(Modifier {

@@ -101,11 +101,7 @@ pub(super) struct Key {
 
 impl Key {
     pub(super) fn new(is_fresh: bool) -> Self {
-        let initial = if is_fresh {
-            State::Is(None)
-        } else {
-            State::Unknown
-        };
+        let initial = if is_fresh { State::Is(None) } else { State::Unknown };
         Self {
             now: 0,
             pending: Pending::default(),
@@ -128,22 +124,16 @@ impl Key {
         };
         self.now += 1;
         let zone = Zone::of_operation(invoked, self.now);
-        let read = |value: &Value, is_equal| Read {
-            zone,
-            value: value.clone(),
-            is_equal,
-        };
+        let read = |value: &Value, is_equal| Read { zone, value: value.clone(), is_equal };
         let holds = |value: &Vec<u8>| State::Is(Some(value.clone()));
         let outcome = match response {
             Action::Put { value } => self.write(id, zone, &holds(value)),
             Action::Delete => self.write(id, zone, &State::Is(None)),
             Action::Append { value } => self.write(id, zone, &State::Appended(value.clone())),
             Action::Get { value } => self.read(id, &read(value, true), None),
-            Action::CompareAndSet {
-                expected,
-                value,
-                ok: true,
-            } => self.read(id, &read(expected, true), Some(&holds(value))),
+            Action::CompareAndSet { expected, value, ok: true } => {
+                self.read(id, &read(expected, true), Some(&holds(value)))
+            }
             Action::CompareAndSet { expected, .. } => match self.rule_out(invoked) {
                 Outcome::Consistent => self.read(id, &read(expected, false), None),
                 outcome => outcome,
@@ -187,12 +177,7 @@ impl Key {
     /// Reports `operation` together with a linearization of the responses before it.
     pub(super) fn witness(&self, key: Vec<u8>, operation: u64) -> Unexplained {
         let order = self.configurations[0].order();
-        Unexplained {
-            key,
-            operation,
-            order: order.newest,
-            earlier: order.earlier,
-        }
+        Unexplained { key, operation, order: order.newest, earlier: order.earlier }
     }
 
     /// Removes a pending get without recording what it observed. Returns whether `value` is known
@@ -200,11 +185,7 @@ impl Key {
     pub(super) fn remove_stale_read(&mut self, invoked: Time, value: Value) -> bool {
         self.pending.remove(invoked);
         self.now += 1;
-        let read = Read {
-            zone: Zone::of_operation(invoked, self.now),
-            value,
-            is_equal: true,
-        };
+        let read = Read { zone: Zone::of_operation(invoked, self.now), value, is_equal: true };
         let mut search = Search::new(&self.pending, &read);
         let mut all = self.configurations.iter();
         all.all(|it| search.run(it, true).is_empty()) && !search.is_exhausted() && !self.has_evicted
@@ -295,11 +276,7 @@ impl Key {
     }
 
     const fn violation(&self) -> Outcome {
-        if self.has_evicted {
-            Outcome::Undecided
-        } else {
-            Outcome::Broken
-        }
+        if self.has_evicted { Outcome::Undecided } else { Outcome::Broken }
     }
 
     /// Drops obsolete blocks and redundant configurations. The interval between calls grows with
@@ -325,9 +302,7 @@ impl Key {
         let is_optional = |write: &Time| !self.pending.modifiers.contains(write);
         a.applied.iter().all(|write| b.is_applied(*write))
             && a.blocks == b.blocks
-            && b.applied
-                .iter()
-                .all(|it| a.is_applied(*it) || is_optional(it))
+            && b.applied.iter().all(|it| a.is_applied(*it) || is_optional(it))
     }
 
     #[cfg(test)]

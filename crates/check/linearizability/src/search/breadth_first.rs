@@ -84,11 +84,7 @@ impl Search<'_> {
         let mut parent = tree.path.last().copied().unwrap_or(ROOT_NODE);
         for frame in &self.frames[tree.path.len()..] {
             let depth = tree.nodes[parent].depth + 1;
-            tree.nodes.push(Node {
-                parent,
-                depth,
-                mv: frame.mv,
-            });
+            tree.nodes.push(Node { parent, depth, mv: frame.mv });
             parent = tree.nodes.len() - 1;
         }
         Candidate {
@@ -125,11 +121,7 @@ impl Search<'_> {
 impl Tree {
     fn new() -> Self {
         Self {
-            nodes: vec![Node {
-                parent: ROOT_NODE,
-                depth: 0,
-                mv: Move::EndSegment,
-            }],
+            nodes: vec![Node { parent: ROOT_NODE, depth: 0, mv: Move::EndSegment }],
             path: Vec::new(),
         }
     }

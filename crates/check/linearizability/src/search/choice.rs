@@ -28,8 +28,7 @@ impl Search<'_> {
             }
             _ => self.find_hide_move(self.remaining.first_to_return()),
         };
-        seen.or_else(unseen)
-            .or_else(|| self.find_place_move(self.remaining.first_optional()))
+        seen.or_else(unseen).or_else(|| self.find_place_move(self.remaining.first_optional()))
     }
 
     /// Returns a `Place` move for the first call that can be placed next and whose effect another
@@ -96,18 +95,14 @@ impl Search<'_> {
         let call = self.call(index);
         let barrier = self.earliest_return_time();
         let is_optional = !call.is_required() || self.can_precede_last_write(index);
-        let better = self
-            .remaining
-            .earlier_equivalents(index)
-            .find(|&other_call| {
-                self.count_step();
-                let other = self.call(other_call);
-                other.from <= barrier
-                    && (other.until < call.until || !call.precedes)
-                    && self.has_predecessors_placed(other_call)
-                    && (is_optional
-                        || other.is_mandatory() && !self.can_precede_last_write(other_call))
-            });
+        let better = self.remaining.earlier_equivalents(index).find(|&other_call| {
+            self.count_step();
+            let other = self.call(other_call);
+            other.from <= barrier
+                && (other.until < call.until || !call.precedes)
+                && self.has_predecessors_placed(other_call)
+                && (is_optional || other.is_mandatory() && !self.can_precede_last_write(other_call))
+        });
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned
         {

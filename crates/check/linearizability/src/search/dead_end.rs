@@ -31,17 +31,11 @@ impl Search<'_> {
             },
             _ => None,
         };
-        let first = self
-            .remaining
-            .first_reader()
-            .map(|call| match self.call(call).precondition {
-                Precondition::Is(id) => id,
-                _ => unreachable!("a reader must require a value"),
-            });
-        [state, hidden, first]
-            .into_iter()
-            .flatten()
-            .any(|id| self.is_value_unreachable(id))
+        let first = self.remaining.first_reader().map(|call| match self.call(call).precondition {
+            Precondition::Is(id) => id,
+            _ => unreachable!("a reader must require a value"),
+        });
+        [state, hidden, first].into_iter().flatten().any(|id| self.is_value_unreachable(id))
     }
 
     /// Whether a remaining call must read the value `id`, but no write can produce that value

@@ -18,11 +18,7 @@ impl Search<'_> {
             if self.remaining.required_reads == 0 {
                 return Some(true);
             }
-            let next = if is_viable {
-                self.next_move(last)
-            } else {
-                None
-            };
+            let next = if is_viable { self.next_move(last) } else { None };
             if let Some(mv) = next {
                 is_viable = self.make_move(mv, false) && self.make_forced_moves();
                 last = None;

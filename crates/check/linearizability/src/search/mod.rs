@@ -52,11 +52,7 @@ impl Partial {
 
     /// Returns the longer of the two prefixes.
     pub(crate) fn longer_of(self, other: Self) -> Self {
-        if other.returns > self.returns {
-            other
-        } else {
-            self
-        }
+        if other.returns > self.returns { other } else { self }
     }
 }
 
@@ -78,12 +74,7 @@ const STEP_GROWTH_FACTOR: u64 = 4;
 /// Searches for a linearization of `problem`. The limit `limits.steps` is cumulative: the steps
 /// already recorded in `usage` count toward it.
 pub(crate) fn search(problem: &Problem, limits: Budget, usage: &mut Usage) -> SearchResult {
-    search_with_strategies(
-        &[Strategy::DepthFirst, Strategy::BreadthFirst],
-        problem,
-        limits,
-        usage,
-    )
+    search_with_strategies(&[Strategy::DepthFirst, Strategy::BreadthFirst], problem, limits, usage)
 }
 
 /// Alternates between `strategies`, with a growing step limit, until one finishes or the budget
@@ -233,15 +224,10 @@ impl<'a> Search<'a> {
     fn can_be_read(&self, state: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
         let is_in_time = |call: usize| self.call(call).from <= until;
-        let calls_needing = values
-            .id_of_state(state)
-            .and_then(|id| self.remaining.calls_needing(id).next());
+        let calls_needing =
+            values.id_of_state(state).and_then(|id| self.remaining.calls_needing(id).next());
         values.can_extend_to_named_value(state)
             || calls_needing.is_some_and(is_in_time)
-            || self
-                .remaining
-                .failed_cas_calls()
-                .next()
-                .is_some_and(is_in_time)
+            || self.remaining.failed_cas_calls().next().is_some_and(is_in_time)
     }
 }

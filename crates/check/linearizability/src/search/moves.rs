@@ -136,10 +136,7 @@ impl Search<'_> {
     fn hash_pending_blind_calls(&self, except: usize) -> u128 {
         let barrier = self.earliest_return_time();
         let mut sum = 0_u128;
-        let open = self
-            .remaining
-            .iter()
-            .take_while(|&call| self.call(call).from <= barrier);
+        let open = self.remaining.iter().take_while(|&call| self.call(call).from <= barrier);
         for index in open {
             self.count_step();
             let call = self.call(index);

@@ -35,8 +35,7 @@ impl Search<'_> {
         if returns > best.returns {
             best.returns = returns;
             best.frames.truncate(best.common_len);
-            best.frames
-                .extend_from_slice(&self.frames[best.common_len..]);
+            best.frames.extend_from_slice(&self.frames[best.common_len..]);
             best.common_len = best.frames.len();
         }
     }
@@ -53,11 +52,7 @@ impl Search<'_> {
     pub(super) fn build_complete_order(&self) -> Vec<usize> {
         let mut order = frames_to_order(self.problem, &self.frames);
         let unseen = self.remaining.iter().map(|call| self.call(call));
-        order.extend(
-            unseen
-                .filter(|call| call.is_mandatory())
-                .map(|call| call.position),
-        );
+        order.extend(unseen.filter(|call| call.is_mandatory()).map(|call| call.position));
         order
     }
 }

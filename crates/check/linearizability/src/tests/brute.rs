@@ -35,11 +35,7 @@ fn apply_operation(operation: &Operation, current: Option<&[u8]>) -> Option<Opti
         Action::Put { value } => Some(Some(value.clone())),
         Action::Append { value } => Some(Some([current.unwrap_or_default(), value].concat())),
         Action::Delete => Some(None),
-        Action::CompareAndSet {
-            expected,
-            value,
-            ok,
-        } => {
+        Action::CompareAndSet { expected, value, ok } => {
             let found = expected.as_deref() == current;
             match (known && found != *ok, found) {
                 (true, _) => None,
@@ -109,9 +105,7 @@ pub(super) fn is_linearizable(operations: &[Operation]) -> bool {
 fn first_violation(operations: &[Operation]) -> usize {
     let returns = return_order(operations);
     let fails = |cut: &usize| !is_prefix_linearizable(operations, *cut);
-    let cut = (1..=returns.len())
-        .find(fails)
-        .expect("some cut should be non-linearizable");
+    let cut = (1..=returns.len()).find(fails).expect("some cut should be non-linearizable");
     returns[cut - 1]
 }
 
@@ -124,27 +118,17 @@ pub(super) fn assert_valid_order(
     let mut index_of = BTreeMap::new();
     let mut current: Option<Vec<u8>> = None;
     for (number, &position) in order.iter().enumerate() {
-        assert_eq!(
-            index_of.insert(position, number),
-            None,
-            "{position} appears twice"
-        );
+        assert_eq!(index_of.insert(position, number), None, "{position} appears twice");
         current = apply_operation(&operations[position], current.as_deref())
             .expect("response should match the key's value");
     }
     for position in 0..operations.len() {
         let placed = index_of.get(&position);
-        assert!(
-            placed.is_some() || !required(position),
-            "{position} is missing"
-        );
+        assert!(placed.is_some() || !required(position), "{position} is missing");
         for other in 0..operations.len() {
             if must_precede(operations, other, position) && placed.is_some() {
                 let first = index_of.get(&other);
-                assert!(
-                    first.is_some() && first < placed,
-                    "{other} must precede {position}"
-                );
+                assert!(first.is_some() && first < placed, "{other} must precede {position}");
             }
         }
     }
@@ -162,12 +146,7 @@ fn assert_matches_brute_force(operations: &[Operation], linearizable: bool) {
                 });
             }
         }
-        Verdict::NotLinearizable {
-            prefix,
-            blocked,
-            longest,
-            ..
-        } => {
+        Verdict::NotLinearizable { prefix, blocked, longest, .. } => {
             assert!(!linearizable && longest, "{operations:?}");
             let expected = first_violation(operations);
             assert_eq!(blocked, expected, "{operations:?}");
@@ -206,10 +185,7 @@ fn compare_with_brute_force(count: u32, mut seed: u64) {
         let tied = |a: &Operation| operations.iter().any(|b| a.returned == Some(b.invoked));
         ties += u32::from(operations.iter().any(tied));
     }
-    assert!(
-        open > count / 5 * 2,
-        "{open} histories have unknown outcomes"
-    );
+    assert!(open > count / 5 * 2, "{open} histories have unknown outcomes");
     assert!(ties > count / 5 * 2, "only {ties} histories have ties");
 }
 
@@ -267,10 +243,7 @@ fn verdict_matches_brute_force_on_random_responses() {
         valid += u32::from(linearizable);
         invalid += u32::from(!linearizable);
     }
-    assert!(
-        valid > 5_000 && invalid > 5_000,
-        "{valid} valid, {invalid} invalid"
-    );
+    assert!(valid > 5_000 && invalid > 5_000, "{valid} valid, {invalid} invalid");
 }
 
 /// Rewrites a history so that a missing key is represented by the empty value.
@@ -278,10 +251,7 @@ fn replace_missing_with_empty(operations: &[Operation]) -> Vec<Operation> {
     let mut operations = operations.to_vec();
     for Operation { action, .. } in &mut operations {
         match action {
-            Action::Get { value: current }
-            | Action::CompareAndSet {
-                expected: current, ..
-            } => {
+            Action::Get { value: current } | Action::CompareAndSet { expected: current, .. } => {
                 current.get_or_insert_default();
             }
             Action::Delete => *action = Action::Put { value: Vec::new() },
@@ -297,10 +267,8 @@ fn missing_key_as_empty_matches_brute_force() {
     for seed in 0..20_000 {
         let operations =
             super::random::history_with_random_responses(&mut Random::new(1 << 41 | seed));
-        let required: Vec<bool> = operations
-            .iter()
-            .map(|operation| operation.returned.is_some())
-            .collect();
+        let required: Vec<bool> =
+            operations.iter().map(|operation| operation.returned.is_some()).collect();
         let mut placed = vec![false; operations.len()];
         let plain = replace_missing_with_empty(&operations);
         let linearizable = has_valid_order(&plain, &required, &mut placed, Some(&[]));
@@ -312,8 +280,5 @@ fn missing_key_as_empty_matches_brute_force() {
         valid += u32::from(linearizable);
         invalid += u32::from(!linearizable);
     }
-    assert!(
-        valid > 2_000 && invalid > 2_000,
-        "{valid} valid, {invalid} invalid"
-    );
+    assert!(valid > 2_000 && invalid > 2_000, "{valid} valid, {invalid} invalid");
 }

@@ -51,10 +51,7 @@ fn concurrent_history(
 
 fn check_with_budget(operations: Vec<Operation>, steps: u64, cache_size: usize) -> Verdict {
     let budget = Budget { steps, cache_size };
-    let report = check(
-        &History::new(operations).expect("history should be valid"),
-        budget,
-    );
+    let report = check(&History::new(operations).expect("history should be valid"), budget);
     assert!(report.cache_size <= cache_size, "{report:?}");
     // The search can exceed its budget slightly, because it does not check the budget while it
     // scans concurrent calls or copies an order.
@@ -71,16 +68,8 @@ fn large_history_takes_few_steps() {
             let is_ok = matches!(report.verdict, Verdict::Linearizable { .. });
             assert!(is_ok, "seed {seed}: {:?}", report.verdict);
             let max_steps = if lost == 0 { 150_000 } else { 500_000 };
-            assert!(
-                report.steps < max_steps,
-                "seed {seed}: {} steps",
-                report.steps
-            );
-            assert!(
-                report.cache_size < 20_000,
-                "{} cached configurations",
-                report.cache_size
-            );
+            assert!(report.steps < max_steps, "seed {seed}: {} steps", report.steps);
+            assert!(report.cache_size < 20_000, "{} cached configurations", report.cache_size);
         }
     }
 }
@@ -95,9 +84,8 @@ fn stale_read_in_large_history_is_found_in_few_steps() {
             let value = matches!(operation.action, Action::Get { value: Some(_) });
             value && operation.key == b"key 3"
         };
-        let reads: Vec<usize> = (0..operations.len())
-            .filter(|&position| read(&operations[position]))
-            .collect();
+        let reads: Vec<usize> =
+            (0..operations.len()).filter(|&position| read(&operations[position])).collect();
         // Make a late read return the value of a much earlier read.
         let (old, new) = (reads[50], reads[200 + random.gen_below(150)]);
         operations[new].action = operations[old].action.clone();
@@ -135,10 +123,7 @@ fn concurrent_operations_stay_within_budget() {
             Verdict::Unknown { .. } => undecided += 1,
         }
     }
-    assert!(
-        decided >= 80,
-        "{decided} of 120 were decided, {undecided} were not"
-    );
+    assert!(decided >= 80, "{decided} of 120 were decided, {undecided} were not");
 }
 
 #[test]
@@ -165,9 +150,8 @@ fn concurrent_compare_and_sets_stay_within_budget() {
 
 #[test]
 fn concurrent_appends_take_few_steps() {
-    let mut operations: Vec<Operation> = (0..100)
-        .map(|client| append(client, &format!("{client} "), 0, 10))
-        .collect();
+    let mut operations: Vec<Operation> =
+        (0..100).map(|client| append(client, &format!("{client} "), 0, 10)).collect();
     let expected: String = (0..100).rev().map(|client| format!("{client} ")).collect();
     operations.push(get(100, Some(&expected), 11, 12));
     let report = check_operations(&operations);
@@ -183,18 +167,8 @@ fn concurrent_appends_take_few_steps() {
 fn unread_timed_out_puts_take_few_steps() {
     let mut operations = Vec::new();
     for number in 0..300_u64 {
-        operations.push(without_response(put(
-            number,
-            &format!("lost {number}"),
-            number,
-            0,
-        )));
-        operations.push(put(
-            1_000,
-            &number.to_string(),
-            10 * number,
-            10 * number + 4,
-        ));
+        operations.push(without_response(put(number, &format!("lost {number}"), number, 0)));
+        operations.push(put(1_000, &number.to_string(), 10 * number, 10 * number + 4));
         let value = number.to_string();
         operations.push(get(1_000, Some(&value), 10 * number + 5, 10 * number + 9));
     }
@@ -229,14 +203,8 @@ fn expensive_key_does_not_mask_violation() {
         operations.push(operation);
     }
     let history = History::new(operations).expect("history should be valid");
-    let budget = Budget {
-        steps: 2_000,
-        cache_size: 100,
-    };
-    assert_eq!(
-        unplaceable_operation(&check(&history, budget)),
-        Some((easy + 1, true))
-    );
+    let budget = Budget { steps: 2_000, cache_size: 100 };
+    assert_eq!(unplaceable_operation(&check(&history, budget)), Some((easy + 1, true)));
 }
 
 /// Generates a highly concurrent single-key history with unique values, plus timed-out writes that
@@ -283,9 +251,8 @@ fn unread_timed_out_writes_in_busy_history_take_few_steps() {
 
 #[test]
 fn concurrent_appends_and_unread_put_take_few_steps() {
-    let mut operations: Vec<Operation> = (0..12)
-        .map(|client| append(client, &format!("{client} "), 0, 10))
-        .collect();
+    let mut operations: Vec<Operation> =
+        (0..12).map(|client| append(client, &format!("{client} "), 0, 10)).collect();
     let seen: String = (0..12).rev().map(|client| format!("{client} ")).collect();
     operations.push(get(12, Some(&seen), 11, 12));
     for write in [put(12, "x", 13, 14), without_response(put(13, "y", 0, 0))] {
@@ -299,9 +266,8 @@ fn concurrent_appends_and_unread_put_take_few_steps() {
 #[test]
 fn overwritten_appends_take_few_steps() {
     // Twenty appends are concurrent with the put. The get shows that two came after it.
-    let mut operations: Vec<Operation> = (0..20)
-        .map(|client| append(client, &format!("{client} "), 0, 10))
-        .collect();
+    let mut operations: Vec<Operation> =
+        (0..20).map(|client| append(client, &format!("{client} "), 0, 10)).collect();
     operations.push(put(20, "x ", 0, 10));
     operations.push(get(21, Some("x 7 3 "), 11, 12));
     let report = check_operations(&operations);
@@ -334,18 +300,12 @@ fn search_setup_scales_to_many_values_with_common_prefix() {
         operations.push(append(1, "v", at, at));
         operations.push(put(2, &format!("v{number}"), at, at));
     }
-    assert!(matches!(
-        check_with_budget(operations, 0, 10),
-        Verdict::Unknown { .. }
-    ));
+    assert!(matches!(check_with_budget(operations, 0, 10), Verdict::Unknown { .. }));
 }
 
 #[test]
 fn prefix_search_finds_violation_if_full_search_exceeds_budget() {
-    let budget = Budget {
-        steps: 500,
-        cache_size: 1_000,
-    };
+    let budget = Budget { steps: 500, cache_size: 1_000 };
     let mut found = 0;
     for seed in 0..2_000 {
         let mut random = Random::new(seed);

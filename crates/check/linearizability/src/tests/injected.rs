@@ -57,17 +57,10 @@ fn assert_detected(valid: &[Operation], invalid: &[Operation], culprit: usize) {
     for seed in 0..20 {
         let (operations, _) = embed_in_history(valid, seed);
         let verdict = check_operations(&operations).verdict;
-        assert!(
-            matches!(verdict, Verdict::Linearizable { .. }),
-            "{verdict:?}"
-        );
+        assert!(matches!(verdict, Verdict::Linearizable { .. }), "{verdict:?}");
         let (operations, first) = embed_in_history(invalid, seed);
         let report = check_operations(&operations);
-        assert_eq!(
-            unplaceable_operation(&report),
-            Some((first + culprit, true)),
-            "{report:?}"
-        );
+        assert_eq!(unplaceable_operation(&report), Some((first + culprit, true)), "{report:?}");
     }
 }
 
@@ -144,12 +137,8 @@ fn detects_duplicated_append() {
 
 #[test]
 fn detects_value_never_written() {
-    let history = |value| {
-        [
-            put(INJECTED_CLIENT, "a", 0, 1),
-            get(INJECTED_CLIENT, Some(value), 2, 3),
-        ]
-    };
+    let history =
+        |value| [put(INJECTED_CLIENT, "a", 0, 1), get(INJECTED_CLIENT, Some(value), 2, 3)];
     assert_detected(&history("a"), &history("nowhere"), 1);
     // A value cannot be read before its write was sent.
     let history = |from| {
@@ -178,13 +167,7 @@ fn detects_wrong_compare_and_set_result() {
     let history = |ok, value| {
         [
             put(INJECTED_CLIENT, "a", 0, 1),
-            cas(
-                INJECTED_CLIENT,
-                (Some(if ok { "a" } else { "x" }), "b"),
-                ok,
-                2,
-                3,
-            ),
+            cas(INJECTED_CLIENT, (Some(if ok { "a" } else { "x" }), "b"), ok, 2, 3),
             get(INJECTED_CLIENT, Some(value), 4, 5),
         ]
     };
@@ -204,11 +187,7 @@ fn detects_wrong_compare_and_set_result() {
 #[test]
 fn detects_read_of_deleted_value() {
     let history = |value| {
-        [
-            put(INJECTED_CLIENT, "a", 0, 1),
-            delete(INJECTED_CLIENT, 2, 3),
-            get(101, value, 4, 5),
-        ]
+        [put(INJECTED_CLIENT, "a", 0, 1), delete(INJECTED_CLIENT, 2, 3), get(101, value, 4, 5)]
     };
     assert_detected(&history(None), &history(Some("a")), 2);
     // A write without a response may take effect after the delete, but only once.

@@ -41,13 +41,9 @@ fn with_distinct_times(operations: &[Operation], events: &[Event]) -> Vec<Operat
 pub(super) fn clear_response_fields(action: &Action) -> Action {
     match action.clone() {
         Action::Get { .. } => Action::Get { value: None },
-        Action::CompareAndSet {
-            expected, value, ..
-        } => Action::CompareAndSet {
-            expected,
-            value,
-            ok: true,
-        },
+        Action::CompareAndSet { expected, value, .. } => {
+            Action::CompareAndSet { expected, value, ok: true }
+        }
         other => other,
     }
 }
@@ -59,12 +55,7 @@ fn first_violation(
     is_fresh: bool,
     abandons: bool,
 ) -> Option<usize> {
-    feed(
-        &mut LiveHistory::new(is_fresh),
-        operations,
-        events,
-        abandons,
-    )
+    feed(&mut LiveHistory::new(is_fresh), operations, events, abandons)
 }
 
 /// Passes the events to `live`, and returns the index of the first that cannot be linearized.
@@ -121,11 +112,7 @@ fn live_verdict_matches_offline_on_small_histories() {
         assert_eq!(found.is_none(), is_linearizable(&distinct), "{distinct:?}");
         if found.is_none() {
             // Treating the initial value as unknown must never make a linearizable history fail.
-            assert_eq!(
-                first_violation(&distinct, &events, false, true),
-                None,
-                "{distinct:?}"
-            );
+            assert_eq!(first_violation(&distinct, &events, false, true), None, "{distinct:?}");
             good += 1;
         } else {
             bad += 1;
@@ -169,10 +156,7 @@ fn live_verdict_matches_offline_on_long_histories() {
         if found.is_none() != is_linearizable(&distinct) {
             // The only excuse is a response that had too many explanations.
             let returned = events.iter().filter(|(_, returns)| *returns).count() as u64;
-            assert!(
-                found.is_none() && live.checked_count() < returned,
-                "round {round}"
-            );
+            assert!(found.is_none() && live.checked_count() < returned, "round {round}");
             missed += 1;
         }
         bad += usize::from(found.is_some());
@@ -200,15 +184,11 @@ fn reports_same_operation_as_offline_checker() {
 }
 
 fn put(value: &str) -> Action {
-    Action::Put {
-        value: value.as_bytes().to_vec(),
-    }
+    Action::Put { value: value.as_bytes().to_vec() }
 }
 
 fn get(value: Option<&str>) -> Action {
-    Action::Get {
-        value: value.map(|value| value.as_bytes().to_vec()),
-    }
+    Action::Get { value: value.map(|value| value.as_bytes().to_vec()) }
 }
 
 #[test]
@@ -221,10 +201,7 @@ fn first_read_determines_unknown_initial_value() {
     let LiveVerdict::Broken(unexplained) = live.verdict() else {
         panic!("expected a violation, got {:?}", live.verdict());
     };
-    assert_eq!(
-        (unexplained.operation, &unexplained.order[..]),
-        (3, &[1, 2][..])
-    );
+    assert_eq!((unexplained.operation, &unexplained.order[..]), (3, &[1, 2][..]));
     assert_eq!(live.checked_count(), 3);
 }
 
@@ -241,10 +218,7 @@ fn abandoned_put_is_retired_once_read() {
     assert_eq!(live.verdict(), &LiveVerdict::Linearizable);
     live.invoke(1_000, b"k", get(None));
     live.complete(1_000, &get(Some("7")));
-    assert!(
-        matches!(live.verdict(), LiveVerdict::Broken(_)),
-        "7 was already overwritten"
-    );
+    assert!(matches!(live.verdict(), LiveVerdict::Broken(_)), "7 was already overwritten");
 }
 
 #[test]

@@ -38,11 +38,7 @@ impl Load {
     /// Returns a get or a unique put, or occasionally a command that a user might enter.
     fn random_action(&mut self) -> Action {
         let value = b"x".to_vec();
-        let cas = |expected| Action::CompareAndSet {
-            expected,
-            value: b"x".to_vec(),
-            ok: true,
-        };
+        let cas = |expected| Action::CompareAndSet { expected, value: b"x".to_vec(), ok: true };
         match self.random.gen_below(5_000) {
             0 => Action::Delete,
             1 => Action::Append { value },
@@ -50,9 +46,7 @@ impl Load {
             3 => cas(None),
             4 => cas(self.value.clone()),
             _ if self.random.gen_bool_percent(self.read_percent) => Action::Get { value: None },
-            _ => Action::Put {
-                value: self.next_id.to_string().into_bytes(),
-            },
+            _ => Action::Put { value: self.next_id.to_string().into_bytes() },
         }
     }
 
@@ -116,12 +110,9 @@ fn stays_decided_and_small_under_load() {
 fn detects_stale_read_under_load() {
     let mut load = Load::new(true, 50);
     (0..20).for_each(|round| load.run_round(round == 10));
-    let stale = Action::Get {
-        value: load.value.clone(),
-    };
+    let stale = Action::Get { value: load.value.clone() };
     (0..8).for_each(|_| load.run_round(false));
-    load.live
-        .invoke(u64::MAX, b"k", clear_response_fields(&stale));
+    load.live.invoke(u64::MAX, b"k", clear_response_fields(&stale));
     load.live.complete(u64::MAX, &stale);
     let LiveVerdict::Broken(unexplained) = load.live.verdict() else {
         panic!("expected a violation, got {:?}", load.live.verdict());

@@ -19,13 +19,7 @@ fn check_operations(operations: &[Operation]) -> Report {
 }
 
 fn operation(client: u64, action: Action, invoked: u64, returned: Option<u64>) -> Operation {
-    Operation {
-        client,
-        key: b"k".to_vec(),
-        action,
-        invoked,
-        returned,
-    }
+    Operation { client, key: b"k".to_vec(), action, invoked, returned }
 }
 
 fn get(client: u64, value: Option<&str>, invoked: u64, returned: u64) -> Operation {
@@ -72,9 +66,7 @@ fn without_response(mut operation: Operation) -> Operation {
 /// the reported linearizable prefix is known to be the longest.
 fn unplaceable_operation(report: &Report) -> Option<(usize, bool)> {
     match report.verdict {
-        Verdict::NotLinearizable {
-            blocked, longest, ..
-        } => Some((blocked, longest)),
+        Verdict::NotLinearizable { blocked, longest, .. } => Some((blocked, longest)),
         _ => None,
     }
 }

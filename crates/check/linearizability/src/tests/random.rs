@@ -89,10 +89,8 @@ impl RandomHistory {
                     let key = random.gen_below(self.keys);
                     history.push(self.random_operation(client, key, now, random));
                     keys.push(key);
-                    pending[client] = Some(PendingOp {
-                        position: history.len() - 1,
-                        applied: false,
-                    });
+                    pending[client] =
+                        Some(PendingOp { position: history.len() - 1, applied: false });
                 }
                 None => {}
                 Some(op) if !op.applied && random.gen_bool_percent(self.lost) => {
@@ -100,10 +98,7 @@ impl RandomHistory {
                 }
                 Some(op) if !op.applied => {
                     apply_to_value(&mut history[op.position], &mut current[keys[op.position]]);
-                    pending[client] = Some(PendingOp {
-                        applied: true,
-                        ..op
-                    });
+                    pending[client] = Some(PendingOp { applied: true, ..op });
                 }
                 Some(op) => history[op.position].returned = Some(now),
             }
@@ -124,9 +119,7 @@ impl RandomHistory {
             roll if roll < others => Action::Append { value },
             roll if roll < 2 * others => Action::Delete,
             roll if roll < 3 * others => Action::CompareAndSet {
-                expected: random
-                    .gen_bool_percent(80)
-                    .then(|| self.random_value(random)),
+                expected: random.gen_bool_percent(80).then(|| self.random_value(random)),
                 value,
                 ok: false,
             },
@@ -158,11 +151,7 @@ pub(super) fn apply_to_value(operation: &mut Operation, current: &mut Option<Vec
         Action::Put { value } => *current = Some(value.clone()),
         Action::Append { value } => current.get_or_insert_default().extend_from_slice(value),
         Action::Delete => *current = None,
-        Action::CompareAndSet {
-            expected,
-            value,
-            ok,
-        } => {
+        Action::CompareAndSet { expected, value, ok } => {
             *ok = current == expected;
             if *ok {
                 *current = Some(value.clone());

@@ -21,56 +21,27 @@ const BASELINE_WORKLOAD: Recording = Recording {
 
 /// Returns the workloads, each with its limit on the average steps per operation.
 fn workloads() -> Vec<(&'static str, Recording, u64)> {
-    let with_requests = |request| Recording {
-        request,
-        ..BASELINE_WORKLOAD
-    };
-    let many_clients = |request| Recording {
-        clients: 50,
-        operations: 5_000,
-        ..with_requests(request)
-    };
+    let with_requests = |request| Recording { request, ..BASELINE_WORKLOAD };
+    let many_clients =
+        |request| Recording { clients: 50, operations: 5_000, ..with_requests(request) };
     vec![
         ("ten clients on ten keys", BASELINE_WORKLOAD, 20),
-        (
-            "fifty clients on ten keys",
-            many_clients(kv_lab_request),
-            50,
-        ),
+        ("fifty clients on ten keys", many_clients(kv_lab_request), 50),
         (
             "fifty clients on ten keys, with partitions and timeouts",
-            Recording {
-                stalled: 20,
-                lost: 2,
-                ..many_clients(kv_lab_request)
-            },
+            Recording { stalled: 20, lost: 2, ..many_clients(kv_lab_request) },
             50,
         ),
         (
             "fifty clients on ten keys, with a coarse clock",
-            Recording {
-                tick: 20,
-                ..many_clients(kv_lab_request)
-            },
+            Recording { tick: 20, ..many_clients(kv_lab_request) },
             50,
         ),
-        (
-            "ten clients on one key",
-            with_requests(single_key_request),
-            100,
-        ),
-        (
-            "appends of fifty clients on one key",
-            many_clients(append_or_get_request),
-            200,
-        ),
+        ("ten clients on one key", with_requests(single_key_request), 100),
+        ("appends of fifty clients on one key", many_clients(append_or_get_request), 200),
         (
             "a register of twenty clients",
-            Recording {
-                clients: 20,
-                operations: 20_000,
-                ..with_requests(get_or_put_request)
-            },
+            Recording { clients: 20, operations: 20_000, ..with_requests(get_or_put_request) },
             200,
         ),
     ]
@@ -109,22 +80,13 @@ fn wrong_response_is_found_in_few_steps() {
             };
             let report = check_operations(&operations);
             let steps = steps_per_operation(&report, &operations);
-            assert!(
-                steps < 10 * max_steps,
-                "{name}, seed {seed}: {steps} steps each"
-            );
+            assert!(steps < 10 * max_steps, "{name}, seed {seed}: {steps} steps each");
             let (blocked, longest) =
                 unplaceable_operation(&report).expect("the wrong response should be detected");
-            assert!(
-                longest,
-                "{name}, seed {seed}: prefix may not be the longest"
-            );
+            assert!(longest, "{name}, seed {seed}: prefix may not be the longest");
             // All operations that returned before the wrong one are correct.
             let end = |position: usize| operations[position].returned;
-            assert!(
-                end(blocked) <= end(culprit),
-                "{name}, seed {seed}: {blocked}, {culprit}"
-            );
+            assert!(end(blocked) <= end(culprit), "{name}, seed {seed}: {blocked}, {culprit}");
             found += 1;
         }
         assert!(found >= 1, "{name}: no error was injected");
@@ -151,10 +113,7 @@ fn jepsen_register_with_timeouts_takes_few_steps() {
                 operations[position].returned.is_some()
             });
             let steps = steps_per_operation(&report, &operations);
-            assert!(
-                steps < 500,
-                "{clients} clients, seed {seed}: {steps} steps each"
-            );
+            assert!(steps < 500, "{clients} clients, seed {seed}: {steps} steps each");
         }
     }
 }

@@ -156,11 +156,7 @@ pub(super) fn jepsen_register_request(random: &mut Random, _: usize, _: usize) -
     let action = match random.gen_below(3) {
         0 => Action::Get { value: None },
         1 => Action::Put { value },
-        _ => Action::CompareAndSet {
-            expected,
-            value,
-            ok: false,
-        },
+        _ => Action::CompareAndSet { expected, value, ok: false },
     };
     (0, action)
 }
@@ -183,9 +179,7 @@ pub(super) fn inject_stale_read(
 ) -> Option<usize> {
     let reads: Vec<usize> = (0..operations.len())
         .filter(|&position| {
-            let Operation {
-                action, returned, ..
-            } = &operations[position];
+            let Operation { action, returned, .. } = &operations[position];
             returned.is_some() && matches!(action, Action::Get { value: Some(_) })
         })
         .collect();
@@ -211,22 +205,14 @@ fn is_overwritten_between_reads(operations: &[Operation], old: usize, new: usize
         operation.key == old.key
             && matches!(&operation.action, Action::Put { value: other } if other == value)
     };
-    let ends = operations
-        .iter()
-        .filter(puts_value)
-        .map(|put| put.returned.unwrap_or(u64::MAX));
+    let ends = operations.iter().filter(puts_value).map(|put| put.returned.unwrap_or(u64::MAX));
     let end = ends.chain(old.returned).max().unwrap_or(u64::MAX);
     old.key == new.key
         && operations.iter().any(|operation| {
             operation.key == new.key
                 && operation.invoked > end
-                && operation
-                    .returned
-                    .is_some_and(|returned| returned < new.invoked)
-                && matches!(
-                    &operation.action,
-                    Action::Put { .. } | Action::Append { .. }
-                )
+                && operation.returned.is_some_and(|returned| returned < new.invoked)
+                && matches!(&operation.action, Action::Put { .. } | Action::Append { .. })
                 && !puts_value(&operation)
         })
 }
@@ -255,10 +241,7 @@ pub(super) fn inject_lost_append(
                 Action::Append { value } => piece.starts_with(value),
                 _ => false,
             };
-            operations
-                .iter()
-                .find(appends)
-                .expect("the piece should come from an append")
+            operations.iter().find(appends).expect("the piece should come from an append")
         };
         let came_first = |returned| returned < time(rest).invoked;
         if time(lost).returned.is_some_and(came_first) {

@@ -39,38 +39,25 @@ fn client_may_start_operation_once_previous_returns_or_times_out() {
         get(1, Some("a"), 5, 9),
         get(1, Some("c"), 9, 9),
     ];
-    assert!(matches!(
-        check_operations(&operations).verdict,
-        Verdict::Linearizable { .. }
-    ));
+    assert!(matches!(check_operations(&operations).verdict, Verdict::Linearizable { .. }));
 }
 
 #[test]
 fn rejects_return_before_invocation() {
     let error = History::new(vec![put(1, "a", 0, 1), put(2, "b", 5, 4)]).expect_err("must fail");
-    assert!(matches!(
-        error,
-        HistoryError::ReturnedBeforeInvoked { operation: 1, .. }
-    ));
+    assert!(matches!(error, HistoryError::ReturnedBeforeInvoked { operation: 1, .. }));
     let expected = "operation returned at 4 but was invoked at 5";
     assert_eq!(error.to_string(), expected);
 }
 
 #[test]
 fn linearizable_verdict_has_one_order_per_key() {
-    let mut operations = vec![
-        put(1, "1", 0, 1),
-        put(1, "2", 2, 3),
-        get(2, Some("1"), 0, 9),
-    ];
+    let mut operations = vec![put(1, "1", 0, 1), put(1, "2", 2, 3), get(2, Some("1"), 0, 9)];
     operations[1].key = b"a".to_vec();
     let Verdict::Linearizable { witness } = check_operations(&operations).verdict else {
         panic!("expected a linearizable history");
     };
-    let order = |key: &[u8], order: &[usize]| KeyOrder {
-        key: key.to_vec(),
-        order: order.to_vec(),
-    };
+    let order = |key: &[u8], order: &[usize]| KeyOrder { key: key.to_vec(), order: order.to_vec() };
     assert_eq!(witness, [order(b"a", &[1]), order(b"k", &[0, 2])]);
 }
 
@@ -84,31 +71,22 @@ fn longest_prefix_includes_all_earlier_returns() {
         get(4, Some("b"), 12, 15),
         put(5, "z", 13, 30),
     ];
-    let Verdict::NotLinearizable {
-        key,
-        prefix,
-        blocked,
-        longest,
-    } = check_operations(&operations).verdict
+    let Verdict::NotLinearizable { key, prefix, blocked, longest } =
+        check_operations(&operations).verdict
     else {
         panic!("reading b, a, b should be a violation");
     };
     assert_eq!((key.as_slice(), blocked, longest), (&b"k"[..], 4, true));
     assert_eq!(prefix, [1, 2, 0, 3]);
-    assert_valid_order(&operations, &prefix, |position| {
-        [0, 2, 3].contains(&position)
-    });
+    assert_valid_order(&operations, &prefix, |position| [0, 2, 3].contains(&position));
 }
 
 #[test]
 fn pending_operation_must_match_later_response() {
     // The compare-and-set's later response shows that it failed, so the get cannot have read its
     // value.
-    let operations = [
-        put(1, "a", 0, 1),
-        cas(2, (Some("x"), "b"), false, 2, 9),
-        get(3, Some("b"), 3, 4),
-    ];
+    let operations =
+        [put(1, "a", 0, 1), cas(2, (Some("x"), "b"), false, 2, 9), get(3, Some("b"), 3, 4)];
     let Verdict::NotLinearizable { blocked, .. } = check_operations(&operations).verdict else {
         panic!("reading b should be a violation");
     };
@@ -117,11 +95,7 @@ fn pending_operation_must_match_later_response() {
 
 #[test]
 fn result_field_is_ignored_if_operation_never_returned() {
-    let request = Action::CompareAndSet {
-        expected: None,
-        value: b"a".to_vec(),
-        ok: false,
-    };
+    let request = Action::CompareAndSet { expected: None, value: b"a".to_vec(), ok: false };
     let verdict_for = |value| {
         let nonsense = without_response(get(3, Some("nonsense"), 0, 0));
         let request = operation(1, request.clone(), 0, None);
@@ -130,10 +104,7 @@ fn result_field_is_ignored_if_operation_never_returned() {
     for value in [None, Some("a")] {
         assert!(matches!(verdict_for(value), Verdict::Linearizable { .. }));
     }
-    assert!(matches!(
-        verdict_for(Some("b")),
-        Verdict::NotLinearizable { .. }
-    ));
+    assert!(matches!(verdict_for(Some("b")), Verdict::NotLinearizable { .. }));
 }
 
 #[test]
@@ -147,20 +118,13 @@ fn prefix_is_not_marked_longest_if_budget_runs_out() {
     operations.push(get(1, Some("unwritten"), 5_000, 5_001));
     operations.push(delete(1, 5_002, 5_003));
     let history = History::new(operations).expect("history should be valid");
-    let short = Budget {
-        steps: 1_000,
-        cache_size: 100,
-    };
-    let Verdict::NotLinearizable {
-        blocked, longest, ..
-    } = check(&history, short).verdict
-    else {
+    let short = Budget { steps: 1_000, cache_size: 100 };
+    let Verdict::NotLinearizable { blocked, longest, .. } = check(&history, short).verdict else {
         panic!("reading an unwritten value should be a violation");
     };
     assert!(!longest && blocked >= 401, "{blocked}");
-    let Verdict::NotLinearizable {
-        blocked, longest, ..
-    } = check(&history, Budget::default()).verdict
+    let Verdict::NotLinearizable { blocked, longest, .. } =
+        check(&history, Budget::default()).verdict
     else {
         panic!("reading an unwritten value should be a violation");
     };
@@ -172,10 +136,7 @@ fn simultaneous_zero_duration_calls_are_unordered() {
     let read = get(1, Some("a"), 5, 5);
     let write = put(1, "a", 5, 5);
     let is_ok = |operations: &[Operation]| {
-        matches!(
-            check_operations(operations).verdict,
-            Verdict::Linearizable { .. }
-        )
+        matches!(check_operations(operations).verdict, Verdict::Linearizable { .. })
     };
     assert!(is_ok(&[read.clone(), write.clone()]));
     assert!(is_ok(&[write.clone(), read.clone()]));

@@ -18,46 +18,30 @@ pub(super) fn clear_vote_in_same_term(_own: HardState, _term: Term) -> Option<Pe
 
 /// A learner or a removed peer campaigns, raising the term and deposing the leader.
 pub(super) fn allow_non_voter_campaign(check: &CampaignCheck) -> bool {
-    may_campaign(&CampaignCheck {
-        is_voter: true,
-        ..*check
-    })
+    may_campaign(&CampaignCheck { is_voter: true, ..*check })
 }
 
 /// A peer campaigns before applying a committed membership change, so it counts votes against a
 /// stale membership.
 pub(super) fn campaign_with_unapplied_change(check: &CampaignCheck) -> bool {
-    may_campaign(&CampaignCheck {
-        has_unapplied_change: false,
-        ..*check
-    })
+    may_campaign(&CampaignCheck { has_unapplied_change: false, ..*check })
 }
 
 /// A voter grants every vote request in a term, so two leaders can be elected.
 pub(super) fn grant_multiple_votes(request: &VoteRequest) -> VoteVerdict {
-    decide_vote(&VoteRequest {
-        vote: None,
-        leader: None,
-        ..*request
-    })
+    decide_vote(&VoteRequest { vote: None, leader: None, ..*request })
 }
 
 /// Voters do not compare logs, so a candidate that lacks committed entries can win and overwrite
 /// them.
 pub(super) fn skip_log_comparison(request: &VoteRequest) -> VoteVerdict {
-    decide_vote(&VoteRequest {
-        candidate_last: request.own_last,
-        ..*request
-    })
+    decide_vote(&VoteRequest { candidate_last: request.own_last, ..*request })
 }
 
 /// Voters compare only log lengths, so a longer log from an older term beats a shorter one that
 /// holds the committed entries.
 pub(super) fn compare_log_length_only(request: &VoteRequest) -> VoteVerdict {
-    let same_term = |last: LogPosition| LogPosition {
-        term: Term::ZERO,
-        ..last
-    };
+    let same_term = |last: LogPosition| LogPosition { term: Term::ZERO, ..last };
     decide_vote(&VoteRequest {
         candidate_last: same_term(request.candidate_last),
         own_last: same_term(request.own_last),
@@ -83,21 +67,13 @@ pub(super) fn reset_timer_on_any_request(_verdict: VoteVerdict) -> bool {
 /// Exactly half of the votes are enough to win, so each half of the voters can elect its own
 /// leader.
 pub(super) fn elect_with_half_of_votes(voters: usize, yes: usize, no: usize) -> VoteResult {
-    if 2 * yes >= voters {
-        VoteResult::Won
-    } else {
-        quorum::vote_result(voters, yes, no)
-    }
+    if 2 * yes >= voters { VoteResult::Won } else { quorum::vote_result(voters, yes, no) }
 }
 
 /// A candidate wins as soon as it has more votes than rejections, even without a majority, so a
 /// term can have two leaders.
 pub(super) fn elect_with_plurality(voters: usize, yes: usize, no: usize) -> VoteResult {
-    if yes > no {
-        VoteResult::Won
-    } else {
-        quorum::vote_result(voters, yes, no)
-    }
+    if yes > no { VoteResult::Won } else { quorum::vote_result(voters, yes, no) }
 }
 
 /// Votes from an older term count toward the current election.

@@ -5,11 +5,7 @@ use types::raft::{LogIndex, MessageKind};
 
 /// Releases messages of `kind` without waiting for the disk. Other messages are unaffected.
 fn release_immediately(check: &PersistCheck, kind: MessageKind) -> Release {
-    if check.kind == kind {
-        Release::Immediate
-    } else {
-        decide_message_release(check)
-    }
+    if check.kind == kind { Release::Immediate } else { decide_message_release(check) }
 }
 
 /// A voter sends its vote before persisting it, so it can vote again in the same term after a

@@ -107,10 +107,7 @@ pub(super) fn commit_without_outgoing_voters(incoming: LogIndex, _outgoing: LogI
 /// A leader commits an entry from an earlier term by counting replicas, so a later leader can
 /// overwrite the committed entry (Raft paper, figure 8).
 pub(super) fn commit_old_term_entries(check: &CommitCheck) -> CommitVerdict {
-    decide_commit(&CommitCheck {
-        reached_term: check.reached_term.map(|_| check.term),
-        ..*check
-    })
+    decide_commit(&CommitCheck { reached_term: check.reached_term.map(|_| check.term), ..*check })
 }
 
 /// A leader replicates entries but never advances its commit index.

@@ -40,10 +40,8 @@ pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
 };
 
 /// A restarted peer starts with an empty membership instead of loading it from disk.
-pub(super) static MEMBERSHIP_NOT_LOADED: Rules = Rules {
-    membership_at_startup: |_, _| ConfState::default(),
-    ..CORRECT
-};
+pub(super) static MEMBERSHIP_NOT_LOADED: Rules =
+    Rules { membership_at_startup: |_, _| ConfState::default(), ..CORRECT };
 
 /// A leader panics on a negative offset when a follower with an empty log rejects an append.
 pub(super) static NEXT_OFFSET_UNDERFLOW: Rules = Rules {

@@ -40,10 +40,7 @@ const COMMANDS_AFTER_CRASH: usize = 2;
 const FORGET_LEADER_STEP: &str = "forget leader";
 
 const fn peer_on_store(id: u64, store: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
 /// A step of the script.
@@ -73,27 +70,14 @@ static SCRIPTS: [Script; 2] = [
             let step = AdminCommand::Step;
             let to_leader = ScriptStep::ToLeader;
             vec![
-                (
-                    "manual compaction",
-                    to_leader(R1, AdminCommand::CompactLog { keep: 1 }),
-                ),
+                ("manual compaction", to_leader(R1, AdminCommand::CompactLog { keep: 1 })),
                 (
                     "add learner",
-                    to_leader(
-                        R1,
-                        step(OperatorStep::AddLearner {
-                            peer: peer_on_store(7, 4),
-                        }),
-                    ),
+                    to_leader(R1, step(OperatorStep::AddLearner { peer: peer_on_store(7, 4) })),
                 ),
                 (
                     "promote learner",
-                    to_leader(
-                        R1,
-                        step(OperatorStep::PromoteLearner {
-                            peer: peer_on_store(7, 4),
-                        }),
-                    ),
+                    to_leader(R1, step(OperatorStep::PromoteLearner { peer: peer_on_store(7, 4) })),
                 ),
                 (
                     "split at a key",
@@ -108,81 +92,40 @@ static SCRIPTS: [Script; 2] = [
                 ),
                 (
                     "remove peer",
-                    to_leader(
-                        R2,
-                        step(OperatorStep::RemovePeer {
-                            peer: peer_on_store(14, 4),
-                        }),
-                    ),
+                    to_leader(R2, step(OperatorStep::RemovePeer { peer: peer_on_store(14, 4) })),
                 ),
                 (
                     "add peer",
-                    to_leader(
-                        R2,
-                        step(OperatorStep::AddPeer {
-                            peer: peer_on_store(21, 4),
-                        }),
-                    ),
+                    to_leader(R2, step(OperatorStep::AddPeer { peer: peer_on_store(21, 4) })),
                 ),
                 (
                     "joint membership change",
                     to_leader(
                         R2,
                         AdminCommand::ChangeJointly(vec![
-                            OperatorStep::RemovePeer {
-                                peer: peer_on_store(21, 4),
-                            },
-                            OperatorStep::RemovePeer {
-                                peer: peer_on_store(13, 3),
-                            },
-                            OperatorStep::AddPeer {
-                                peer: peer_on_store(22, 5),
-                            },
+                            OperatorStep::RemovePeer { peer: peer_on_store(21, 4) },
+                            OperatorStep::RemovePeer { peer: peer_on_store(13, 3) },
+                            OperatorStep::AddPeer { peer: peer_on_store(22, 5) },
                         ]),
                     ),
                 ),
                 (
                     "force snapshot",
-                    to_leader(
-                        R2,
-                        AdminCommand::SendSnapshot {
-                            to: PeerId::new(22),
-                        },
-                    ),
+                    to_leader(R2, AdminCommand::SendSnapshot { to: PeerId::new(22) }),
                 ),
                 (
                     "transfer leader",
-                    to_leader(
-                        R2,
-                        AdminCommand::TransferLeader {
-                            to: PeerId::new(12),
-                        },
-                    ),
+                    to_leader(R2, AdminCommand::TransferLeader { to: PeerId::new(12) }),
                 ),
-                (
-                    "a follower campaigns",
-                    ScriptStep::ToFollower(R1, AdminCommand::Campaign),
-                ),
-                (
-                    FORGET_LEADER_STEP,
-                    ScriptStep::ToFollower(R1, AdminCommand::ForgetLeader),
-                ),
-                (
-                    "split in half",
-                    to_leader(R1, step(OperatorStep::Split { key: None })),
-                ),
-                (
-                    "compaction by count",
-                    ScriptStep::Set(|options| options.log_gc_entries = 5),
-                ),
+                ("a follower campaigns", ScriptStep::ToFollower(R1, AdminCommand::Campaign)),
+                (FORGET_LEADER_STEP, ScriptStep::ToFollower(R1, AdminCommand::ForgetLeader)),
+                ("split in half", to_leader(R1, step(OperatorStep::Split { key: None }))),
+                ("compaction by count", ScriptStep::Set(|options| options.log_gc_entries = 5)),
             ]
         },
     },
     Script {
-        options: |options| StoreOptions {
-            dialect: Preset::Mit6824.dialect(),
-            ..options
-        },
+        options: |options| StoreOptions { dialect: Preset::Mit6824.dialect(), ..options },
         steps: || {
             let set = ScriptStep::SetAndWrite(|options| options.max_raft_state_bytes = 200);
             vec![("compaction by bytes", set)]
@@ -192,14 +135,8 @@ static SCRIPTS: [Script; 2] = [
 
 /// Builds a batch that writes the same key and value to two column families.
 fn two_cf_batch(key: &str, value: &str) -> Command {
-    let put = |cf| Change {
-        cf,
-        key: to_bytes(key),
-        value: Some(to_bytes(value)),
-    };
-    Command::Batch {
-        changes: [ColumnFamily::Default, ColumnFamily::Lock].map(put).into(),
-    }
+    let put = |cf| Change { cf, key: to_bytes(key), value: Some(to_bytes(value)) };
+    Command::Batch { changes: [ColumnFamily::Default, ColumnFamily::Lock].map(put).into() }
 }
 
 /// Counts of the disk writes that a command caused, including how many of them had messages waiting
@@ -231,12 +168,7 @@ impl Run {
         let observer = invariant_observer(label.clone());
         let mut cluster = TestEnv::with_observer(5, 3, (script.options)(options), Some(observer));
         cluster.crash = plan;
-        Self {
-            cluster,
-            label,
-            acknowledged: BTreeMap::new(),
-            seq: 0,
-        }
+        Self { cluster, label, acknowledged: BTreeMap::new(), seq: 0 }
     }
 
     /// Finds the region that contains `key`. Returns the store ID of its leader, and the region.
@@ -255,10 +187,7 @@ impl Run {
             if let Some((leader, region)) = self.locate_key(key) {
                 self.seq += 1;
                 let value = self.seq.to_string();
-                let id = RequestId {
-                    client: ClientId::new(3),
-                    seq: self.seq,
-                };
+                let id = RequestId { client: ClientId::new(3), seq: self.seq };
                 let request = Request {
                     id,
                     region: region.id,
@@ -270,10 +199,7 @@ impl Run {
                 self.cluster.run_ms(100);
                 self.assert_batches_atomic();
                 let answers = self.cluster.replies_to(id);
-                if answers
-                    .iter()
-                    .any(|reply| reply.result == Ok(CommandResult::Batch))
-                {
+                if answers.iter().any(|reply| reply.result == Ok(CommandResult::Batch)) {
                     self.acknowledged.insert(key.to_owned(), value);
                     return;
                 }
@@ -291,8 +217,7 @@ impl Run {
         let other = others.filter(|store| *store != leader).min();
         let to = if to_follower { other } else { Some(leader) };
         let request = AdminRequest { region, command };
-        self.cluster
-            .deliver(to.expect("region has no follower"), Input::Admin(request));
+        self.cluster.deliver(to.expect("region has no follower"), Input::Admin(request));
         self.allocate_split_ids();
     }
 
@@ -308,8 +233,7 @@ impl Run {
                     new_region: SPLIT_REGION,
                     new_peers: ids.map(PeerId::new).collect(),
                 };
-                self.cluster
-                    .deliver(store.get(), Input::FromScheduler(answer));
+                self.cluster.deliver(store.get(), Input::FromScheduler(answer));
             }
         }
     }
@@ -343,10 +267,7 @@ impl Run {
     fn writes_since(&self, done: u64) -> Writes {
         let first = done + 1;
         let with_messages = self.cluster.writes_with_messages.range(first..).count() as u64;
-        Writes {
-            numbers: (first..=self.cluster.writes_done).collect(),
-            with_messages,
-        }
+        Writes { numbers: (first..=self.cluster.writes_done).collect(), with_messages }
     }
 
     /// Runs the script, stopping [`COMMANDS_AFTER_CRASH`] commands after a crash. Returns the disk
@@ -428,16 +349,10 @@ fn all_crash_points() -> Vec<(&'static Script, CrashPlan)> {
         baseline.assert_data_intact();
         for (name, writes) in writes {
             let count = writes.numbers.len() as u64;
-            assert!(
-                name == FORGET_LEADER_STEP || count > 0,
-                "{name} caused no disk write"
-            );
+            assert!(name == FORGET_LEADER_STEP || count > 0, "{name} caused no disk write");
             // If no message waits for a disk write, crashing after the write is equivalent to
             // crashing after sending the messages.
-            println!(
-                "{name}: {} crashes at {count} writes",
-                2 * count + writes.with_messages
-            );
+            println!("{name}: {} crashes at {count} writes", 2 * count + writes.with_messages);
             for nth in writes.numbers {
                 let has_messages = baseline.cluster.writes_with_messages.contains(&nth);
                 let points = CrashPoint::ALL.into_iter();
@@ -457,11 +372,7 @@ fn run_crash_cases(cases: Vec<(&'static Script, CrashPlan)>) {
         let mut run = Run::new(script, Some(plan));
         run.run_script(script);
         run.assert_data_intact();
-        assert!(
-            run.cluster.crash.is_none(),
-            "{}: no crash happened",
-            run.label
-        );
+        assert!(run.cluster.crash.is_none(), "{}: no crash happened", run.label);
     });
 }
 
@@ -471,12 +382,7 @@ const SAMPLE_STRIDE: usize = 7;
 
 #[test]
 fn admin_commands_survive_sampled_crash_points() {
-    run_crash_cases(
-        all_crash_points()
-            .into_iter()
-            .step_by(SAMPLE_STRIDE)
-            .collect(),
-    );
+    run_crash_cases(all_crash_points().into_iter().step_by(SAMPLE_STRIDE).collect());
 }
 
 #[test]
@@ -491,10 +397,8 @@ fn admin_commands_survive_extended_crash_point_set() {
 fn crash_harness_detects_injected_bug() {
     let run_with_bug = || {
         let mut run = Run::new(&SCRIPTS[0], None);
-        run.cluster.rules = Some((
-            RuleRegistry::new(mutants::store_rules),
-            "peers_in_the_order_of_a_map",
-        ));
+        run.cluster.rules =
+            Some((RuleRegistry::new(mutants::store_rules), "peers_in_the_order_of_a_map"));
         for n in 1..=5 {
             run.cluster.restart(n);
         }
@@ -502,8 +406,6 @@ fn crash_harness_detects_injected_bug() {
     };
     let panic =
         std::panic::catch_unwind(run_with_bug).expect_err("replicas disagree on a new region");
-    let message = panic
-        .downcast_ref::<String>()
-        .expect("panic payload should be a string");
+    let message = panic.downcast_ref::<String>().expect("panic payload should be a string");
     assert!(message.starts_with("no crash: M8"), "{message}");
 }

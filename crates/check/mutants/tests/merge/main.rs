@@ -29,10 +29,7 @@ fn crash_at_every_write(prepare: Script, script: Script) {
         let mut env = two_regions(|_| {});
         prepare(&mut env);
         let first = env.writes_done;
-        env.crash = plan.map(|(nth, point)| CrashPlan {
-            nth: first + nth,
-            point,
-        });
+        env.crash = plan.map(|(nth, point)| CrashPlan { nth: first + nth, point });
         script(&mut env);
         assert!(env.crash.is_none(), "no crash at {plan:?}");
         env.writes_done - first
@@ -85,15 +82,10 @@ fn frozen_region_rejects_requests_and_changes() {
     let mut env = two_regions(|_| {});
     env.freeze();
     let reason = BusyReason::Merging;
-    assert_eq!(
-        env.request(1, R1, put("b", "2")),
-        Err(ReplyError::ServerIsBusy { reason })
-    );
+    assert_eq!(env.request(1, R1, put("b", "2")), Err(ReplyError::ServerIsBusy { reason }));
     for step in [
         OperatorStep::RemovePeer { peer: member(2, 2) },
-        OperatorStep::Split {
-            key: Some("c".into()),
-        },
+        OperatorStep::Split { key: Some("c".into()) },
         OperatorStep::Merge { target: R2 },
     ] {
         env.run_step(R1, step);
@@ -140,12 +132,7 @@ fn invalid_merge_is_rejected_and_changes_nothing() {
     let mut env = two_regions(|_| {});
     env.start_split(R2, "t");
     env.run_ms(500);
-    env.run_step(
-        R3,
-        OperatorStep::RemovePeer {
-            peer: member(23, 3),
-        },
-    );
+    env.run_step(R3, OperatorStep::RemovePeer { peer: member(23, 3) });
     for (source, target, error) in [
         (R1, R1, AdminError::NotAdjacent),
         (R1, R3, AdminError::NotAdjacent),
@@ -188,10 +175,7 @@ fn snapshot_unfreezes_peer_that_missed_rollback() {
     env.write(R1, "b", "2");
     env.run_admin(R1, AdminCommand::CompactLog { keep: 0 });
     env.heal();
-    assert_eq!(
-        (env.count(3, RollbackMerge), env.count(3, Snapshot)),
-        (0, 1)
-    );
+    assert_eq!((env.count(3, RollbackMerge), env.count(3, Snapshot)), (0, 1));
     assert!(!env.node(3).view().is_merging);
     assert_eq!(env.keys_on(3, R1), ["a", "b"]);
 }
@@ -202,11 +186,7 @@ fn hibernating_regions_merge() {
     env.start_split(R2, "t");
     env.run_ms(5_000);
     for region in [R2, R3] {
-        assert!(
-            env.node(2)
-                .peer(region)
-                .is_some_and(|peer| peer.is_hibernating)
-        );
+        assert!(env.node(2).peer(region).is_some_and(|peer| peer.is_hibernating));
     }
     env.start_merge(R2, R3);
     env.run_ms(500);
@@ -293,12 +273,7 @@ const BUG_CASES: [(&str, &str, Script); 5] = [
     ("merge_without_epoch_check", "merge: M11", |env| {
         env.propose_prepare_merge();
         env.drop_messages(|message| message.region == R2);
-        env.run_step(
-            R2,
-            OperatorStep::RemovePeer {
-                peer: member(13, 3),
-            },
-        );
+        env.run_step(R2, OperatorStep::RemovePeer { peer: member(13, 3) });
         env.heal();
     }),
     ("merge_rolled_back_without_proof", "merge: M11", |env| {
@@ -309,10 +284,7 @@ const BUG_CASES: [(&str, &str, Script); 5] = [
     }),
     ("merge_without_sessions", "applied twice", |env| {
         for region in [R1, R2] {
-            let append = Command::Append {
-                key: to_bytes("a"),
-                value: to_bytes("+"),
-            };
+            let append = Command::Append { key: to_bytes("a"), value: to_bytes("+") };
             assert!(env.call_with_session(region, append, Some((5, 1))).is_ok());
             if region == R1 {
                 env.run_step(R1, OperatorStep::Merge { target: R2 });
@@ -326,9 +298,7 @@ const BUG_CASES: [(&str, &str, Script); 5] = [
 
 #[test]
 fn injected_merge_bugs_are_detected() {
-    let all = mutants::STORES
-        .iter()
-        .filter(|bug| bug.name.starts_with("merge_"));
+    let all = mutants::STORES.iter().filter(|bug| bug.name.starts_with("merge_"));
     assert_eq!(all.count(), BUG_CASES.len());
     for (bug, expected, script) in BUG_CASES {
         let mut env = two_regions(|_| {});

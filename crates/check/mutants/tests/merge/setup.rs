@@ -23,10 +23,7 @@ use crate::{
 pub(crate) const R3: RegionId = RegionId::new(3);
 
 pub(crate) const fn member(id: u64, store: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
 pub(crate) fn is_raft(message: &StoreMessage, region: RegionId) -> bool {
@@ -93,14 +90,7 @@ impl TestEnv {
 
     pub(crate) fn start_split(&mut self, region: RegionId, key: &str) {
         let (key, new_peers) = (to_bytes(key), (21..=23).map(PeerId::new).collect());
-        self.start_admin(
-            region,
-            AdminCommand::Split {
-                key,
-                new_region: R3,
-                new_peers,
-            },
-        );
+        self.start_admin(region, AdminCommand::Split { key, new_region: R3, new_peers });
     }
 
     /// Merges R1 into R2, stopping as soon as S1 has appended `PrepareMerge`. Returns the number
@@ -140,21 +130,9 @@ impl TestEnv {
         region: RegionId,
         command: Command,
     ) -> Result<CommandResult, ReplyError> {
-        let id = RequestId {
-            client: ClientId::new(7),
-            seq: self.replies.len() as u64,
-        };
+        let id = RequestId { client: ClientId::new(7), seq: self.replies.len() as u64 };
         let epoch = self.region_on(n, region).epoch;
-        self.deliver(
-            n,
-            Input::Request(Request {
-                id,
-                region,
-                epoch,
-                command,
-                session: None,
-            }),
-        );
+        self.deliver(n, Input::Request(Request { id, region, epoch, command, session: None }));
         self.settle();
         self.replies_to(id)[0].result.clone()
     }
@@ -173,13 +151,10 @@ impl TestEnv {
     pub(crate) fn take_admin_error(&mut self) -> Option<AdminError> {
         let outputs = std::mem::take(&mut self.trace).into_iter();
         let outputs = outputs.map(|bytes| codec::decode::<Output>(&bytes).expect("a valid output"));
-        outputs
-            .flat_map(|output| output.admin_replies)
-            .rev()
-            .find_map(|reply| match reply.state {
-                AdminState::Failed(error) => Some(error),
-                _ => None,
-            })
+        outputs.flat_map(|output| output.admin_replies).rev().find_map(|reply| match reply.state {
+            AdminState::Failed(error) => Some(error),
+            _ => None,
+        })
     }
 
     pub(crate) fn state_on_disk(&mut self, n: u64, region: RegionId) -> Option<PeerState> {
@@ -190,11 +165,7 @@ impl TestEnv {
     pub(crate) fn assert_merged(&mut self, keys: &[&str]) {
         for n in 1..=3 {
             self.restart(n);
-            assert_eq!(
-                self.state_on_disk(n, R1),
-                Some(PeerState::Merged { target: R2 }),
-                "S{n}"
-            );
+            assert_eq!(self.state_on_disk(n, R1), Some(PeerState::Merged { target: R2 }), "S{n}");
             assert_eq!(self.keys_on(n, R2), keys, "S{n}");
         }
         self.assert_consistent();

@@ -37,10 +37,7 @@ fn is_source_to_s3(message: &StoreMessage) -> bool {
 fn source_applies_own_entries_when_tail_is_empty() {
     let mut env = two_regions(|_| {});
     let epoch = env.region_on(1, R1).epoch;
-    let request = Request {
-        epoch,
-        ..request(1, put("b", "2"))
-    };
+    let request = Request { epoch, ..request(1, put("b", "2")) };
     env.deliver(1, Input::Request(request));
     env.drop_messages(is_source_to_s3);
     env.run_ms(100);
@@ -48,10 +45,7 @@ fn source_applies_own_entries_when_tail_is_empty() {
     assert!(peer.hard_state.commit < peer.last.index);
     assert_eq!(env.propose_prepare_merge(), 0);
     env.run_ms(300);
-    assert_eq!(
-        (env.count(3, PrepareMerge), env.count(3, CommitMerge)),
-        (0, 1)
-    );
+    assert_eq!((env.count(3, PrepareMerge), env.count(3, CommitMerge)), (0, 1));
     env.assert_merged(&["a", "b", "x"]);
 }
 
@@ -69,10 +63,7 @@ fn restarted_source_catches_up_from_tail() {
     assert!(env.leader_of(R1).is_none());
     env.start(3);
     env.heal();
-    assert_eq!(
-        (env.count(3, PrepareMerge), env.count(3, CommitMerge)),
-        (0, 1)
-    );
+    assert_eq!((env.count(3, PrepareMerge), env.count(3, CommitMerge)), (0, 1));
     env.assert_merged(&["a", "b", "c", "x"]);
 }
 
@@ -87,10 +78,7 @@ fn second_merge_waits_for_peer_that_missed_rollback() {
         is_raft(message, R1) && (message.to.store == S3 || message.from.store == S3)
     });
     env.run_ms(500);
-    assert_eq!(
-        (env.count(1, RollbackMerge), env.count(3, RollbackMerge)),
-        (1, 0)
-    );
+    assert_eq!((env.count(1, RollbackMerge), env.count(3, RollbackMerge)), (1, 0));
     env.write(R1, "b", "2");
     env.run_step(R1, MERGE);
     env.run_ms(2_000);
@@ -106,10 +94,7 @@ fn merge_without_s3(env: &mut TestEnv) {
     env.drop_messages(|message| message.region == R2 && message.to.store == S3);
     env.run_ms(200);
     env.isolated.insert(S3);
-    assert_eq!(
-        (env.count(3, PrepareMerge), env.count(1, CommitMerge)),
-        (1, 1)
-    );
+    assert_eq!((env.count(3, PrepareMerge), env.count(1, CommitMerge)), (1, 1));
     env.write(R2, "b", "2");
     env.run_admin(R2, AdminCommand::CompactLog { keep: 0 });
 }
@@ -158,10 +143,7 @@ fn source_is_kept_while_target_can_use_its_log() {
         let merged = MergeMessage::Merged { target: R2 };
         message.to.store == S3 && message.body == PeerMessage::Merge(merged)
     };
-    let mut outputs = env
-        .trace
-        .iter()
-        .flat_map(|bytes| codec::decode::<Output>(bytes));
+    let mut outputs = env.trace.iter().flat_map(|bytes| codec::decode::<Output>(bytes));
     assert!(outputs.any(|output| output.messages.iter().any(is_notice)));
     assert!(env.node(3).peer(R1).is_some());
     env.heal();
@@ -197,16 +179,10 @@ fn source_lease_does_not_serve_stale_read() {
     env.settle();
     assert_eq!(env.request(2, R2, put("a", "2")), Ok(CommandResult::Put));
     let store = env.node(1).store.as_ref().expect("S1 is down");
-    let lease = store
-        .groups()
-        .next()
-        .and_then(|(_, raft)| raft.lease_until_us());
+    let lease = store.groups().next().and_then(|(_, raft)| raft.lease_until_us());
     assert!(lease > Some(env.now), "{lease:?}");
     let reason = BusyReason::Merging;
-    assert_eq!(
-        env.request(1, R1, get("a")),
-        Err(ReplyError::ServerIsBusy { reason })
-    );
+    assert_eq!(env.request(1, R1, get("a")), Err(ReplyError::ServerIsBusy { reason }));
 }
 
 /// #17992 (fixed by #18032): a merge started although one store had no peer of the target yet.
@@ -215,12 +191,7 @@ fn merge_waits_for_missing_target_peer() {
     let mut env = two_regions(|_| {});
     env.drop_messages(|message| message.region == R2 && message.to.store == S4);
     env.run_step(R1, OperatorStep::AddPeer { peer: member(4, 4) });
-    env.run_step(
-        R2,
-        OperatorStep::AddPeer {
-            peer: member(14, 4),
-        },
-    );
+    env.run_step(R2, OperatorStep::AddPeer { peer: member(14, 4) });
     env.run_step(R1, MERGE);
     env.run_ms(2_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
@@ -257,16 +228,8 @@ fn store_rejoins_source_after_missing_rollback() {
     env.run_step(R1, OperatorStep::RemovePeer { peer: member(3, 3) });
     assert!(env.node(3).peer(R1).is_some_and(|peer| peer.is_merging));
     env.heal();
-    assert!(matches!(
-        env.state_on_disk(3, R1),
-        Some(PeerState::Tombstone { .. })
-    ));
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: member(33, 3),
-        },
-    );
+    assert!(matches!(env.state_on_disk(3, R1), Some(PeerState::Tombstone { .. })));
+    env.run_step(R1, OperatorStep::AddPeer { peer: member(33, 3) });
     env.run_ms(1_000);
     assert_eq!(env.keys_on(3, R1), ["a"]);
 }
@@ -277,27 +240,13 @@ fn store_rejoins_source_after_missing_rollback() {
 fn target_leader_transfer_does_not_cause_rollback() {
     let mut env = two_regions(|_| {});
     env.drop_messages(|message| message.body.kind() == MessageKind::TimeoutNow);
-    env.start_admin(
-        R2,
-        AdminCommand::TransferLeader {
-            to: PeerId::new(12),
-        },
-    );
+    env.start_admin(R2, AdminCommand::TransferLeader { to: PeerId::new(12) });
     env.run_step(R1, MERGE);
-    assert_eq!(
-        (env.count(1, PrepareMerge), env.count(1, CommitMerge)),
-        (1, 0)
-    );
-    let request = AdminRequest {
-        region: R2,
-        command: AdminCommand::Campaign,
-    };
+    assert_eq!((env.count(1, PrepareMerge), env.count(1, CommitMerge)), (1, 0));
+    let request = AdminRequest { region: R2, command: AdminCommand::Campaign };
     env.deliver(2, Input::Admin(request));
     env.heal();
-    assert_eq!(
-        (env.leader_of(R2), env.count(1, RollbackMerge)),
-        (Some(2), 0)
-    );
+    assert_eq!((env.leader_of(R2), env.count(1, RollbackMerge)), (Some(2), 0));
     env.assert_merged(&["a", "x"]);
 }
 
@@ -307,24 +256,11 @@ fn target_leader_transfer_does_not_cause_rollback() {
 fn source_is_destroyed_after_target_peer_is_replaced() {
     let mut env = two_regions(|_| {});
     merge_without_s3(&mut env);
-    env.run_step(
-        R2,
-        OperatorStep::RemovePeer {
-            peer: member(13, 3),
-        },
-    );
-    env.run_step(
-        R2,
-        OperatorStep::AddPeer {
-            peer: member(33, 3),
-        },
-    );
+    env.run_step(R2, OperatorStep::RemovePeer { peer: member(13, 3) });
+    env.run_step(R2, OperatorStep::AddPeer { peer: member(33, 3) });
     assert!(env.node(3).peer(R1).is_some());
     env.heal();
-    assert_eq!(
-        env.node(3).peer(R2).map(|peer| peer.peer),
-        Some(PeerId::new(33))
-    );
+    assert_eq!(env.node(3).peer(R2).map(|peer| peer.peer), Some(PeerId::new(33)));
     assert_eq!(env.count(3, CommitMerge), 0);
     env.assert_merged(&["a", "b", "x"]);
 }

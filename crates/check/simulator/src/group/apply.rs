@@ -30,10 +30,8 @@ impl GroupNode {
         let advanced = self.state.index() > before;
         if advanced {
             self.raft.applied(self.state.index());
-            let body = FactBody::Applied {
-                to: self.state.index(),
-                data_hash: self.state.data_hash(),
-            };
+            let body =
+                FactBody::Applied { to: self.state.index(), data_hash: self.state.data_hash() };
             self.report_fact(cause, body, output);
         }
         advanced

@@ -57,20 +57,14 @@ pub(super) struct Loaded {
 /// Loads a disk image. `initial` is the state to use if nothing has been written yet.
 pub(super) fn load(image: &DiskImage, initial: (HardState, State)) -> Result<Loaded, Stop> {
     let (mut hard_state, mut state) = initial;
-    let mut log_start = LogStart {
-        truncated: state.applied,
-        hash: state.log_hash,
-    };
+    let mut log_start = LogStart { truncated: state.applied, hash: state.log_hash };
     let mut entries = Vec::new();
     for row in &image.rows {
         match rows::decode(row)? {
             Content::RaftLog(run) => entries.extend(run.entries),
             Content::RaftState(found) => hard_state = found.hard_state,
             Content::ApplyState(found) => {
-                log_start = LogStart {
-                    truncated: found.truncated,
-                    hash: found.truncated_hash,
-                };
+                log_start = LogStart { truncated: found.truncated, hash: found.truncated_hash };
             }
             Content::Data(bytes) => {
                 state = codec::decode(&bytes).map_err(|error| Stop::CorruptRow {
@@ -95,11 +89,7 @@ pub(super) fn load(image: &DiskImage, initial: (HardState, State)) -> Result<Loa
         applied: state.index(),
         conf_state: Some(state.conf_state.clone()),
     };
-    Ok(Loaded {
-        state,
-        restored,
-        written: rows::last_cycle(image)?,
-    })
+    Ok(Loaded { state, restored, written: rows::last_cycle(image)? })
 }
 
 fn log_key(region: RegionId, first: LogIndex) -> RowKey {
@@ -107,10 +97,7 @@ fn log_key(region: RegionId, first: LogIndex) -> RowKey {
 }
 
 fn push_state_row_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec<RowOp>) {
-    let key = RowKey::Data {
-        cf: ColumnFamily::Default,
-        key: Bytes::from_static(STATE_KEY),
-    };
+    let key = RowKey::Data { cf: ColumnFamily::Default, key: Bytes::from_static(STATE_KEY) };
     let bytes = Content::Data(codec::encode(state).into());
     ops.push(RowOp::Put(rows::encode(key, &bytes)));
     let apply = Content::ApplyState(ApplyState {
@@ -129,14 +116,8 @@ impl GroupNode {
         let mut ops = Vec::new();
         if let Some(state) = &batch.snapshot {
             let from = log_key(region, LogIndex::ZERO);
-            ops.push(RowOp::DeleteRange {
-                from,
-                to: end.clone(),
-            });
-            self.log_start = LogStart {
-                truncated: state.applied,
-                hash: state.log_hash,
-            };
+            ops.push(RowOp::DeleteRange { from, to: end.clone() });
+            self.log_start = LogStart { truncated: state.applied, hash: state.log_hash };
             push_state_row_ops(region, state, self.log_start, &mut ops);
             batch.flushes = Some(state.index());
         } else if batch.flush {
@@ -161,16 +142,10 @@ impl GroupNode {
             hard_state: batch.hard_state,
             last: self.raft.log().last(),
         });
-        ops.push(RowOp::Put(rows::encode(
-            RowKey::RaftState { region },
-            &state,
-        )));
+        ops.push(RowOp::Put(rows::encode(RowKey::RaftState { region }, &state)));
         self.written = self.written.next();
         let cycle = Content::LastCycle(self.written);
         ops.push(RowOp::Put(rows::encode(RowKey::LastCycle, &cycle)));
-        DiskWrite {
-            cycle: self.written,
-            ops,
-        }
+        DiskWrite { cycle: self.written, ops }
     }
 }

@@ -91,10 +91,7 @@ impl Node for GroupNode {
     ) -> Result<Self, Stop> {
         output.clear();
         let region = config.first_region.clone();
-        let inconsistent = |reason: String| Stop::InconsistentDisk {
-            region: region.id,
-            reason,
-        };
+        let inconsistent = |reason: String| Stop::InconsistentDisk { region: region.id, reason };
         let peer = region.peer_on(config.store);
         let peer = peer.ok_or_else(|| inconsistent("store has no peer".to_owned()))?;
         let found = disk::load(image, setup.initial_state(config, peer.id))?;
@@ -110,10 +107,7 @@ impl Node for GroupNode {
         };
         let (hard_state, log_start) = (
             restored.hard_state,
-            LogStart {
-                truncated: restored.truncated,
-                hash: restored.truncated_hash,
-            },
+            LogStart { truncated: restored.truncated, hash: restored.truncated_hash },
         );
         let raft_config = setup.raft_config(config, peer.id, now);
         let raft = RawNode::with_instrumentation(raft_config, restored, setup.instrumentation())
@@ -199,12 +193,7 @@ impl GroupNode {
     }
 
     fn report_fact(&self, cause: EventId, body: FactBody, output: &mut Output) {
-        output.facts.push(Fact {
-            cause,
-            waited_for: None,
-            region: self.region.id,
-            body,
-        });
+        output.facts.push(Fact { cause, waited_for: None, region: self.region.id, body });
     }
 
     /// Advances Raft by the ticks that have elapsed since the previous call. A removed leader is
@@ -282,11 +271,7 @@ impl GroupNode {
     }
 
     fn on_write_persisted(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
-        assert_eq!(
-            cycle, self.written,
-            "{}: unexpected write cycle",
-            self.own.store
-        );
+        assert_eq!(cycle, self.written, "{}: unexpected write cycle", self.own.store);
         let mut batch = self.open_batch.take().expect("no write in flight");
         let installed = batch.snapshot.take();
         let flushes = batch.flushes;
@@ -357,14 +342,10 @@ impl GroupNode {
             self.receive_snapshot(&snapshot);
         }
         if let Some(first) = ready.entries.first() {
-            self.next_batch
-                .entries
-                .retain(|entry| entry.index < first.index);
+            self.next_batch.entries.retain(|entry| entry.index < first.index);
             self.next_batch.entries.extend(ready.entries);
         }
-        self.next_batch
-            .messages_after
-            .extend(ready.messages_after_persist);
+        self.next_batch.messages_after.extend(ready.messages_after_persist);
         for message in ready.messages {
             self.send_message(message, output);
         }
@@ -396,12 +377,8 @@ impl GroupNode {
         let timer = (!self.is_removed_leader())
             .then(|| self.ticks + u64::from(self.raft.ticks_to_deadline()));
         let backlog = (!self.queue.is_empty()).then(|| self.ticks + 1);
-        let others = [
-            timer,
-            backlog,
-            self.next_read_retry_tick(),
-            self.next_snapshot_expiry_tick(),
-        ];
+        let others =
+            [timer, backlog, self.next_read_retry_tick(), self.next_snapshot_expiry_tick()];
         let next = others.into_iter().flatten().min()?;
         Some(StoreTime::new(next.max(self.ticks + 1) * self.tick_us))
     }

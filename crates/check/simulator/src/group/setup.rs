@@ -59,17 +59,13 @@ impl Default for GroupSetup {
 
 impl GroupSetup {
     /// Where the log of a new region starts in TinyKV.
-    pub const TINYKV_LOG_START: LogPosition = LogPosition {
-        index: LogIndex::new(5),
-        term: Term::new(5),
-    };
+    pub const TINYKV_LOG_START: LogPosition =
+        LogPosition { index: LogIndex::new(5), term: Term::new(5) };
 
     /// Selects the initial membership from all peers in the cluster.
     #[must_use]
     pub fn initial_members(&self, peers: impl Iterator<Item = PeerId>) -> ConfState {
-        let count = self
-            .first_voters
-            .and_then(|count| usize::try_from(count).ok());
+        let count = self.first_voters.and_then(|count| usize::try_from(count).ok());
         ConfState::from_voters(peers.take(count.unwrap_or(usize::MAX)).collect())
     }
 
@@ -80,16 +76,9 @@ impl GroupSetup {
         if !members.contains(own) {
             return (HardState::default(), State::default());
         }
-        let hard_state = HardState {
-            term: self.log_start.term,
-            vote: None,
-            commit: self.log_start.index,
-        };
-        let state = State {
-            applied: self.log_start,
-            conf_state: members,
-            ..State::default()
-        };
+        let hard_state =
+            HardState { term: self.log_start.term, vote: None, commit: self.log_start.index };
+        let state = State { applied: self.log_start, conf_state: members, ..State::default() };
         (hard_state, state)
     }
 
@@ -110,9 +99,6 @@ impl GroupSetup {
     /// Returns the Raft instrumentation with tracing enabled, because the invariant checker needs
     /// every fact that Raft emits.
     pub(super) const fn instrumentation(&self) -> Instrumented {
-        Instrumented {
-            rules: self.rules,
-            trace: true,
-        }
+        Instrumented { rules: self.rules, trace: true }
     }
 }

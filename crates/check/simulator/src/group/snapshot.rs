@@ -30,16 +30,10 @@ impl GroupNode {
     /// Reports a failure for each snapshot that was not acknowledged in time.
     pub(super) fn expire_snapshots(&mut self) {
         let is_sent = |state| matches!(state, ProgressState::Snapshot { last: Some(_) });
-        let sent = self
-            .raft
-            .progress()
-            .filter(|follower| is_sent(follower.state()));
+        let sent = self.raft.progress().filter(|follower| is_sent(follower.state()));
         let open: Vec<PeerId> = sent.map(raft::progress::Progress::id).collect();
         self.snapshots_sent.retain(|to, _| open.contains(to));
-        let (now, time_limit) = (
-            self.ticks,
-            SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks,
-        );
+        let (now, time_limit) = (self.ticks, SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks);
         let is_lost = |since: &u64| now.saturating_sub(*since) >= time_limit;
         for to in open {
             if self.snapshots_sent.get(&to).is_some_and(is_lost) {
@@ -90,10 +84,7 @@ impl GroupNode {
         self.waiting.retain(|index, _| *index > to);
         self.state = state;
         self.raft.applied(to);
-        let body = FactBody::Applied {
-            to,
-            data_hash: self.state.data_hash(),
-        };
+        let body = FactBody::Applied { to, data_hash: self.state.data_hash() };
         self.report_fact(cause, body, output);
     }
 }

@@ -75,12 +75,7 @@ impl State {
             }
             Command::Get { cf, key } => self.get(cf, key),
             Command::ReplicaRead { .. } => self.execute(command.plain().into_owned())?,
-            Command::Scan {
-                cf,
-                start,
-                end,
-                limit,
-            } => {
+            Command::Scan { cf, start, end, limit } => {
                 let is_in_range = |key: &Bytes| end.is_empty() || *key < end;
                 let limit = usize::try_from(limit).unwrap_or(usize::MAX);
                 let pairs = self.data.range((cf, start)..);
@@ -121,8 +116,6 @@ impl State {
     }
 
     pub(super) fn get(&self, cf: ColumnFamily, key: Bytes) -> CommandResult {
-        CommandResult::Get {
-            value: self.data.get(&(cf, key)).cloned(),
-        }
+        CommandResult::Get { value: self.data.get(&(cf, key)).cloned() }
     }
 }

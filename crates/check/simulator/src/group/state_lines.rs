@@ -56,13 +56,10 @@ impl StateLines {
 fn format_state(node: &GroupNode, incarnation: u64) -> String {
     let raft = node.raft();
     let hard_state = raft.hard_state();
-    let vote = hard_state
-        .vote
-        .map_or("null".to_owned(), |vote| vote.get().to_string());
+    let vote = hard_state.vote.map_or("null".to_owned(), |vote| vote.get().to_string());
     let terms = term_start_positions(raft.log()).into_iter().rev();
-    let terms: Vec<String> = terms
-        .map(|start| format!("[{},{}]", start.index.get(), start.term.get()))
-        .collect();
+    let terms: Vec<String> =
+        terms.map(|start| format!("[{},{}]", start.index.get(), start.term.get())).collect();
     format!(
         "\"id\":{},\"life\":{incarnation},\"term\":{},\"vote\":{vote},\"leads\":{},\"commit\":{},\
          \"last\":{},\"log\":[{}],\"applied\":{},\"sum\":{}}}",
@@ -87,16 +84,10 @@ fn term_start_positions(log: &Log<Instrumented>) -> Vec<LogPosition> {
             Term::ZERO => truncated,
             term => log.find_conflict_by_term(last.index, Term::new(term.get() - 1)),
         };
-        starts.push(LogPosition {
-            index: before.index.next(),
-            term: last.term,
-        });
+        starts.push(LogPosition { index: before.index.next(), term: last.term });
         last = before;
     }
-    if starts
-        .last()
-        .is_some_and(|start| start.term == truncated.term)
-    {
+    if starts.last().is_some_and(|start| start.term == truncated.term) {
         starts.pop();
     }
     starts.push(truncated);

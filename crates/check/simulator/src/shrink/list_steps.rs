@@ -33,10 +33,7 @@ pub fn list_steps(
             Some(pause) if !has_pause && pause.script_step.is_none() => {
                 pause.script_step = script_step;
             }
-            _ => steps.push(Step {
-                pause_us,
-                script_step,
-            }),
+            _ => steps.push(Step { pause_us, script_step }),
         }
     }
     (steps, last)

@@ -27,11 +27,7 @@ pub enum CoverageGap {
     )]
     LeaderTime { run: Profile, permille: u64 },
     #[error("the fault {kind} took effect {times} times; the minimum is {expected}")]
-    Fault {
-        kind: FaultKind,
-        times: u64,
-        expected: u64,
-    },
+    Fault { kind: FaultKind, times: u64, expected: u64 },
     #[error("{excused} of {seeds} seeds lost quorum; the maximum is {MAX_UNAVAILABLE_PERMILLE}‰")]
     Excused { excused: u64, seeds: u64 },
     #[error("the event {event} never occurred")]
@@ -63,11 +59,7 @@ pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
     let expected = totals.seeds.saturating_mul(MIN_FAULT_COUNT) / MIN_COVERAGE_SEEDS;
     for (&kind, &times) in &totals.faults {
         if times < expected {
-            missed.push(CoverageGap::Fault {
-                kind,
-                times,
-                expected,
-            });
+            missed.push(CoverageGap::Fault { kind, times, expected });
         }
     }
     let (excused, seeds) = (totals.excused_seeds, totals.seeds);
@@ -149,21 +141,12 @@ mod tests {
     fn fault_threshold_scales_with_seeds() {
         let mut totals = passing_totals();
         totals.seeds = 5_000;
-        let first = totals
-            .faults
-            .keys()
-            .next()
-            .copied()
-            .expect("profile should have faults");
+        let first = totals.faults.keys().next().copied().expect("profile should have faults");
         totals.faults.values_mut().for_each(|times| *times = 500);
         assert_eq!(find_gaps(&totals), []);
         totals.faults.insert(first, 499);
         let (kind, times, expected) = (first, 499, 500);
-        let gap = CoverageGap::Fault {
-            kind,
-            times,
-            expected,
-        };
+        let gap = CoverageGap::Fault { kind, times, expected };
         assert_eq!(find_gaps(&totals), [gap]);
     }
 
@@ -174,11 +157,7 @@ mod tests {
                 totals.faults.insert(*name, 99);
             });
             let (kind, times, expected) = (*name, 99, 100);
-            let expected = CoverageGap::Fault {
-                kind,
-                times,
-                expected,
-            };
+            let expected = CoverageGap::Fault { kind, times, expected };
             assert_eq!(gap, expected);
         }
     }
@@ -221,10 +200,7 @@ mod tests {
         let mut totals = Totals::new(Profile::Raft);
         totals.seeds = 1_000;
         let is_activity_gap = |gap: &CoverageGap| {
-            matches!(
-                gap,
-                CoverageGap::Acknowledged { .. } | CoverageGap::LeaderTime { .. }
-            )
+            matches!(gap, CoverageGap::Acknowledged { .. } | CoverageGap::LeaderTime { .. })
         };
         assert!(!find_gaps(&totals).iter().any(is_activity_gap));
     }

@@ -81,10 +81,7 @@ mod tests {
                     expected_unavailable(&build_voter_conditions(quorum, size, others)),
                     None
                 );
-                assert_eq!(
-                    expected_unavailable(&build_voter_conditions(size, size, others)),
-                    None
-                );
+                assert_eq!(expected_unavailable(&build_voter_conditions(size, size, others)), None);
             }
         }
     }

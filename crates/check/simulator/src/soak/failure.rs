@@ -28,21 +28,16 @@ impl Failure {
         let (preset, event) = (failure.preset.name(), failure.event);
         let mut location = Location::in_region(Some(failure.region));
         let (what, trace) = match &failure.reason {
-            trial::Reason::Violation(violation) => (
-                violation.to_string(),
-                violation.trace.iter().map(ToString::to_string).collect(),
-            ),
+            trial::Reason::Violation(violation) => {
+                (violation.to_string(), violation.trace.iter().map(ToString::to_string).collect())
+            }
             trial::Reason::Stopped { store, stop } => {
                 location = location.with_stop(*store, stop);
                 let what =
                     location.format_line("stopped", format!("event {event}"), first_line(stop));
                 (what, Vec::new())
             }
-            trial::Reason::Impossible {
-                store,
-                term,
-                message,
-            } => {
+            trial::Reason::Impossible { store, term, message } => {
                 (location.store, location.term) = (Some(*store), Some(*term));
                 let what = "received an illegal message";
                 let what = location.format_line(what, format!("event {event}"), message);
@@ -87,10 +82,7 @@ pub(super) struct Location {
 
 impl Location {
     pub(super) fn in_region(region: Option<RegionId>) -> Self {
-        Self {
-            region,
-            ..Self::default()
-        }
+        Self { region, ..Self::default() }
     }
 
     /// Adds the location details from a store's stop reason.
@@ -99,11 +91,7 @@ impl Location {
         location.store = Some(store);
         match stop {
             Stop::InconsistentDisk { region, .. } => location.region = Some(*region),
-            Stop::CommittedOverwritten {
-                region,
-                index,
-                term,
-            } => {
+            Stop::CommittedOverwritten { region, index, term } => {
                 location.region = Some(*region);
                 (location.index, location.term) = (Some(*index), Some(*term));
             }
@@ -126,14 +114,8 @@ impl Location {
         when: impl Display,
         detail: impl Display,
     ) -> String {
-        let (store, region) = (
-            format_or_dash("S", self.store),
-            format_or_dash("R", self.region),
-        );
-        let (term, index) = (
-            format_or_dash("T", self.term),
-            format_or_dash("", self.index),
-        );
+        let (store, region) = (format_or_dash("S", self.store), format_or_dash("R", self.region));
+        let (term, index) = (format_or_dash("T", self.term), format_or_dash("", self.index));
         format!("{what}: {store} in {region}, {term}, index {index}, {when}: {detail}")
     }
 }
@@ -154,10 +136,7 @@ mod tests {
 
     #[test]
     fn failure_line_shows_dash_for_unknown_location_parts() {
-        let location = Location {
-            region: Some(RegionId::new(7)),
-            ..Location::default()
-        };
+        let location = Location { region: Some(RegionId::new(7)), ..Location::default() };
         let line = location.format_line("R16", "event 1.5", "no order");
         assert_eq!(line, "R16: S- in R7, T-, index -, event 1.5: no order");
         let stop = Stop::CommittedOverwritten {

@@ -40,12 +40,7 @@ pub(super) fn count_outcomes(history: &History) -> OutcomeCounts {
     let mut outcomes = OutcomeCounts::default();
     let mut timed_out: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
     for event in &history.events {
-        if let HistoryEvent::Returned {
-            client,
-            operation,
-            state,
-            ..
-        } = event
+        if let HistoryEvent::Returned { client, operation, state, .. } = event
             && client.get() < FIRST_VERIFICATION_CLIENT
         {
             let id = (*client, *operation);
@@ -65,28 +60,17 @@ pub(super) fn count_replica_reads(history: &History, report: &mut SeedReport) {
     let mut consistencies = BTreeMap::new();
     for event in &history.events {
         match event {
-            HistoryEvent::Invoked {
-                client,
-                operation,
-                command,
-                ..
-            } => {
+            HistoryEvent::Invoked { client, operation, command, .. } => {
                 consistencies.extend(command.consistency().map(|it| ((client, operation), it)));
             }
-            HistoryEvent::Returned {
-                client,
-                operation,
-                state,
-                ..
-            } => {
+            HistoryEvent::Returned { client, operation, state, .. } => {
                 let event = match (consistencies.get(&(client, operation)), state) {
                     (Some(Consistency::Stale), OperationState::Done { .. }) => RareEvent::StaleRead,
                     (Some(_), OperationState::Done { .. }) => RareEvent::FollowerRead,
                     (
                         _,
                         OperationState::Failed {
-                            error: ReplyError::ReplicaNotReady { .. },
-                            ..
+                            error: ReplyError::ReplicaNotReady { .. }, ..
                         },
                     ) => RareEvent::ReplicaNotReady,
                     _ => continue,
@@ -118,18 +102,10 @@ pub(super) mod tests {
         value: Option<&'static str>,
         at: VirtualTime,
     ) -> History {
-        let (client, operation) = (
-            verification_client(RegionId::new(1)),
-            OperationId::new(1_000),
-        );
+        let (client, operation) = (verification_client(RegionId::new(1)), OperationId::new(1_000));
         let value = value.map(|value| Bytes::from_static(value.as_bytes()));
         let result = CommandResult::Get { value };
-        let invoked = HistoryEvent::Invoked {
-            client,
-            operation,
-            at,
-            command: Command::get(key),
-        };
+        let invoked = HistoryEvent::Invoked { client, operation, at, command: Command::get(key) };
         let at = at.plus(10_000);
         let returned = HistoryEvent::Returned {
             client,
@@ -137,10 +113,7 @@ pub(super) mod tests {
             at,
             state: OperationState::Done { at, result },
         };
-        History {
-            events: vec![invoked, returned],
-            ..History::default()
-        }
+        History { events: vec![invoked, returned], ..History::default() }
     }
 
     /// Builds a history in which client 2 writes "a" and times out at 20 ms. If `late` is set, the
@@ -162,27 +135,13 @@ pub(super) mod tests {
                 at: time_from_ms(10),
                 command: Command::put(key, value),
             },
-            returned(
-                20,
-                OperationState::Unknown {
-                    since: time_from_ms(20),
-                },
-            ),
+            returned(20, OperationState::Unknown { since: time_from_ms(20) }),
         ];
         events.extend(late.map(|ms| {
             let result = CommandResult::Put;
-            returned(
-                ms,
-                OperationState::Done {
-                    at: time_from_ms(ms),
-                    result,
-                },
-            )
+            returned(ms, OperationState::Done { at: time_from_ms(ms), result })
         }));
-        History {
-            events,
-            ..History::default()
-        }
+        History { events, ..History::default() }
     }
 
     #[test]
@@ -190,11 +149,7 @@ pub(super) mod tests {
         let outcomes = count_outcomes(&client_history(Some(30)));
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
-        let wanted = OutcomeCounts {
-            acknowledged,
-            unknown,
-            late,
-        };
+        let wanted = OutcomeCounts { acknowledged, unknown, late };
         assert_eq!(outcomes, wanted);
         assert_eq!(count_outcomes(&client_history(None)).late, 0);
     }
@@ -211,11 +166,7 @@ pub(super) mod tests {
             let operations = history.convert().expect("complete");
             let history = linearizability::History::new(operations).expect("valid");
             let verdict = check(&history, Budget::default()).verdict;
-            assert_eq!(
-                matches!(verdict, Verdict::Linearizable { .. }),
-                is_good,
-                "{value:?}"
-            );
+            assert_eq!(matches!(verdict, Verdict::Linearizable { .. }), is_good, "{value:?}");
         }
     }
 
@@ -238,10 +189,7 @@ pub(super) mod tests {
             assert_eq!(count_outcomes(&client_history), before);
             let converted = client_history.convert().expect("complete");
             let history = linearizability::History::new(converted);
-            let report = check(
-                &history.expect("history should be valid"),
-                Budget::default(),
-            );
+            let report = check(&history.expect("history should be valid"), Budget::default());
             let is_linearizable = matches!(report.verdict, Verdict::Linearizable { .. });
             assert_eq!(is_linearizable, is_good, "{late:?} {value:?}");
         }

@@ -73,21 +73,12 @@ struct Election {
 impl SoakMetrics {
     /// Creates metrics for a cluster whose first region is `first`.
     pub(crate) fn new(first: RegionId) -> Self {
-        Self {
-            first,
-            ..Self::default()
-        }
+        Self { first, ..Self::default() }
     }
 
     /// Records new events, which must be in order.
     pub(crate) fn record(&mut self, observed: &[Observed]) {
-        for Observed {
-            store,
-            at,
-            host_event,
-            ..
-        } in observed
-        {
+        for Observed { store, at, host_event, .. } in observed {
             match host_event {
                 HostEvent::Fact(fact) => self.record_fact(*store, fact, *at),
                 HostEvent::Down => self.update_leader_status(*store, false, *at),
@@ -135,16 +126,12 @@ impl SoakMetrics {
         if self.former_firsts.contains(&target) {
             return;
         }
-        self.former_firsts
-            .insert(std::mem::replace(&mut self.first, target));
+        self.former_firsts.insert(std::mem::replace(&mut self.first, target));
         for store in self.leaders.clone() {
             self.update_leader_status(store, false, at);
         }
         let elected = self.elections.iter().filter(|((id, _), _)| *id == target);
-        if let Some(leader) = elected
-            .filter_map(|(_, election)| election.winner)
-            .next_back()
-        {
+        if let Some(leader) = elected.filter_map(|(_, election)| election.winner).next_back() {
             self.update_leader_status(leader, true, at);
         }
     }
@@ -213,11 +200,7 @@ impl SoakMetrics {
 
     /// Returns how long the first region has had a leader, in total up to `now`, in microseconds.
     pub(crate) fn leader_us(&self, now: VirtualTime) -> u64 {
-        let last = if self.leaders.is_empty() {
-            0
-        } else {
-            now.since(self.since)
-        };
+        let last = if self.leaders.is_empty() { 0 } else { now.since(self.since) };
         self.leader_us + last
     }
 
@@ -258,12 +241,8 @@ mod tests {
             term: Term::new(term),
             reason: RoleReason::Started,
         });
-        let fact = Fact {
-            cause: EventId::default(),
-            waited_for: None,
-            region: RegionId::new(1),
-            body,
-        };
+        let fact =
+            Fact { cause: EventId::default(), waited_for: None, region: RegionId::new(1), body };
         observed_event(store, ms, HostEvent::Fact(fact))
     }
 
@@ -294,19 +273,13 @@ mod tests {
     }
 
     fn split_event(store: u64, ms: u64) -> Observed {
-        let peer = |n| PeerMeta {
-            id: PeerId::new(n),
-            store: StoreId::new(n),
-        };
+        let peer = |n| PeerMeta { id: PeerId::new(n), store: StoreId::new(n) };
         let body = FactBody::RegionChanged {
             region: Box::new(Region {
                 id: RegionId::new(1),
                 start: Bytes::new(),
                 end: Bytes::from_static(b"m"),
-                epoch: RegionEpoch {
-                    conf_ver: 1,
-                    version: 2,
-                },
+                epoch: RegionEpoch { conf_ver: 1, version: 2 },
                 peers: (1..=3).map(peer).collect(),
             }),
             members: Box::default(),
@@ -314,12 +287,7 @@ mod tests {
         };
         let region = RegionId::new(1);
         let (cause, waited_for) = (EventId::default(), None);
-        let fact = Fact {
-            cause,
-            waited_for,
-            region,
-            body,
-        };
+        let fact = Fact { cause, waited_for, region, body };
         observed_event(store, ms, HostEvent::Fact(fact))
     }
 

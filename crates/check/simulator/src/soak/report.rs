@@ -44,10 +44,7 @@ impl SeedReport {
     /// Creates an empty report for `seed`.
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        Self {
-            seed,
-            ..Self::default()
-        }
+        Self { seed, ..Self::default() }
     }
 
     /// Creates a report for a panic outside the stores, which indicates a simulator bug.

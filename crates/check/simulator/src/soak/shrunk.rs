@@ -58,13 +58,7 @@ fn shrink_group(seed: u64, bug: Option<InjectedBug>, budget: u32) -> Option<Shru
     let (shrunk, before) = trial::shrink_trial(&trial, budget)?;
     let events = (before.event.seq, shrunk.events);
     let rerun = Rerun::Group(trial, shrunk.run);
-    ShrunkFailure::new(
-        Failure::from_group_failure(&before),
-        events,
-        shrunk.tries,
-        rerun,
-        bug,
-    )
+    ShrunkFailure::new(Failure::from_group_failure(&before), events, shrunk.tries, rerun, bug)
 }
 
 impl ShrunkFailure {
@@ -78,13 +72,7 @@ impl ShrunkFailure {
         bug: Option<InjectedBug>,
     ) -> Option<Self> {
         let after = rerun.run(before.seed, bug).err()?;
-        Some(Self {
-            before,
-            after,
-            events,
-            tries,
-            rerun,
-        })
+        Some(Self { before, after, events, tries, rerun })
     }
 
     /// Repeats the shrunk run, with the injected bug or with the correct rules.
@@ -125,9 +113,7 @@ impl Rerun {
                 let rules = raft.map_or(&CORRECT, |raft| raft.rules);
                 let trial = Trial { rules, ..*trial };
                 let result = trial::run_again(&trial, run);
-                result
-                    .map(drop)
-                    .map_err(|failure| Failure::from_group_failure(&failure))
+                result.map(drop).map_err(|failure| Failure::from_group_failure(&failure))
             }
         }
     }

@@ -25,18 +25,13 @@ fn combined_profile_sums_individual_profiles() {
 #[test]
 fn injected_raft_bug_reports_failure_and_trace() {
     let rules: &'static Rules = {
-        static RULES: Rules = Rules {
-            decide_commit: |_| raft::rules::CommitVerdict::Unchanged,
-            ..raft::CORRECT
-        };
+        static RULES: Rules =
+            Rules { decide_commit: |_| raft::rules::CommitVerdict::Unchanged, ..raft::CORRECT };
         &RULES
     };
     let bug = InjectedBug {
         name: "nothing_commits",
-        raft: Some(InjectedRaftBug {
-            preset: Preset::TinyKv,
-            rules,
-        }),
+        raft: Some(InjectedRaftBug { preset: Preset::TinyKv, rules }),
         rule_registries: RuleRegistries::default(),
     };
     let report = run(1, Profile::All, Some(bug));
@@ -69,11 +64,7 @@ pub(super) const REGISTRIES: RuleRegistries = RuleRegistries {
 };
 
 pub(super) fn bug_from_test_registry(name: &'static str) -> InjectedBug {
-    InjectedBug {
-        name,
-        raft: None,
-        rule_registries: REGISTRIES,
-    }
+    InjectedBug { name, raft: None, rule_registries: REGISTRIES }
 }
 
 #[test]
@@ -108,20 +99,11 @@ fn bug_runs_only_in_profiles_that_use_its_rule() {
     let runs_in =
         |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.can_run_in(*it)));
     // The results are listed in profile order: store, raft, multiraft, page, all.
-    assert_eq!(
-        runs_in(bug_from_test_registry("drops_votes")),
-        [true, false, true, false, true]
-    );
-    assert_eq!(
-        runs_in(bug_from_test_registry("accepts_stale")),
-        [false, false, true, false, true]
-    );
+    assert_eq!(runs_in(bug_from_test_registry("drops_votes")), [true, false, true, false, true]);
+    assert_eq!(runs_in(bug_from_test_registry("accepts_stale")), [false, false, true, false, true]);
     assert_eq!(runs_in(bug_from_test_registry("unknown")), [false; 5]);
     let raft_bug = InjectedBug {
-        raft: Some(InjectedRaftBug {
-            preset: Preset::Etcd,
-            rules: &raft::CORRECT,
-        }),
+        raft: Some(InjectedRaftBug { preset: Preset::Etcd, rules: &raft::CORRECT }),
         ..bug_from_test_registry("unknown")
     };
     assert_eq!(runs_in(raft_bug), [false, true, false, false, true]);

@@ -105,8 +105,7 @@ impl Totals {
             *self.excused.entry(*reason).or_default() += 1;
         }
         self.excused_seeds += u64::from(!report.excused.is_empty());
-        self.unknown
-            .extend((0..report.unknown).map(|_| report.seed));
+        self.unknown.extend((0..report.unknown).map(|_| report.seed));
         self.failures.extend_from_slice(&report.failures);
     }
 }

@@ -37,10 +37,7 @@ mod restart_over_slow_link {
         }
     }
 
-    const MANY_MISSED_VALUES: Missed = Missed {
-        values: 60,
-        bytes: 3_000,
-    };
+    const MANY_MISSED_VALUES: Missed = Missed { values: 60, bytes: 3_000 };
 
     fn check_log_catch_up(seeds: &Range<u64>) {
         for preset in ["tinykv", "mit6824", "etcd"] {
@@ -57,19 +54,13 @@ mod restart_over_slow_link {
     }
 
     fn check_large_value_catch_up(seeds: &Range<u64>) {
-        let one = Missed {
-            values: 1,
-            bytes: 1 << 20,
-        };
+        let one = Missed { values: 1, bytes: 1 << 20 };
         for preset in ["tinykv", "mit6824", "etcd"] {
             let overrides = [("preset", preset), ("max_raft_state_bytes", "0")];
             assert_catches_up(seeds.clone(), &overrides, one, 60_000);
             for limit in ["1000", "100000"] {
-                let overrides = [
-                    ("preset", preset),
-                    ("log_gc_entries", "1"),
-                    ("max_raft_state_bytes", limit),
-                ];
+                let overrides =
+                    [("preset", preset), ("log_gc_entries", "1"), ("max_raft_state_bytes", limit)];
                 assert_catches_up(seeds.clone(), &overrides, one, 60_000);
             }
         }
@@ -165,9 +156,7 @@ fn check_split_during_move(seeds: &Range<u64>) {
 /// Advances the RNG `state` and returns a pseudorandom number less than `below`. The sequence is
 /// the same on every platform.
 fn random_below(state: &mut u64, below: u64) -> u64 {
-    *state = state
-        .wrapping_mul(6_364_136_223_846_793_005)
-        .wrapping_add(1_442_695_040_888_963_407);
+    *state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
     (*state >> 33) % below
 }
 
@@ -220,10 +209,7 @@ fn leader_is_elected_unless_settings_trigger_warning() {
         }
         assert!(has_leader, "run {nth}: {settings:?}");
     }
-    assert!(
-        unwarned > 100 && warned > 50,
-        "{unwarned} without a warning, {warned} with one"
-    );
+    assert!(unwarned > 100 && warned > 50, "{unwarned} without a warning, {warned} with one");
 }
 
 mod snapshot_over_slow_link {
@@ -287,11 +273,7 @@ mod snapshot_over_slow_link {
             // them all as entries, interleaved with the regions that are still catching up.
             let with_writes_ms = result.needed_ms * 100 / (100 - transfer.written_percent);
             let is_by_snapshot = log_gc_entries > 0;
-            let first_ms = if is_by_snapshot {
-                result.needed_ms
-            } else {
-                with_writes_ms
-            };
+            let first_ms = if is_by_snapshot { result.needed_ms } else { with_writes_ms };
             let has_arrived = is_in_time(result.took_ms, first_ms);
             let is_caught_up = is_in_time(result.caught_up_ms, with_writes_ms);
             if !has_arrived || !is_caught_up || result.terms > 0 {

@@ -59,11 +59,7 @@ pub(crate) fn first_region_peer(sim: &Sim, id: StoreId) -> Option<PeerView> {
 }
 
 fn running_store_ids(sim: &Sim) -> Vec<StoreId> {
-    let running = sim
-        .conductor()
-        .running_stores()
-        .into_iter()
-        .map(|(id, _)| id);
+    let running = sim.conductor().running_stores().into_iter().map(|(id, _)| id);
     running.filter(|id| *id != StoreId::SCHEDULER).collect()
 }
 
@@ -123,12 +119,7 @@ fn take_acknowledged_write_count(sim: &mut Sim) -> u64 {
     let mut writes = 0;
     for event in &history.events {
         match event {
-            HistoryEvent::Invoked {
-                client,
-                operation,
-                command,
-                ..
-            } if command.is_write() => {
+            HistoryEvent::Invoked { client, operation, command, .. } if command.is_write() => {
                 open.insert((*client, *operation));
             }
             HistoryEvent::Returned {
@@ -182,15 +173,11 @@ pub(crate) fn restart_over_slow_links(
     change_setting(&mut sim, "bytes_per_ms", 100);
     act(&mut sim, Action::Start { store });
     let start = sim.conductor().now();
-    let goal = running_store_ids(&sim)
-        .into_iter()
-        .filter_map(|id| first_region_peer(&sim, id));
+    let goal = running_store_ids(&sim).into_iter().filter_map(|id| first_region_peer(&sim, id));
     let goal = goal.map(|view| view.hard_state.commit).max();
     let goal = goal.unwrap_or(LogIndex::ZERO);
     let term = |sim: &Sim| -> Term {
-        let views = running_store_ids(sim)
-            .into_iter()
-            .filter_map(|id| first_region_peer(sim, id));
+        let views = running_store_ids(sim).into_iter().filter_map(|id| first_region_peer(sim, id));
         let terms = views.map(|view| view.hard_state.term);
         terms.max().unwrap_or(Term::ZERO)
     };
@@ -203,18 +190,12 @@ pub(crate) fn restart_over_slow_links(
         caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
     sim.run_until(start.plus(MINUTE_MS * 1_000));
-    let (writes_per_minute, terms) = (
-        take_acknowledged_write_count(&mut sim),
-        term(&sim).get() - first.get(),
-    );
+    let (writes_per_minute, terms) =
+        (take_acknowledged_write_count(&mut sim), term(&sim).get() - first.get());
     if caught_up_ms.is_none() && sim.run_until_condition(TIMEOUT_MS - MINUTE_MS, is_caught_up) {
         caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
-    CatchUp {
-        caught_up_ms,
-        writes_per_minute,
-        terms,
-    }
+    CatchUp { caught_up_ms, writes_per_minute, terms }
 }
 
 /// Fills the leader's disk. Returns the milliseconds until a write is acknowledged, and whether the
@@ -245,10 +226,7 @@ pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]
     let mut sim = new_cluster(seed, &overrides);
     let a = wait_for_leader(&mut sim);
     assert!(write_until_acknowledged(&mut sim, "before", 10, TIMEOUT_MS).is_some());
-    let others: Vec<StoreId> = running_store_ids(&sim)
-        .into_iter()
-        .filter(|id| *id != a)
-        .collect();
+    let others: Vec<StoreId> = running_store_ids(&sim).into_iter().filter(|id| *id != a).collect();
     let (b, c, d) = (others[0], others[1], others[2]);
     let open = [(a, b), (b, c), (b, d), (c, d)];
     let all = running_store_ids(&sim);
@@ -286,10 +264,7 @@ pub(crate) fn split_during_move(
         assert!(write_until_acknowledged(&mut sim, key, 100, TIMEOUT_MS).is_some());
     }
     let region = sim.conductor().region().id;
-    let from = first_region_peer(&sim, leader_store)
-        .expect("no peer")
-        .region
-        .peers;
+    let from = first_region_peer(&sim, leader_store).expect("no peer").region.peers;
     let from = from.iter().find(|peer| peer.store != leader_store);
     let request = OperatorRequest::MovePeer {
         region,
@@ -301,9 +276,7 @@ pub(crate) fn split_during_move(
     sim.run_ms(after_ms);
     let key = Some("m".into());
     let action = match by {
-        SplitBy::Scheduler => Action::Operator {
-            request: OperatorRequest::Split { region, key },
-        },
+        SplitBy::Scheduler => Action::Operator { request: OperatorRequest::Split { region, key } },
         SplitBy::Leader => {
             let store = leader(&sim).unwrap_or(leader_store);
             let command = AdminCommand::Step(OperatorStep::Split { key });

@@ -63,15 +63,8 @@ pub(crate) struct TransferResult {
 
 impl fmt::Display for Transfer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            seed,
-            preset,
-            regions,
-            log_gc_entries,
-            bytes_per_ms,
-            written_percent,
-            ..
-        } = self;
+        let Self { seed, preset, regions, log_gc_entries, bytes_per_ms, written_percent, .. } =
+            self;
         write!(
             f,
             "seed {seed:2}, {preset:7}, {regions:2} regions, gc {log_gc_entries:2}, \
@@ -89,13 +82,8 @@ impl fmt::Display for TransferResult {
             })
         };
         let (took, caught_up) = (times(self.took_ms), times(self.caught_up_ms));
-        let Self {
-            needed_ms, terms, ..
-        } = self;
-        write!(
-            f,
-            "needs {needed_ms} ms, took {took}, caught up after {caught_up}, {terms} terms"
-        )
+        let Self { needed_ms, terms, .. } = self;
+        write!(f, "needs {needed_ms} ms, took {took}, caught up after {caught_up}, {terms} terms")
     }
 }
 
@@ -109,8 +97,7 @@ fn peers(sim: &Sim, id: StoreId) -> Vec<PeerView> {
 fn commit_indexes(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
     let peers = peers(sim, leader).into_iter();
     let led = peers.filter(|peer| peer.role == Role::Leader);
-    led.map(|peer| (peer.region.id, peer.hard_state.commit))
-        .collect()
+    led.map(|peer| (peer.region.id, peer.hard_state.commit)).collect()
 }
 
 /// Whether `store` has reached the applied index that `goals` lists for each region.
@@ -141,9 +128,7 @@ fn write_and_wait(sim: &mut Sim, nth: usize, bytes: usize) {
     let id = submit_put(sim, nth, bytes);
     let settled = |sim: &mut Sim| {
         let operations = sim.conductor_mut().frame().operations;
-        let mut own = operations
-            .into_iter()
-            .filter(|operation| operation.id == id);
+        let mut own = operations.into_iter().filter(|operation| operation.id == id);
         own.any(|own| matches!(own.state, OperationState::Done { .. }))
     };
     assert!(sim.run_until_condition(10_000, settled), "write timed out");
@@ -170,10 +155,7 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
         act(&mut sim, Action::Operator { request });
         let wanted = transfer.regions - nth + 1;
         let is_split = |sim: &mut Sim| commit_indexes(sim, leader).len() == wanted;
-        assert!(
-            sim.run_until_condition(20_000, is_split),
-            "{transfer}: {wanted}"
-        );
+        assert!(sim.run_until_condition(20_000, is_split), "{transfer}: {wanted}");
     }
     (sim, leader)
 }
@@ -199,11 +181,7 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
         }
     }
     for store in (1..=3).map(StoreId::new) {
-        let rate = if store == follower {
-            transfer.clocks.0
-        } else {
-            transfer.clocks.1
-        };
+        let rate = if store == follower { transfer.clocks.0 } else { transfer.clocks.1 };
         act(&mut sim, Action::Drift { store, rate });
     }
     act(&mut sim, Action::Start { store: follower });
@@ -238,10 +216,5 @@ pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
             older = (elapsed_ms, commit_indexes(&sim, leader));
         }
     }
-    TransferResult {
-        needed_ms,
-        took_ms,
-        caught_up_ms,
-        terms: sum_of_terms(&sim, leader) - terms,
-    }
+    TransferResult { needed_ms, took_ms, caught_up_ms, terms: sum_of_terms(&sim, leader) - terms }
 }

@@ -23,11 +23,7 @@ const SCHEDULER: StoreId = StoreId::SCHEDULER;
 /// Creates a five-store cluster in which S1 leads a region replicated on the first three stores.
 pub(crate) fn five_store_cluster(scheduler: bool) -> Sim {
     let mut config = SimulationConfig::without_faults(1);
-    config.cluster.settings = Settings {
-        replicas: 3,
-        scheduler,
-        ..Settings::default()
-    };
+    config.cluster.settings = Settings { replicas: 3, scheduler, ..Settings::default() };
     let mut sim = Sim::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim.run_ms(100);
@@ -63,10 +59,7 @@ fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
 #[test]
 fn every_admin_command_reports_completion() {
     let to = PeerId::new(2);
-    let peer = PeerMeta {
-        id: to,
-        store: store(2),
-    };
+    let peer = PeerMeta { id: to, store: store(2) };
     for scheduler in [false, true] {
         for command in [
             AdminCommand::TransferLeader { to },
@@ -80,11 +73,7 @@ fn every_admin_command_reports_completion() {
         ] {
             let mut sim = five_store_cluster(scheduler);
             send_admin_command(&mut sim, S1, command.clone());
-            assert_eq!(
-                wait_for_results(&mut sim),
-                [AdminState::Done],
-                "{command:?}"
-            );
+            assert_eq!(wait_for_results(&mut sim), [AdminState::Done], "{command:?}");
         }
     }
 }
@@ -102,27 +91,15 @@ fn store_rejects_admin_command_with_reason() {
         (S1, change_voters_command(&[1, 2, 3]), AdminError::NoChange),
         (S1, change_voters_command(&[1, 3]), AdminError::UnsafeChange),
         (S1, change_voters_command(&[3, 4]), AdminError::UnsafeChange),
-        (
-            S1,
-            AdminCommand::AddVoter { store: s2 },
-            AdminError::HasPeer(s2),
-        ),
+        (S1, AdminCommand::AddVoter { store: s2 }, AdminError::HasPeer(s2)),
         (S1, split_command(""), AdminError::BadSplitKey),
-        (
-            S1,
-            AdminCommand::TransferLeader { to: PeerId::new(3) },
-            AdminError::TimedOut,
-        ),
+        (S1, AdminCommand::TransferLeader { to: PeerId::new(3) }, AdminError::TimedOut),
     ] {
         let mut sim = five_store_cluster(true);
         crash(&mut sim, s3);
         sim.run_ms(1_000);
         send_admin_command(&mut sim, target, command.clone());
-        assert_eq!(
-            wait_for_results(&mut sim),
-            [AdminState::Failed(error)],
-            "{command:?}"
-        );
+        assert_eq!(wait_for_results(&mut sim), [AdminState::Failed(error)], "{command:?}");
     }
 }
 
@@ -131,29 +108,13 @@ fn scheduler_reports_result_of_each_operator_request() {
     let (region, s2, s4) = (R1, store(2), store(4));
     for (request, expected) in [
         (OperatorRequest::AddPeer { region, store: s4 }, Ok(())),
-        (
-            OperatorRequest::MovePeer {
-                region,
-                from: S1,
-                to: s4,
-            },
-            Ok(()),
-        ),
+        (OperatorRequest::MovePeer { region, from: S1, to: s4 }, Ok(())),
         (OperatorRequest::TransferLeader { region, to: s2 }, Ok(())),
         (split_request("m"), Ok(())),
         (split_request(""), Err(AdminError::BadSplitKey)),
-        (
-            OperatorRequest::AddPeer { region, store: s2 },
-            Err(AdminError::HasPeer(s2)),
-        ),
-        (
-            OperatorRequest::RemovePeer { region, store: s4 },
-            Err(AdminError::NoPeer(s4)),
-        ),
-        (
-            OperatorRequest::Cancel { region },
-            Err(AdminError::NoOperator),
-        ),
+        (OperatorRequest::AddPeer { region, store: s2 }, Err(AdminError::HasPeer(s2))),
+        (OperatorRequest::RemovePeer { region, store: s4 }, Err(AdminError::NoPeer(s4))),
+        (OperatorRequest::Cancel { region }, Err(AdminError::NoOperator)),
     ] {
         let mut sim = five_store_cluster(true);
         send_operator_request(&mut sim, request.clone());
@@ -208,49 +169,25 @@ fn restart_interrupts_pending_admin_request() {
     for restart in restarts {
         let mut sim = five_store_cluster(true);
         isolate(&mut sim, &[store(4)]);
-        send_operator_request(
-            &mut sim,
-            OperatorRequest::AddPeer {
-                region: R1,
-                store: store(4),
-            },
-        );
+        send_operator_request(&mut sim, OperatorRequest::AddPeer { region: R1, store: store(4) });
         assert_eq!(wait_for_results(&mut sim), [AdminState::Pending]);
         restart(&mut sim);
-        assert_eq!(
-            wait_for_results(&mut sim),
-            [AdminState::Failed(AdminError::Interrupted)]
-        );
+        assert_eq!(wait_for_results(&mut sim), [AdminState::Failed(AdminError::Interrupted)]);
     }
 }
 
 #[test]
 fn explicit_peer_ids_and_invalid_voters_are_rejected() {
-    let peer = PeerMeta {
-        id: PeerId::new(99),
-        store: store(4),
-    };
+    let peer = PeerMeta { id: PeerId::new(99), store: store(4) };
     let mut sim = five_store_cluster(true);
     for (command, misuse) in [
-        (
-            AdminCommand::Step(OperatorStep::AddPeer { peer }),
-            Misuse::NamesNewIds,
-        ),
+        (AdminCommand::Step(OperatorStep::AddPeer { peer }), Misuse::NamesNewIds),
         (change_voters_command(&[]), Misuse::BadVoters),
         (change_voters_command(&[4, 4]), Misuse::BadVoters),
-        (
-            change_voters_command(&[0]),
-            Misuse::NoSuchStore { store: SCHEDULER },
-        ),
-        (
-            change_voters_command(&[6]),
-            Misuse::NoSuchStore { store: store(6) },
-        ),
+        (change_voters_command(&[0]), Misuse::NoSuchStore { store: SCHEDULER }),
+        (change_voters_command(&[6]), Misuse::NoSuchStore { store: store(6) }),
     ] {
-        let request = AdminRequest {
-            region: R1,
-            command,
-        };
+        let request = AdminRequest { region: R1, command };
         assert_eq!(sim.act(Action::Admin { store: S1, request }), Err(misuse));
     }
 }

@@ -11,21 +11,13 @@ use crate::support::{
 };
 
 fn writes(per_second: u32) -> Workload {
-    Workload {
-        per_second,
-        write_percent: 100,
-        ..Workload::default()
-    }
+    Workload { per_second, write_percent: 100, ..Workload::default() }
 }
 
 /// Starts `workload` on three stores. Returns the cluster and its leader.
 fn start(preset: Preset, workload: Workload) -> (Sim, StoreId) {
     let mut config = SimulationConfig::without_faults(7);
-    config.cluster.settings = Settings {
-        stores: 3,
-        preset,
-        ..config.cluster.settings
-    };
+    config.cluster.settings = Settings { stores: 3, preset, ..config.cluster.settings };
     let mut sim = Sim::new(config);
     let leader = wait_for_leader(&mut sim, &[]);
     act(&mut sim, Action::Workload(Some(workload)));
@@ -63,10 +55,7 @@ fn disk_writes_do_not_grow_with_request_rate() {
 
 #[test]
 fn enough_sessions_sustain_a_heavy_workload() {
-    let workload = Workload {
-        clients: 1_024,
-        ..writes(2_000)
-    };
+    let workload = Workload { clients: 1_024, ..writes(2_000) };
     let (mut sim, _) = start(Preset::Mit6824, workload);
     let done = throughput(&mut sim);
     assert!(done > 1_800, "{done}");
@@ -94,10 +83,7 @@ fn batch_interval_shrinks_with_tick() {
 /// Raft waits for every write, and the keys are too few to force a flush.
 #[test]
 fn steady_workload_on_many_keys_is_flushed() {
-    let workload = Workload {
-        keys: 1_000,
-        ..writes(5_000)
-    };
+    let workload = Workload { keys: 1_000, ..writes(5_000) };
     let (mut sim, leader) = start(Preset::TinyKv, workload);
     sim.run_ms(4_500);
     let peer = peer(&sim, leader);
@@ -106,10 +92,7 @@ fn steady_workload_on_many_keys_is_flushed() {
 
 #[test]
 fn batched_run_with_faults_is_linearizable_and_replayable() {
-    let workload = Workload {
-        write_percent: 50,
-        ..writes(1_000)
-    };
+    let workload = Workload { write_percent: 50, ..writes(1_000) };
     let (mut sim, first) = start(Preset::TinyKv, workload);
     isolate(&mut sim, &[first]);
     sim.run_ms(3_500);

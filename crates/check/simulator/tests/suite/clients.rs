@@ -118,11 +118,7 @@ fn oversized_append_fails_without_effect() {
     }
     assert_eq!(read(&mut sim, "k").map(|value| value.len()), Some(max));
     let longer = "x".repeat(max + 1);
-    for command in [
-        append("k", &longer),
-        cas("k", Some(&longer), ""),
-        cas("k", None, &longer),
-    ] {
+    for command in [append("k", &longer), cas("k", Some(&longer), ""), cas("k", None, &longer)] {
         let result = sim.act(Action::Submit { command, via: None });
         assert_eq!(result, Err(Misuse::TooLong { bytes, limit }));
     }
@@ -180,19 +176,11 @@ fn raw_group_supports_append_and_cas() {
         OperationState::Done { result, .. } => result,
         other => panic!("{other:?}"),
     };
-    let results: Vec<_> = operations
-        .into_iter()
-        .map(|operation| result(operation.state))
-        .collect();
+    let results: Vec<_> = operations.into_iter().map(|operation| result(operation.state)).collect();
     let appended = CommandResult::Append;
     assert_eq!(
         results,
-        [
-            appended.clone(),
-            appended,
-            cas_result(false, Some("ab")),
-            cas_result(true, Some("ab")),
-        ]
+        [appended.clone(), appended, cas_result(false, Some("ab")), cas_result(true, Some("ab")),]
     );
     for (store, _) in sim.conductor().running_stores() {
         let data = sim.node(store).expect("node is down").data();
@@ -211,10 +199,7 @@ fn check_linearizable(sim: &mut Sim) -> History {
     let converted = history.convert().expect("incomplete history");
     let checked = linearizability::History::new(converted).expect("invalid history");
     let verdict = linearizability::check(&checked, Budget::default()).verdict;
-    assert!(
-        matches!(verdict, Verdict::Linearizable { .. }),
-        "seed {seed}: {verdict:?}"
-    );
+    assert!(matches!(verdict, Verdict::Linearizable { .. }), "seed {seed}: {verdict:?}");
     history
 }
 
@@ -268,10 +253,7 @@ fn workload_generates_successful_and_failed_cas() {
         history.events.iter().filter(is_match).count()
     };
     let (swapped, failed) = (swaps(true), swaps(false));
-    assert!(
-        swapped > 30 && failed > 30,
-        "{swapped} swapped, {failed} failed"
-    );
+    assert!(swapped > 30 && failed > 30, "{swapped} swapped, {failed} failed");
 }
 
 /// Returns the peak number of concurrent operations of any one client.
@@ -280,16 +262,12 @@ fn peak_concurrency(history: &History) -> usize {
     let mut max = 0;
     for event in &history.events {
         match event {
-            HistoryEvent::Invoked {
-                client, operation, ..
-            } => {
+            HistoryEvent::Invoked { client, operation, .. } => {
                 let open = open.entry(*client).or_default();
                 open.insert(*operation);
                 max = max.max(open.len());
             }
-            HistoryEvent::Returned {
-                client, operation, ..
-            } => {
+            HistoryEvent::Returned { client, operation, .. } => {
                 open.entry(*client).or_default().remove(operation);
             }
         }
@@ -342,36 +320,18 @@ fn saved_cluster_rejects_invalid_workload() {
     let saved = |workload| SavedCluster::fresh(Settings::default(), Some(workload)).encode();
     assert!(SavedCluster::decode(&saved(MIXED_WORKLOAD)).is_ok());
     for invalid in [
-        WorkloadPlan {
-            keys: MAX_WORKLOAD_KEYS + 1,
-            ..MIXED_WORKLOAD
-        },
-        WorkloadPlan {
-            scan_permille: u32::MAX,
-            append_permille: u32::MAX,
-            ..MIXED_WORKLOAD
-        },
-        WorkloadPlan {
-            client_loop: ClientLoop::Open { open_max: u32::MAX },
-            ..MIXED_WORKLOAD
-        },
+        WorkloadPlan { keys: MAX_WORKLOAD_KEYS + 1, ..MIXED_WORKLOAD },
+        WorkloadPlan { scan_permille: u32::MAX, append_permille: u32::MAX, ..MIXED_WORKLOAD },
+        WorkloadPlan { client_loop: ClientLoop::Open { open_max: u32::MAX }, ..MIXED_WORKLOAD },
     ] {
-        assert!(
-            SavedCluster::decode(&saved(invalid)).is_err(),
-            "{invalid:?}"
-        );
+        assert!(SavedCluster::decode(&saved(invalid)).is_err(), "{invalid:?}");
     }
 }
 
 /// Creates a three-store cluster with a scheduler, in which store 1 leads the region.
 fn cluster_led_by_s1(settings: Settings) -> Sim {
     let mut config = three_store_config(None);
-    config.cluster.settings = Settings {
-        seed: 3,
-        stores: 3,
-        scheduler: true,
-        ..settings
-    };
+    config.cluster.settings = Settings { seed: 3, stores: 3, scheduler: true, ..settings };
     let mut sim = Sim::new(config);
     let first = store(1);
     let leader = wait_for_leader(&mut sim, &[]);
@@ -419,10 +379,7 @@ fn client_switches_from_isolated_leader_after_split() {
 
 #[test]
 fn new_write_is_not_deduplicated_after_reload() {
-    let mut sim = cluster_led_by_s1(Settings {
-        sessions: Override::On,
-        ..Settings::default()
-    });
+    let mut sim = cluster_led_by_s1(Settings { sessions: Override::On, ..Settings::default() });
     let saved = sim.conductor().saved_state();
     let id = submit(&mut sim, put("k", "before"), None);
     assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
@@ -454,11 +411,7 @@ fn scan_crosses_region_boundaries() {
         ("f", "t", 10, "fn"),
         ("u", "", 10, "z"),
     ] {
-        let id = submit(
-            &mut sim,
-            Command::scan(to_bytes(start), to_bytes(end), limit),
-            None,
-        );
+        let id = submit(&mut sim, Command::scan(to_bytes(start), to_bytes(end), limit), None);
         let pair = |key: char| (to_bytes(&key.to_string()), to_bytes(&key.to_string()));
         let pairs = expected.chars().map(pair).collect();
         assert_eq!(wait_for_result(&mut sim, id), CommandResult::Scan { pairs });
@@ -522,21 +475,12 @@ fn put_to_isolated_leader_does_not_block_session() {
         let next = submit(&mut sim, put("k", "v"), None);
         let is_done =
             |sim: &mut Sim| matches!(operation_state(sim, next), OperationState::Done { .. });
-        assert!(
-            sim.run_until_condition(time_limit + 1_000, is_done),
-            "seed {seed}"
-        );
-        assert!(matches!(
-            operation_state(&mut sim, stuck),
-            OperationState::Unknown { .. }
-        ));
+        assert!(sim.run_until_condition(time_limit + 1_000, is_done), "seed {seed}");
+        assert!(matches!(operation_state(&mut sim, stuck), OperationState::Unknown { .. }));
         assert!(can_write(&mut sim, "k"), "seed {seed}");
         converge(&mut sim);
         assert!(can_write(&mut sim, "k"), "seed {seed}: after healing");
         let stuck = operation_state(&mut sim, stuck);
-        assert!(
-            matches!(stuck, OperationState::Failed { .. }),
-            "seed {seed}: {stuck:?}"
-        );
+        assert!(matches!(stuck, OperationState::Failed { .. }), "seed {seed}: {stuck:?}");
     }
 }

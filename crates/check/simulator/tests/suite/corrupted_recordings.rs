@@ -17,10 +17,7 @@ struct Rng(u64);
 
 impl Rng {
     fn below(&mut self, limit: usize) -> usize {
-        self.0 = self
-            .0
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         usize::try_from(self.0 >> 33).expect("value fits in usize") % limit
     }
 }
@@ -83,8 +80,5 @@ fn corrupted_recordings_do_not_panic() {
             let _ = playback.seek(Goal::Time(VirtualTime::new((1 << 53) - 1)));
         }
     }
-    assert!(
-        decoded > 2_000,
-        "only {decoded} corrupted recordings were decoded"
-    );
+    assert!(decoded > 2_000, "only {decoded} corrupted recordings were decoded");
 }

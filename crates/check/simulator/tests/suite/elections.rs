@@ -18,9 +18,7 @@ fn new_cluster_elects_leader_within_3_seconds() {
         assert!(elected, "seed {seed}");
         sim.run_ms(500);
         let running = sim.conductor().running_stores();
-        let leaders = running
-            .iter()
-            .filter(|(id, _)| peer(&sim, *id).role == Role::Leader);
+        let leaders = running.iter().filter(|(id, _)| peer(&sim, *id).role == Role::Leader);
         assert_eq!(leaders.count(), 1, "seed {seed}");
     }
 }
@@ -39,10 +37,7 @@ fn idle_cluster_sends_only_heartbeats() {
     assert!(wakes > 0, "no timer fired");
     // Each heartbeat round has one request and one response per follower.
     let heartbeats = messages / (2 * others);
-    assert!(
-        wakes.abs_diff(heartbeats) <= 1,
-        "{wakes} wakes, {heartbeats} heartbeats"
-    );
+    assert!(wakes.abs_diff(heartbeats) <= 1, "{wakes} wakes, {heartbeats} heartbeats");
 }
 
 #[test]
@@ -50,11 +45,7 @@ fn write_is_readable_and_replicated() {
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
         write(&mut sim, "key", "value");
-        assert_eq!(
-            read(&mut sim, "key").as_deref(),
-            Some("value"),
-            "seed {seed}"
-        );
+        assert_eq!(read(&mut sim, "key").as_deref(), Some("value"), "seed {seed}");
         assert_eq!(read(&mut sim, "other"), None, "seed {seed}");
         sim.run_ms(500);
         assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
@@ -69,11 +60,7 @@ fn write_survives_leader_crash() {
         crash(&mut sim, first);
         let second = wait_for_leader(&mut sim, &[first]);
         assert_ne!(first, second);
-        assert_eq!(
-            read(&mut sim, "key").as_deref(),
-            Some("value"),
-            "seed {seed}"
-        );
+        assert_eq!(read(&mut sim, "key").as_deref(), Some("value"), "seed {seed}");
         start_store(&mut sim, first);
         sim.run_ms(2_000);
         assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
@@ -92,15 +79,8 @@ fn minority_cannot_commit_or_elect_leader() {
         submit(&mut sim, crate::support::put("key", "lost?"), Some(old));
         let new = wait_for_leader(&mut sim, &[old, ally]);
         write(&mut sim, "other", "value");
-        assert!(
-            commit_index(&sim, new) > old_commit,
-            "majority did not commit"
-        );
-        assert_eq!(
-            commit_index(&sim, old),
-            old_commit,
-            "seed {seed}: the minority committed"
-        );
+        assert!(commit_index(&sim, new) > old_commit, "majority did not commit");
+        assert_eq!(commit_index(&sim, old), old_commit, "seed {seed}: the minority committed");
         let elected = leader(&sim, &[new]).filter(|id| peer(&sim, *id).hard_state.term > term);
         assert_eq!(elected, None, "seed {seed}: the minority elected a leader");
         converge(&mut sim);
@@ -120,11 +100,7 @@ fn data_survives_full_cluster_restart() {
         for id in 1..=5 {
             start_store(&mut sim, store(id));
         }
-        assert_eq!(
-            read(&mut sim, "key").as_deref(),
-            Some("value"),
-            "seed {seed}"
-        );
+        assert_eq!(read(&mut sim, "key").as_deref(), Some("value"), "seed {seed}");
     }
 }
 
@@ -140,21 +116,13 @@ fn in_flight_message_reaches_restarted_store() {
         let slow = |message: &&types::frame::MessageFrame| {
             message.from == leader && message.due.since(now) > 50_000
         };
-        let message = frame
-            .messages
-            .iter()
-            .find(slow)
-            .expect("no heartbeat in flight");
+        let message = frame.messages.iter().find(slow).expect("no heartbeat in flight");
         let follower = message.to;
         crash(&mut sim, follower);
         start_store(&mut sim, follower);
         sim.run_until(message.due);
         let frame = sim.conductor_mut().frame();
-        let shown = frame
-            .stores
-            .iter()
-            .find(|frame| frame.id == follower)
-            .expect("no store");
+        let shown = frame.stores.iter().find(|frame| frame.id == follower).expect("no store");
         assert_eq!(shown.incarnation.get(), 2);
         assert!(
             !frame.messages.iter().any(|other| other.id == message.id),
@@ -175,23 +143,12 @@ fn crash_drops_inbound_but_not_outbound_messages() {
     sim.run_ms(150);
     crash(&mut sim, leader);
     let frame = sim.conductor_mut().frame();
-    let from = frame
-        .messages
-        .iter()
-        .rfind(|message| message.from == leader)
-        .expect("no message");
-    let to = frame
-        .messages
-        .iter()
-        .rfind(|message| message.to == leader)
-        .expect("no message");
+    let from = frame.messages.iter().rfind(|message| message.from == leader).expect("no message");
+    let to = frame.messages.iter().rfind(|message| message.to == leader).expect("no message");
     sim.run_until(from.due.max(to.due));
     let lost = sim.conductor_mut().frame().lost;
     assert!(!lost.iter().any(|lost| lost.message.id == from.id));
-    let lost = lost
-        .iter()
-        .find(|lost| lost.message.id == to.id)
-        .expect("message not lost");
+    let lost = lost.iter().find(|lost| lost.message.id == to.id).expect("message not lost");
     assert_eq!(lost.reason, LossReason::Down);
 }
 
@@ -206,10 +163,7 @@ fn partition_drops_in_flight_message() {
     let message = frame.messages.first().expect("no message");
     sim.run_until(message.due);
     let lost = sim.conductor_mut().frame().lost;
-    let lost = lost
-        .iter()
-        .find(|lost| lost.message.id == message.id)
-        .expect("message not lost");
+    let lost = lost.iter().find(|lost| lost.message.id == message.id).expect("message not lost");
     assert_eq!(lost.reason, LossReason::Cut);
     assert!(sim.act(Action::Heal).is_ok());
 }

@@ -29,11 +29,7 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     let acknowledged = acknowledged_writes(&history);
     sim.run_ms(1_000);
     assert_writes_persisted(&sim, &acknowledged);
-    Run {
-        writes: acknowledged.len(),
-        leaders: invariants.counts().leaders,
-        sim,
-    }
+    Run { writes: acknowledged.len(), leaders: invariants.counts().leaders, sim }
 }
 
 struct Run {
@@ -45,13 +41,8 @@ struct Run {
 fn config_with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
     let until = seconds(15);
     let mut config = simulator::random_config(seed, until);
-    config.script = random_script(
-        seed,
-        &config.cluster.settings,
-        until,
-        kinds,
-        FaultTiming::DEFAULT,
-    );
+    config.script =
+        random_script(seed, &config.cluster.settings, until, kinds, FaultTiming::DEFAULT);
     config
 }
 
@@ -74,10 +65,7 @@ fn check_random_faults(seeds: Range<u64>) {
         writes += run.writes;
         leaders += run.leaders;
     }
-    assert!(
-        writes as u64 > 50 * runs,
-        "only {writes} writes were acknowledged"
-    );
+    assert!(writes as u64 > 50 * runs, "only {writes} writes were acknowledged");
     assert!(leaders > 2 * runs, "only {leaders} elections were won");
 }
 
@@ -97,9 +85,7 @@ fn pending_disk_write_may_or_may_not_survive_crash() {
         let mut config = config_with_faults(seed, &[FaultKind::Crash, FaultKind::Disk]);
         config.cluster.settings.disk_ms_min = 20;
         config.cluster.settings.disk_ms_max = 60;
-        config
-            .script
-            .retain(|(_, step)| !matches!(step, ScriptStep::Act(Action::Set { .. })));
+        config.script.retain(|(_, step)| !matches!(step, ScriptStep::Act(Action::Set { .. })));
         let run = check_safety(seed, config);
         kept += run.sim.counts().open_writes_kept;
         lost += run.sim.counts().open_writes_lost;
@@ -122,13 +108,7 @@ fn unreliable_host_preserves_safety() {
             seen.crashes_unanswered,
             seen.crashes_answered,
         ];
-        counts
-            .iter_mut()
-            .zip(seen)
-            .for_each(|(count, seen)| *count += seen);
+        counts.iter_mut().zip(seen).for_each(|(count, seen)| *count += seen);
     }
-    assert!(
-        counts.iter().all(|count| *count > 5),
-        "too few host faults: {counts:?}"
-    );
+    assert!(counts.iter().all(|count| *count > 5), "too few host faults: {counts:?}");
 }

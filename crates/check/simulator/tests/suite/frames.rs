@@ -25,11 +25,7 @@ fn frame_matches_store_state() {
             sim.run_until(VirtualTime::new(moment * 100_000));
             let frame = sim.conductor_mut().frame();
             for (id, incarnation) in sim.conductor().running_stores() {
-                let shown = frame
-                    .stores
-                    .iter()
-                    .find(|store| store.id == id)
-                    .expect("no store");
+                let shown = frame.stores.iter().find(|store| store.id == id).expect("no store");
                 assert_eq!(shown.incarnation, incarnation);
                 assert_frame_matches(seed, shown, &peer(&sim, id));
             }
@@ -60,10 +56,7 @@ fn assert_frame_matches(seed: u64, shown: &StoreFrame, view: &PeerView) {
         let matched: Vec<_> = others.map(|p| (store(p.peer), p.matched)).collect();
         for (id, shown_matched, _) in &shown.progress {
             let known = matched.iter().find(|(other, _)| other == id);
-            assert!(
-                known.is_none_or(|(_, index)| index == shown_matched),
-                "{name} {id}"
-            );
+            assert!(known.is_none_or(|(_, index)| index == shown_matched), "{name} {id}");
         }
     }
 }
@@ -75,11 +68,8 @@ fn in_flight_messages_are_unique_and_not_yet_due() {
     for _ in 0..200 {
         sim.run_ms(7);
         let frame = sim.conductor_mut().frame();
-        let names: BTreeSet<_> = frame
-            .messages
-            .iter()
-            .map(|message| (message.id, message.duplicate))
-            .collect();
+        let names: BTreeSet<_> =
+            frame.messages.iter().map(|message| (message.id, message.duplicate)).collect();
         assert_eq!(names.len(), frame.messages.len());
         assert!(frame.messages.iter().all(|message| message.due > frame.now));
     }
@@ -108,16 +98,10 @@ fn frame_is_truncated_to_operation_and_fact_limits() {
     let (mut sim, _) = cluster_with_leader(1);
     write(&mut sim, "key", "value");
     sim.conductor_mut().frame();
-    let ids: Vec<_> = (0..100)
-        .map(|_| submit(&mut sim, put("key", "value"), None))
-        .collect();
+    let ids: Vec<_> = (0..100).map(|_| submit(&mut sim, put("key", "value"), None)).collect();
     sim.run_ms(2_000);
     let frame = sim.conductor_mut().frame();
-    let shown: Vec<_> = frame
-        .operations
-        .iter()
-        .map(|operation| operation.id)
-        .collect();
+    let shown: Vec<_> = frame.operations.iter().map(|operation| operation.id).collect();
     assert_eq!(shown, ids[100 - MAX_FRAME_OPERATIONS..]);
     assert_eq!(frame.facts.len(), types::frame::MAX_FRAME_FACTS);
     assert!(frame.facts_skipped > 0);
@@ -137,15 +121,8 @@ fn crashed_store_shows_last_known_state() {
     crate::support::crash(&mut sim, leader);
     sim.run_ms(100);
     let frame = sim.conductor_mut().frame();
-    let shown = frame
-        .stores
-        .iter()
-        .find(|store| store.id == leader)
-        .expect("no store");
-    assert_eq!(
-        (&shown.life, shown.last, shown.timer),
-        (&ProcessStatus::Crashed, last, None)
-    );
+    let shown = frame.stores.iter().find(|store| store.id == leader).expect("no store");
+    assert_eq!((&shown.life, shown.last, shown.timer), (&ProcessStatus::Crashed, last, None));
     assert_eq!(frame.stores.len(), store_ids(&sim).len());
 }
 

@@ -36,9 +36,7 @@ fn raw_group_is_safe_and_replayable_under_faults() {
         let mut invariants = Invariants::new(&sim);
         sim.run_until(until);
         invariants.check_invariants(&mut sim);
-        applied += sim
-            .node(StoreId::new(1))
-            .map_or(0, |node| node.data().len());
+        applied += sim.node(StoreId::new(1)).map_or(0, |node| node.data().len());
         let recording = Recording::decode(sim.recording()).expect("invalid recording");
         let replayed = replay_nodes::<GroupNode>(&recording, &GroupSetup::default());
         let replayed = replayed.expect("replay diverged");
@@ -59,16 +57,10 @@ fn raw_group_converges_after_healing() {
         sim.run_ms(10_000);
         let stores = 1..=sim.conductor().settings().stores;
         let nodes: Vec<&GroupNode> = stores.filter_map(|id| sim.node(StoreId::new(id))).collect();
-        let leaders = nodes
-            .iter()
-            .filter(|node| node.raft().role() == Role::Leader)
-            .count();
+        let leaders = nodes.iter().filter(|node| node.raft().role() == Role::Leader).count();
         assert_eq!(leaders, 1, "seed {seed}");
         let commit = nodes[0].raft().commit();
-        assert!(
-            nodes.iter().all(|node| node.raft().commit() == commit),
-            "seed {seed}"
-        );
+        assert!(nodes.iter().all(|node| node.raft().commit() == commit), "seed {seed}");
     }
 }
 
@@ -120,10 +112,7 @@ fn submit_put_and_run(sim: &mut Group, key: &str, value: &str) {
 }
 
 fn stored_value(sim: &Group, store: StoreId, key: &str) -> Option<Bytes> {
-    let key = (
-        ColumnFamily::Default,
-        Bytes::copy_from_slice(key.as_bytes()),
-    );
+    let key = (ColumnFamily::Default, Bytes::copy_from_slice(key.as_bytes()));
     sim.node(store)?.data().get(&key).cloned()
 }
 
@@ -137,42 +126,24 @@ fn added_peer_gets_snapshot_and_persists_membership() {
     let newcomer = StoreId::new(4);
     submit_put_and_run(&mut sim, "a", "1");
     assert_eq!(
-        sim.node(newcomer)
-            .expect("node is down")
-            .raft()
-            .conf_state(),
+        sim.node(newcomer).expect("node is down").raft().conf_state(),
         &ConfState::default()
     );
     change_membership(&mut sim, SingleChange::AddVoter(PeerId::new(4)));
     sim.run_ms(1_000);
     let node = sim.node(newcomer).expect("node is down");
-    assert_eq!(
-        node.raft().conf_state(),
-        &conf_state_with_voters(&[1, 2, 3, 4])
-    );
+    assert_eq!(node.raft().conf_state(), &conf_state_with_voters(&[1, 2, 3, 4]));
     let truncated = node.raft().log().truncated().index;
-    assert!(
-        truncated > LogIndex::new(5),
-        "expected a snapshot, but the log starts at {truncated}"
-    );
+    assert!(truncated > LogIndex::new(5), "expected a snapshot, but the log starts at {truncated}");
     submit_put_and_run(&mut sim, "b", "2");
     assert!(sim.act(Action::Crash { store: newcomer }).is_ok());
     assert!(sim.act(Action::Start { store: newcomer }).is_ok());
     sim.run_ms(1_000);
     let node = sim.node(newcomer).expect("node is down");
-    assert_eq!(
-        node.raft().conf_state(),
-        &conf_state_with_voters(&[1, 2, 3, 4])
-    );
+    assert_eq!(node.raft().conf_state(), &conf_state_with_voters(&[1, 2, 3, 4]));
     assert_eq!(node.raft().log().truncated().index, truncated);
-    assert_eq!(
-        stored_value(&sim, newcomer, "a"),
-        Some(Bytes::from_static(b"1"))
-    );
-    assert_eq!(
-        stored_value(&sim, newcomer, "b"),
-        Some(Bytes::from_static(b"2"))
-    );
+    assert_eq!(stored_value(&sim, newcomer, "a"), Some(Bytes::from_static(b"1")));
+    assert_eq!(stored_value(&sim, newcomer, "b"), Some(Bytes::from_static(b"2")));
     let recording = Recording::decode(sim.recording()).expect("invalid recording");
     let replayed = replay_nodes::<GroupNode>(&recording, &setup).expect("replay diverged");
     assert_eq!(replayed.segments, [sim.segment_end()]);
@@ -185,11 +156,7 @@ fn compaction_survives_restart() {
         submit_put_and_run(&mut sim, "a", &nth.to_string());
     }
     let store = leader(&sim).expect("no leader");
-    let applied = sim
-        .node(store)
-        .expect("node is down")
-        .raft()
-        .applied_index();
+    let applied = sim.node(store).expect("node is down").raft().applied_index();
     send_admin_command(&mut sim, store, AdminCommand::CompactLog { keep: 2 });
     sim.run_ms(200);
     let truncated = |sim: &Group| {
@@ -201,10 +168,7 @@ fn compaction_survives_restart() {
     assert!(sim.act(Action::Start { store }).is_ok());
     sim.run_ms(2_000);
     assert_eq!(truncated(&sim), applied.get() - 2);
-    assert_eq!(
-        stored_value(&sim, store, "a"),
-        Some(Bytes::from_static(b"5"))
-    );
+    assert_eq!(stored_value(&sim, store, "a"), Some(Bytes::from_static(b"5")));
 }
 
 #[test]
@@ -213,16 +177,12 @@ fn removed_leader_is_replaced_in_tinykv_and_etcd_dialects() {
         let (mut sim, _) = three_voter_group(preset);
         let removed = leader(&sim).expect("no leader");
         change_membership(&mut sim, SingleChange::Remove(PeerId::new(removed.get())));
-        let replaced = sim.run_until_condition(10_000, |sim| {
-            leader(sim).is_some_and(|leader| leader != removed)
-        });
+        let replaced = sim
+            .run_until_condition(10_000, |sim| leader(sim).is_some_and(|leader| leader != removed));
         assert!(replaced, "{preset:?}: no new leader after 10 s");
         submit_put_and_run(&mut sim, "a", "1");
         let store = leader(&sim).expect("no leader");
-        assert_eq!(
-            stored_value(&sim, store, "a"),
-            Some(Bytes::from_static(b"1"))
-        );
+        assert_eq!(stored_value(&sim, store, "a"), Some(Bytes::from_static(b"1")));
         assert_eq!(stored_value(&sim, removed, "a"), None);
     }
 }
@@ -242,12 +202,7 @@ fn follower_read_appends_no_log_entry() {
     let (mut sim, _) = three_voter_group(Preset::Etcd);
     submit_put_and_run(&mut sim, "a", "1");
     let leader = leader(&sim).expect("no leader");
-    let last = sim
-        .node(leader)
-        .expect("node is down")
-        .raft()
-        .log()
-        .last_index();
+    let last = sim.node(leader).expect("node is down").raft().log().last_index();
     let follower = StoreId::new(leader.get() % 3 + 1);
     let key = Bytes::from_static(b"a");
     let command = Command::get(key);
@@ -257,17 +212,9 @@ fn follower_read_appends_no_log_entry() {
     let operation = sim.conductor_mut().frame().operations.pop();
     let operation = operation.expect("operation not in frame");
     let state = format!("{:?}", operation.state);
-    assert!(
-        state.starts_with("Done") && state.contains("b\"1\""),
-        "{state}"
-    );
+    assert!(state.starts_with("Done") && state.contains("b\"1\""), "{state}");
     assert_eq!(operation.asked, via);
-    let now = sim
-        .node(leader)
-        .expect("node is down")
-        .raft()
-        .log()
-        .last_index();
+    let now = sim.node(leader).expect("node is down").raft().log().last_index();
     assert_eq!(now, last);
 }
 
@@ -282,14 +229,8 @@ fn random_group_run_is_deterministic() {
 
 #[test]
 fn always_granting_votes_is_detected_in_random_group_run() {
-    static GRANTS_EVERY_VOTE: Rules = Rules {
-        decide_vote: |_| VoteVerdict::Granted,
-        ..CORRECT
-    };
-    let broken = |seed| Trial {
-        rules: &GRANTS_EVERY_VOTE,
-        ..Trial::new(seed, Preset::TinyKv)
-    };
+    static GRANTS_EVERY_VOTE: Rules = Rules { decide_vote: |_| VoteVerdict::Granted, ..CORRECT };
+    let broken = |seed| Trial { rules: &GRANTS_EVERY_VOTE, ..Trial::new(seed, Preset::TinyKv) };
     let failure = (0..20).find_map(|seed| run(&broken(seed)).err());
     let failure = failure.expect("bug was not detected");
     assert!(matches!(failure.reason, Reason::Violation(_)), "{failure}");

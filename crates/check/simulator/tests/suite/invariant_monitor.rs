@@ -62,10 +62,7 @@ fn invariant_checking_does_not_change_run() {
             sim.conductor_mut().enable_invariant_checks();
         }
         sim.run_until(until);
-        (
-            sim.conductor().invariant_counts().observations,
-            sim.segment_end(),
-        )
+        (sim.conductor().invariant_counts().observations, sim.segment_end())
     };
     let ((checked, watched), (none, unwatched)) = (run(true), run(false));
     assert!(checked > 1_000 && none == 0, "{checked} and {none}");
@@ -142,9 +139,7 @@ fn histories_are_linearizable_across_reloads() {
 #[test]
 fn read_of_never_written_value_is_reported() {
     let mut gets = 0;
-    let wrong = CommandResult::Get {
-        value: Some("never written".into()),
-    };
+    let wrong = CommandResult::Get { value: Some("never written".into()) };
     let check = check_live_history(1, |event| {
         let HistoryEvent::Returned { state, .. } = event else {
             return;

@@ -27,11 +27,7 @@ fn set_link(sim: &mut Sim, from: StoreId, to: StoreId, plan: Option<LinkPlan>) {
 }
 
 fn build_message_action(message: &MessageFrame, action: MessageAction) -> Action {
-    Action::Message {
-        id: message.id,
-        duplicate: message.duplicate,
-        action,
-    }
+    Action::Message { id: message.id, duplicate: message.duplicate, action }
 }
 
 /// The messages in flight on a link.
@@ -89,9 +85,8 @@ fn link_latency_applies_in_one_direction() {
         for message in frame(&mut sim).messages {
             let new = now.since(message.sent) < 5_000;
             let took = message.due.since(message.sent) / 1_000;
-            for (way, longest) in [(leader, slow), (leader, usual), (slow, leader)]
-                .iter()
-                .zip(&mut ways)
+            for (way, longest) in
+                [(leader, slow), (leader, usual), (slow, leader)].iter().zip(&mut ways)
             {
                 if new && *way == (message.from, message.to) {
                     *longest = took.max(*longest);
@@ -100,10 +95,7 @@ fn link_latency_applies_in_one_direction() {
         }
     }
     assert_eq!(ways[0], 300);
-    assert!(
-        ways[1..].iter().all(|way| (10..=26).contains(way)),
-        "{ways:?}"
-    );
+    assert!(ways[1..].iter().all(|way| (10..=26).contains(way)), "{ways:?}");
     set_link(&mut sim, leader, slow, None);
     sim.run_ms(1_000);
     let late = messages_on_link(&mut sim, leader, slow);
@@ -141,12 +133,7 @@ fn bandwidth_limit_delays_large_value() {
     let commits_after = |bytes_per_ms| {
         let (mut sim, leader) = cluster_with_leader(3);
         for to in store_ids(&sim).into_iter().filter(|to| *to != leader) {
-            set_link(
-                &mut sim,
-                leader,
-                to,
-                link_plan(|plan| plan.bytes_per_ms = bytes_per_ms),
-            );
+            set_link(&mut sim, leader, to, link_plan(|plan| plan.bytes_per_ms = bytes_per_ms));
         }
         let before = sim.conductor().now();
         write(&mut sim, "k", &"x".repeat(4_000));
@@ -203,10 +190,7 @@ fn global_bandwidth_and_long_tail_settings_apply() {
 #[test]
 fn held_message_stays_held_after_heal() {
     let (mut sim, message) = cluster_with_in_flight_message(5);
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Hold),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Hold));
     let since = sim.conductor().now();
     sim.run_ms(2_000);
     act(&mut sim, Action::Heal);
@@ -220,18 +204,12 @@ fn held_message_stays_held_after_heal() {
         let refused = sim.act(build_message_action(&message, forbidden));
         assert_eq!(refused, Err(Misuse::MessageHeld { id }));
     }
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Release),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Release));
     let released = find_message(&mut sim, &message).expect("released message is missing");
     assert_eq!((released.held, released.due), (None, sim.conductor().now()));
     sim.run_ms(1);
     assert_eq!(find_message(&mut sim, &message), None);
-    assert!(
-        frame(&mut sim).lost.is_empty(),
-        "message should be delivered"
-    );
+    assert!(frame(&mut sim).lost.is_empty(), "message should be delivered");
     converge(&mut sim);
     check_replay(&mut sim);
 }
@@ -239,34 +217,19 @@ fn held_message_stays_held_after_heal() {
 #[test]
 fn message_can_be_dropped_delayed_and_duplicated() {
     let (mut sim, message) = cluster_with_in_flight_message(6);
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Delay { ms: 700 }),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Delay { ms: 700 }));
     let delayed = find_message(&mut sim, &message).expect("delayed message is missing");
     assert_eq!(delayed.due.since(message.due), 700_000);
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Double),
-    );
-    let copy = MessageFrame {
-        duplicate: true,
-        ..message.clone()
-    };
+    act(&mut sim, build_message_action(&message, MessageAction::Double));
+    let copy = MessageFrame { duplicate: true, ..message.clone() };
     let second = find_message(&mut sim, &copy).expect("duplicate is missing");
     let (now, takes) = (sim.conductor().now(), delayed.due.since(delayed.sent));
     assert_eq!(second.sent, now);
     assert!((takes..takes + 1_000).contains(&second.due.since(now)));
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Drop),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Drop));
     assert_eq!(find_message(&mut sim, &message), None);
     assert!(is_lost(&mut sim, &message, LossReason::User));
-    assert!(
-        find_message(&mut sim, &copy).is_some(),
-        "duplicate was dropped"
-    );
+    assert!(find_message(&mut sim, &copy).is_some(), "duplicate was dropped");
     let counts = sim.conductor().network_counts();
     assert_eq!((counts.by_hand, counts.lost_hand), (3, 1));
     sim.run_ms(1_000);
@@ -278,19 +241,11 @@ fn message_can_be_dropped_delayed_and_duplicated() {
 #[test]
 fn invalid_message_or_link_action_has_no_effect() {
     let (mut sim, message) = cluster_with_in_flight_message(7);
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Double),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Double));
     let before = sim.segment_end();
     let id = message.id;
-    let gone = MessageFrame {
-        id: types::event::OutputId {
-            nth: 999,
-            ..message.id
-        },
-        ..message.clone()
-    };
+    let gone =
+        MessageFrame { id: types::event::OutputId { nth: 999, ..message.id }, ..message.clone() };
     let (ms, limit) = (MAX_DELAY_MS + 1, MAX_DELAY_MS);
     let own = |from, to, plan| Action::Link { from, to, plan };
     let broken = link_plan(|plan| plan.latency_ms_min = plan.latency_ms_max + 1);
@@ -299,30 +254,15 @@ fn invalid_message_or_link_action_has_no_effect() {
         larger: "latency_ms_max".to_owned(),
     };
     for (action, misuse) in [
-        (
-            build_message_action(&gone, MessageAction::Hold),
-            Misuse::NoSuchMessage { id: gone.id },
-        ),
-        (
-            build_message_action(&message, MessageAction::Release),
-            Misuse::MessageNotHeld { id },
-        ),
-        (
-            build_message_action(&message, MessageAction::Double),
-            Misuse::MessageDoubled { id },
-        ),
+        (build_message_action(&gone, MessageAction::Hold), Misuse::NoSuchMessage { id: gone.id }),
+        (build_message_action(&message, MessageAction::Release), Misuse::MessageNotHeld { id }),
+        (build_message_action(&message, MessageAction::Double), Misuse::MessageDoubled { id }),
         (
             build_message_action(&message, MessageAction::Delay { ms }),
             Misuse::BadDelay { ms, limit },
         ),
-        (
-            own(store(1), store(9), None),
-            Misuse::NoSuchStore { store: store(9) },
-        ),
-        (
-            own(store(1), store(1), None),
-            Misuse::NoSuchLink { store: store(1) },
-        ),
+        (own(store(1), store(9), None), Misuse::NoSuchStore { store: store(9) }),
+        (own(store(1), store(1), None), Misuse::NoSuchLink { store: store(1) }),
         (own(store(1), store(2), broken), Misuse::Setting(order)),
     ] {
         assert_eq!(sim.act(action), Err(misuse));
@@ -353,10 +293,7 @@ fn state_hash_covers_held_messages_and_links() {
         own(|plan| plan.latency_shape = LatencyShape::LongTail),
         own(|plan| plan.clogged = true),
     ];
-    let mut hashes: Vec<u64> = others
-        .into_iter()
-        .map(|action| state(&[action]).0)
-        .collect();
+    let mut hashes: Vec<u64> = others.into_iter().map(|action| state(&[action]).0).collect();
     hashes.push(usual);
     hashes.sort_unstable();
     hashes.dedup();
@@ -366,10 +303,7 @@ fn state_hash_covers_held_messages_and_links() {
 #[test]
 fn reload_keeps_link_settings_but_not_held_messages() {
     let (mut sim, message) = cluster_with_in_flight_message(9);
-    act(
-        &mut sim,
-        build_message_action(&message, MessageAction::Hold),
-    );
+    act(&mut sim, build_message_action(&message, MessageAction::Hold));
     let clogged = link_plan(|plan| plan.clogged = true);
     set_link(&mut sim, store(2), store(1), clogged);
     let saved =
@@ -379,13 +313,8 @@ fn reload_keeps_link_settings_but_not_held_messages() {
     assert_eq!(sim.conductor().saved_state().links, saved.links);
     assert_eq!(saved.links.len(), 1);
     let kept = |sim: &mut Sim| !messages_on_link(sim, store(2), store(1)).is_empty();
-    assert!(
-        sim.run_until_condition(5_000, kept),
-        "S2 sent no message to S1"
-    );
-    let held = messages_on_link(&mut sim, store(2), store(1))
-        .remove(0)
-        .held;
+    assert!(sim.run_until_condition(5_000, kept), "S2 sent no message to S1");
+    let held = messages_on_link(&mut sim, store(2), store(1)).remove(0).held;
     assert!(held.is_some_and(|held| held.by == HoldReason::Link));
     check_replay(&mut sim);
 }
@@ -393,12 +322,7 @@ fn reload_keeps_link_settings_but_not_held_messages() {
 #[test]
 fn wiped_store_keeps_link_settings() {
     let (mut sim, _) = cluster_with_leader(10);
-    set_link(
-        &mut sim,
-        store(1),
-        store(2),
-        link_plan(|plan| plan.clogged = true),
-    );
+    set_link(&mut sim, store(1), store(2), link_plan(|plan| plan.clogged = true));
     crash(&mut sim, store(2));
     let (store, identity) = (store(2), Identity::New);
     assert!(sim.act(Action::Wipe { store, identity }).is_ok());
@@ -413,10 +337,7 @@ struct TestRng(u64);
 
 impl TestRng {
     fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self
-            .0
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.0 >> 33) % bound
     }
 }
@@ -440,17 +361,13 @@ fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
         return Some(Action::Link { from, to, plan });
     }
     let messages = frame(sim).messages;
-    let count = u64::try_from(messages.len())
-        .ok()
-        .filter(|count| *count > 0)?;
+    let count = u64::try_from(messages.len()).ok().filter(|count| *count > 0)?;
     let message = &messages[usize::try_from(rng.below(count)).ok()?];
     let chosen = match rng.below(8) {
         0 | 1 => MessageAction::Hold,
         2..=4 => MessageAction::Release,
         5 => MessageAction::Drop,
-        6 => MessageAction::Delay {
-            ms: 1 + rng.below(400),
-        },
+        6 => MessageAction::Delay { ms: 1 + rng.below(400) },
         _ => MessageAction::Double,
     };
     Some(build_message_action(message, chosen))

@@ -34,9 +34,7 @@ fn store_frame(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
 
 fn any_follower(sim: &Sim) -> StoreId {
     let leader_id = leader(sim, &[]);
-    let mut others = store_ids(sim)
-        .into_iter()
-        .filter(|id| Some(*id) != leader_id);
+    let mut others = store_ids(sim).into_iter().filter(|id| Some(*id) != leader_id);
     others.next().expect("no follower")
 }
 
@@ -44,17 +42,10 @@ fn any_follower(sim: &Sim) -> StoreId {
 fn paused_leader_steps_down_after_resume() {
     let (mut sim, old) = cluster_with_leader(1);
     act(&mut sim, Action::Pause { store: old });
-    assert_eq!(
-        store_frame(&mut sim, old).map(|store| store.life),
-        Some(ProcessStatus::Paused)
-    );
+    assert_eq!(store_frame(&mut sim, old).map(|store| store.life), Some(ProcessStatus::Paused));
     let new = wait_for_leader(&mut sim, &[old]);
     write(&mut sim, "key", "value");
-    assert_eq!(
-        peer(&sim, old).role,
-        Role::Leader,
-        "paused leader changed role"
-    );
+    assert_eq!(peer(&sim, old).role, Role::Leader, "paused leader changed role");
     act(&mut sim, Action::Resume { store: old });
     sim.run_ms(500);
     assert_eq!(peer(&sim, old).role, Role::Follower);
@@ -68,18 +59,12 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     let (mut sim, _) = cluster_with_leader(2);
     let store = any_follower(&sim);
     act(&mut sim, Action::Pause { store });
-    assert_eq!(
-        sim.act(Action::Pause { store }),
-        Err(Misuse::AlreadyPaused { store })
-    );
+    assert_eq!(sim.act(Action::Pause { store }), Err(Misuse::AlreadyPaused { store }));
     // Wait for the messages that the store sent before the pause to be delivered.
     sim.run_ms(100);
     let sent = |sim: &mut Sim| {
         let in_flight = frame(sim).messages;
-        in_flight
-            .iter()
-            .filter(|message| message.from == store)
-            .count()
+        in_flight.iter().filter(|message| message.from == store).count()
     };
     for _ in 0..200 {
         sim.run_ms(5);
@@ -89,10 +74,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     write(&mut sim, "key", "value");
     assert_eq!(peer(&sim, store).applied, before);
     crash(&mut sim, store);
-    assert_eq!(
-        sim.act(Action::Resume { store }),
-        Err(Misuse::NotPaused { store })
-    );
+    assert_eq!(sim.act(Action::Resume { store }), Err(Misuse::NotPaused { store }));
     start_store(&mut sim, store);
     converge(&mut sim);
     check_replay(&mut sim);
@@ -107,10 +89,7 @@ fn store_with_fast_clock_campaigns_first() {
         let rate = ClockRate { numer: 2, denom: 1 };
         act(&mut sim, Action::Drift { store, rate });
         wins += u32::from(wait_for_leader(&mut sim, &[]) == store);
-        assert_eq!(
-            store_frame(&mut sim, store).map(|store| store.clock_rate),
-            Some(rate)
-        );
+        assert_eq!(store_frame(&mut sim, store).map(|store| store.clock_rate), Some(rate));
         sim.run_ms(300);
         let rate = ClockRate { numer: 1, denom: 2 };
         act(&mut sim, Action::Drift { store, rate });
@@ -120,10 +99,7 @@ fn store_with_fast_clock_campaigns_first() {
     }
     assert!(wins >= 18, "the fast clock won only {wins} of 20");
     let rate = ClockRate { numer: 3, denom: 1 };
-    let drift = Action::Drift {
-        store: store(1),
-        rate,
-    };
+    let drift = Action::Drift { store: store(1), rate };
     assert_eq!(default_cluster(1).act(drift), Err(Misuse::BadRate));
 }
 
@@ -137,10 +113,7 @@ fn lease_expires_before_election_under_max_drift() {
         write(&mut sim, "key", "old");
         let rate = ClockRate::HALF;
         act(&mut sim, Action::Drift { store: old, rate });
-        let others: Vec<StoreId> = store_ids(&sim)
-            .into_iter()
-            .filter(|id| *id != old)
-            .collect();
+        let others: Vec<StoreId> = store_ids(&sim).into_iter().filter(|id| *id != old).collect();
         for &store in &others {
             let rate = ClockRate::DOUBLE;
             act(&mut sim, Action::Drift { store, rate });
@@ -151,10 +124,7 @@ fn lease_expires_before_election_under_max_drift() {
         let read = submit(&mut sim, get("key"), Some(old));
         sim.run_ms(200);
         let answered = matches!(operation_state(&mut sim, read), OperationState::Done { .. });
-        assert!(
-            !answered,
-            "seed {seed}: {old} served a read after its lease expired"
-        );
+        assert!(!answered, "seed {seed}: {old} served a read after its lease expired");
     }
 }
 
@@ -162,25 +132,15 @@ fn lease_expires_before_election_under_max_drift() {
 fn full_disk_blocks_acks_until_space_is_freed() {
     let (mut sim, leader_id) = cluster_with_leader(3);
     let settings = *sim.conductor().settings();
-    let full: Vec<StoreId> = store_ids(&sim)
-        .into_iter()
-        .filter(|id| *id != leader_id)
-        .collect();
+    let full: Vec<StoreId> = store_ids(&sim).into_iter().filter(|id| *id != leader_id).collect();
     for store in full.clone() {
         act(&mut sim, Action::FillDisk { store, full: true });
     }
     let before = commit_index(&sim, leader_id);
     let id = submit(&mut sim, put("key", "value"), None);
     sim.run_ms(settings.client_timeout_ms + 500);
-    assert!(matches!(
-        operation_state(&mut sim, id),
-        OperationState::Unknown { .. }
-    ));
-    assert_eq!(
-        commit_index(&sim, leader_id),
-        before,
-        "entry committed without a quorum"
-    );
+    assert!(matches!(operation_state(&mut sim, id), OperationState::Unknown { .. }));
+    assert_eq!(commit_index(&sim, leader_id), before, "entry committed without a quorum");
     for store in full.clone() {
         let shown = store_frame(&mut sim, store).expect("store not in frame");
         assert!(shown.disk_full && shown.writing.is_some(), "{shown:?}");
@@ -204,21 +164,14 @@ fn full_disk_blocks_acks_until_space_is_freed() {
 #[test]
 fn stalled_disk_delays_commit() {
     let (mut sim, leader_id) = cluster_with_leader(3);
-    let others: Vec<StoreId> = store_ids(&sim)
-        .into_iter()
-        .filter(|id| *id != leader_id)
-        .collect();
+    let others: Vec<StoreId> = store_ids(&sim).into_iter().filter(|id| *id != leader_id).collect();
     for &store in &others {
         act(&mut sim, Action::StallDisk { store });
     }
     let before = commit_index(&sim, leader_id);
     submit(&mut sim, put("key", "value"), None);
     sim.run_ms(DISK_STALL_MS - 500);
-    assert_eq!(
-        commit_index(&sim, leader_id),
-        before,
-        "committed without a quorum"
-    );
+    assert_eq!(commit_index(&sim, leader_id), before, "committed without a quorum");
     let shown = store_frame(&mut sim, others[0]).expect("store not in frame");
     assert!(shown.writing.is_some(), "{shown:?}");
     sim.run_ms(1_000);
@@ -262,10 +215,7 @@ fn corrupt_row_prevents_start_until_wipe() {
         write(&mut sim, "key", "value");
         sim.run_ms(500);
         let store = any_follower(&sim);
-        assert_eq!(
-            sim.act(Action::CorruptRow { store, nth }),
-            Err(Misuse::NotDown { store })
-        );
+        assert_eq!(sim.act(Action::CorruptRow { store, nth }), Err(Misuse::NotDown { store }));
         crash(&mut sim, store);
         act(&mut sim, Action::CorruptRow { store, nth });
         for _ in 0..2 {
@@ -273,10 +223,7 @@ fn corrupt_row_prevents_start_until_wipe() {
             sim.run_ms(500);
             let status = store_frame(&mut sim, store).map(|store| store.life);
             assert!(
-                matches!(
-                    status,
-                    Some(ProcessStatus::Stopped(Stop::CorruptRow { .. }))
-                ),
+                matches!(status, Some(ProcessStatus::Stopped(Stop::CorruptRow { .. }))),
                 "row {nth}: {status:?}"
             );
         }
@@ -299,10 +246,7 @@ fn corrupt_row_prevents_start_until_wipe() {
 fn replacement_store_keeps_id_and_faults_after_reload() {
     let (mut sim, _) = cluster_with_leader(5);
     let store = any_follower(&sim);
-    let others = store_ids(&sim)
-        .into_iter()
-        .filter(|id| *id != store)
-        .collect();
+    let others = store_ids(&sim).into_iter().filter(|id| *id != store).collect();
     let groups = vec![vec![store], others];
     act(&mut sim, Action::Partition { groups });
     act(&mut sim, Action::FillDisk { store, full: true });
@@ -317,10 +261,7 @@ fn replacement_store_keeps_id_and_faults_after_reload() {
     let cut = frame(&mut sim).cut;
     assert_eq!(cut[0], vec![replacement]);
     let shown = store_frame(&mut sim, replacement).expect("store not in frame");
-    assert!(
-        shown.disk_full && shown.life == ProcessStatus::Up,
-        "{shown:?}"
-    );
+    assert!(shown.disk_full && shown.life == ProcessStatus::Up, "{shown:?}");
     write(&mut sim, "key", "value");
     check_replay(&mut sim);
 }
@@ -362,11 +303,7 @@ fn wiping_disk_violates_safety_only_if_store_keeps_id() {
 fn every_crash_point_preserves_invariants() {
     let mut fired = [0; 3];
     for seed in 0..15 {
-        let points = [
-            CrashPoint::BeforeWrite,
-            CrashPoint::AfterWrite,
-            CrashPoint::AfterMessages,
-        ];
+        let points = [CrashPoint::BeforeWrite, CrashPoint::AfterWrite, CrashPoint::AfterMessages];
         for (nth, point) in points.into_iter().enumerate() {
             let mut config = simulator::random_config(seed, seconds(8));
             config.host.observe = true;
@@ -432,11 +369,7 @@ fn entry_persistence_and_ack_depend_on_crash_point() {
             sim.crash_at(id, point);
             let put = submit(&mut sim, put("key", "value"), None);
             step_until_down(&mut sim, id);
-            assert_eq!(
-                has_ack_in_flight(&mut sim, id, last),
-                is_acked,
-                "seed {seed}"
-            );
+            assert_eq!(has_ack_in_flight(&mut sim, id, last), is_acked, "seed {seed}");
             let after = sim.disk(id).expect("no disk").cycle();
             assert_eq!(after > before, is_written, "seed {seed}: {before} {after}");
             wait_for_result(&mut sim, put);
@@ -491,29 +424,13 @@ fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     let rate = ClockRate { numer: 2, denom: 1 };
     act(&mut sim, Action::Drift { store, rate });
     sim.run_ms(2_000);
-    let before = sim
-        .node(store)
-        .expect("node is down")
-        .store()
-        .expect("no store")
-        .view()
-        .now;
+    let before = sim.node(store).expect("node is down").store().expect("no store").view().now;
     act(&mut sim, Action::Pause { store });
     sim.reload();
     sim.run_ms(200);
     let stores = sim.conductor_mut().frame().stores;
-    assert!(
-        stores
-            .iter()
-            .all(|store| store.life != ProcessStatus::Paused)
-    );
-    let after = sim
-        .node(store)
-        .expect("node is down")
-        .store()
-        .expect("no store")
-        .view()
-        .now;
+    assert!(stores.iter().all(|store| store.life != ProcessStatus::Paused));
+    let after = sim.node(store).expect("node is down").store().expect("no store").view().now;
     assert!(after > before, "{before} {after}");
     check_replay(&mut sim);
 }

@@ -104,9 +104,7 @@ fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
     sim.heal(&initial);
     for store in 0..=initial.stores {
         // This fails harmlessly for stores that are already running.
-        drop(sim.act(Action::Start {
-            store: StoreId::new(store),
-        }));
+        drop(sim.act(Action::Start { store: StoreId::new(store) }));
     }
     sim.run_ms(3_000);
     let regions = read_all_keys(&mut sim);
@@ -130,14 +128,9 @@ fn read_all_keys(sim: &mut Sim) -> usize {
     for key in 0..60 {
         let key = Bytes::from(format!("k{key:03}"));
         let id = submit(sim, Command::get(key), None);
-        assert!(matches!(
-            wait_for_result(sim, id),
-            CommandResult::Get { .. }
-        ));
+        assert!(matches!(wait_for_result(sim, id), CommandResult::Get { .. }));
     }
-    let scheduler = sim
-        .node(StoreId::SCHEDULER)
-        .and_then(|node| node.scheduler());
+    let scheduler = sim.node(StoreId::SCHEDULER).and_then(|node| node.scheduler());
     scheduler.expect("no scheduler").cluster().map().len()
 }
 

@@ -38,10 +38,7 @@ fn build_trials(default_seeds: Range<u64>) -> Vec<Trial> {
         None => number("GROUP_SEEDS").map_or(default_seeds, |count| 0..count),
     };
     let presets = Preset::ALL.into_iter().cycle();
-    seeds
-        .zip(presets)
-        .map(|(seed, next)| Trial::new(seed, preset.unwrap_or(next)))
-        .collect()
+    seeds.zip(presets).map(|(seed, next)| Trial::new(seed, preset.unwrap_or(next))).collect()
 }
 
 /// Formats a failure with the command that reproduces it and, for a single seed, its trace.
@@ -85,17 +82,11 @@ fn event_counts(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
         ("leader changes", sum(|o| o.counts.leader_changes)),
         ("truncations", sum(|o| o.counts.truncations)),
         ("snapshot installs", sum(|o| o.counts.snapshots)),
-        (
-            "joint phases with a leader change",
-            sum(|o| o.counts.joint_leader_changes),
-        ),
+        ("joint phases with a leader change", sum(|o| o.counts.joint_leader_changes)),
         ("crashes that lost entries", sum(|o| o.entries_lost)),
         ("transfers completed", sum(|o| o.counts.transfers_completed)),
         ("transfers aborted", sum(|o| o.counts.transfers_aborted)),
-        (
-            "reads confirmed",
-            sum(|o| o.counts.reads_by_round + o.counts.reads_by_lease),
-        ),
+        ("reads confirmed", sum(|o| o.counts.reads_by_round + o.counts.reads_by_lease)),
     ]
 }
 
@@ -122,11 +113,7 @@ fn check_seeds(default_seeds: Range<u64>) {
     let commits = commits.get(commits.len() / 2).copied().unwrap_or_default();
     print_summary(&outcomes, &counters, commits);
     let (failed, all) = (failures.len(), trials.len());
-    assert!(
-        failures.is_empty(),
-        "{failed} of {all}:\n{}",
-        failures.join("\n")
-    );
+    assert!(failures.is_empty(), "{failed} of {all}:\n{}", failures.join("\n"));
     let messages = outcomes.iter().map(|outcome| outcome.messages).min();
     assert!(messages >= Some(1_000), "a group had {messages:?} messages");
     // Manually selected seeds need not meet the coverage thresholds.

@@ -35,11 +35,7 @@ fn regions(sim: &mut Sim) -> Vec<Region> {
 }
 
 fn merge_directly(sim: &mut Sim, target: RegionId) {
-    send_admin_command(
-        sim,
-        store(1),
-        AdminCommand::Step(OperatorStep::Merge { target }),
-    );
+    send_admin_command(sim, store(1), AdminCommand::Step(OperatorStep::Merge { target }));
 }
 
 fn last_result(sim: &mut Sim) -> Option<AdminState> {
@@ -69,14 +65,9 @@ fn merge_replays_from_recording_and_share_link() {
     merge_directly(&mut sim, target);
     assert_eq!(last_result(&mut sim), Some(AdminState::Done));
     let segments = check_replay(&mut sim);
-    let link = Recording::decode(sim.recording())
-        .expect("invalid recording")
-        .encode_link();
+    let link = Recording::decode(sim.recording()).expect("invalid recording").encode_link();
     let shared = Recording::decode_any(&link).expect("invalid link");
-    assert_eq!(
-        replay(&shared).expect("the replay diverged").segments,
-        segments
-    );
+    assert_eq!(replay(&shared).expect("the replay diverged").segments, segments);
 }
 
 #[test]
@@ -85,18 +76,12 @@ fn only_scheduler_merges_misaligned_regions() {
     send_admin_command(&mut sim, store(1), change_voters_command(&[1, 4, 5]));
     sim.run_ms(2_000);
     merge_directly(&mut sim, target);
-    assert_eq!(
-        last_result(&mut sim),
-        Some(AdminState::Failed(AdminError::NotAligned))
-    );
+    assert_eq!(last_result(&mut sim), Some(AdminState::Failed(AdminError::NotAligned)));
     let request = OperatorRequest::Merge { region: R1, target };
     act(&mut sim, Action::Operator { request });
     assert_eq!(last_result(&mut sim), Some(AdminState::Done));
     sim.run_ms(3_000);
-    assert_eq!(
-        [1, 2, 3, 4, 5].map(|n| region_count(&sim, store(n))),
-        [1, 1, 1, 0, 0]
-    );
+    assert_eq!([1, 2, 3, 4, 5].map(|n| region_count(&sim, store(n))), [1, 1, 1, 0, 0]);
     assert_eq!(read(&mut sim, "a").as_deref(), Some("1"));
 }
 
@@ -118,17 +103,8 @@ fn rollback_fails_merge_request() {
         let (mut sim, target) = split_cluster(false);
         merge_directly(&mut sim, target);
         sim.run_ms(delay_ms);
-        let request = AdminRequest {
-            region: target,
-            command: change_voters_command(&[1, 2]),
-        };
-        act(
-            &mut sim,
-            Action::Admin {
-                store: store(1),
-                request,
-            },
-        );
+        let request = AdminRequest { region: target, command: change_voters_command(&[1, 2]) };
+        act(&mut sim, Action::Admin { store: store(1), request });
         last_result(&mut sim);
         let state = frame(&mut sim).admin.iter().rev().nth(1).map(|it| it.state);
         let first = regions(&mut sim).remove(0);

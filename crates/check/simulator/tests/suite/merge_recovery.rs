@@ -69,9 +69,7 @@ fn recovery_at_every_point_of_a_merge_keeps_all_keys() {
             }
             let regions = frame(&mut sim).regions;
             for &store in &stores {
-                let own = regions
-                    .iter()
-                    .filter(|it| it.region.peer_on(store).is_some());
+                let own = regions.iter().filter(|it| it.region.peer_on(store).is_some());
                 assert_eq!(region_count(&sim, store), own.count(), "{store}");
             }
             assert_checks_pass(&mut sim);

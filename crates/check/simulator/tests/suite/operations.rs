@@ -26,10 +26,7 @@ fn requests_to_isolated_leader_time_out_and_never_commit() {
         sim.run_ms(3_500);
         for id in [lost, read] {
             let state = operation_state(&mut sim, id);
-            assert!(
-                matches!(state, OperationState::Unknown { .. }),
-                "seed {seed}: {state:?}"
-            );
+            assert!(matches!(state, OperationState::Unknown { .. }), "seed {seed}: {state:?}");
         }
         assert_eq!(commit_index(&sim, old), old_commit, "seed {seed}");
         assert!(commit_index(&sim, new) > old_commit, "seed {seed}");
@@ -39,9 +36,7 @@ fn requests_to_isolated_leader_time_out_and_never_commit() {
         // The entries were overwritten, so the late responses report a stale command.
         for id in [lost, read] {
             let state = operation_state(&mut sim, id);
-            let error = ReplyError::StaleCommand {
-                term: types::raft::Term::ZERO,
-            };
+            let error = ReplyError::StaleCommand { term: types::raft::Term::ZERO };
             let stale = matches!(
                 &state,
                 OperationState::Failed { error: found, .. }
@@ -56,20 +51,13 @@ fn requests_to_isolated_leader_time_out_and_never_commit() {
 #[test]
 fn follower_rejects_put_with_leader_hint() {
     let (mut sim, leader) = cluster_with_leader(1);
-    let follower = if leader == store(1) {
-        store(2)
-    } else {
-        store(1)
-    };
+    let follower = if leader == store(1) { store(2) } else { store(1) };
     sim.run_ms(300);
     let id = submit(&mut sim, put("key", "value"), Some(follower));
     sim.run_ms(200);
     match operation_state(&mut sim, id) {
         OperationState::Failed {
-            error: ReplyError::NotLeader {
-                leader: Some(peer), ..
-            },
-            ..
+            error: ReplyError::NotLeader { leader: Some(peer), .. }, ..
         } => assert_eq!(peer.store, leader),
         other => panic!("{other:?}"),
     }
@@ -95,10 +83,7 @@ fn operation_is_never_sent_if_all_stores_are_down() {
     }
     let id = submit(&mut sim, put("key", "value"), None);
     sim.run_ms(4_000);
-    assert!(matches!(
-        operation_state(&mut sim, id),
-        OperationState::NeverSent { .. }
-    ));
+    assert!(matches!(operation_state(&mut sim, id), OperationState::NeverSent { .. }));
 }
 
 #[test]
@@ -125,47 +110,20 @@ fn scan_is_ordered_and_skips_deleted_key() {
 fn invalid_action_has_no_effect() {
     let (mut sim, _) = cluster_with_leader(1);
     let before = sim.segment_end();
-    let set = |name: &str, value| Action::Set {
-        name: name.to_owned(),
-        value,
-    };
+    let set = |name: &str, value| Action::Set { name: name.to_owned(), value };
     let submit = |command| Action::Submit { command, via: None };
     let cases = [
-        (
-            Action::Crash { store: store(9) },
-            Misuse::NoSuchStore { store: store(9) },
-        ),
-        (
-            Action::Start { store: store(1) },
-            Misuse::AlreadyRunning { store: store(1) },
-        ),
+        (Action::Crash { store: store(9) }, Misuse::NoSuchStore { store: store(9) }),
+        (Action::Start { store: store(1) }, Misuse::AlreadyRunning { store: store(1) }),
         (Action::Partition { groups: vec![] }, Misuse::BadGroups),
-        (
-            Action::Partition {
-                groups: vec![vec![store(1)], vec![store(2)]],
-            },
-            Misuse::BadGroups,
-        ),
+        (Action::Partition { groups: vec![vec![store(1)], vec![store(2)]] }, Misuse::BadGroups),
         (submit(put("", "value")), Misuse::EmptyKey),
         (
             submit(get(&"x".repeat(5_000))),
-            Misuse::TooLong {
-                bytes: 5_000,
-                limit: types::action::MAX_KEY_BYTES,
-            },
+            Misuse::TooLong { bytes: 5_000, limit: types::action::MAX_KEY_BYTES },
         ),
-        (
-            set("stores", 7),
-            Misuse::NotLive {
-                name: "stores".to_owned(),
-            },
-        ),
-        (
-            set("nothing", 7),
-            Misuse::Setting(SettingError::Unknown {
-                name: "nothing".to_owned(),
-            }),
-        ),
+        (set("stores", 7), Misuse::NotLive { name: "stores".to_owned() }),
+        (set("nothing", 7), Misuse::Setting(SettingError::Unknown { name: "nothing".to_owned() })),
     ];
     for (action, misuse) in cases {
         assert_eq!(sim.act(action), Err(misuse));

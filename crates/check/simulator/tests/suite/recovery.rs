@@ -82,9 +82,7 @@ fn lost_write_is_listed_and_survives_a_share_link() {
     assert_eq!(read(&mut sim, "a").as_deref(), Some("1"));
     assert_checks_pass(&mut sim);
     let ends = check_replay(&mut sim);
-    let link = Recording::decode(sim.recording())
-        .expect("invalid recording")
-        .encode_link();
+    let link = Recording::decode(sim.recording()).expect("invalid recording").encode_link();
     let shared = replay(&Recording::decode_any(&link).expect("invalid link"));
     assert_eq!(shared.expect("the link diverged").segments, ends);
 }
@@ -96,10 +94,7 @@ fn unacknowledged_write_becomes_committed() {
     submit(&mut sim, put("a", "2"), Some(stores[0]));
     sim.run_ms(100);
     let report = recover(&mut sim);
-    assert_eq!(
-        (report.lost.count, commands(&report.committed)),
-        (0, vec![put("a", "2")])
-    );
+    assert_eq!((report.lost.count, commands(&report.committed)), (0, vec![put("a", "2")]));
     assert_eq!(read(&mut sim, "a").as_deref(), Some("2"));
     assert_checks_pass(&mut sim);
 }
@@ -144,25 +139,15 @@ fn split_brain_is_reported_and_ends_with_tombstones() {
     wait_for_result(&mut sim, operation);
     // The history would not be linearizable if these results counted.
     for consistency in [Consistency::Linearizable, Consistency::Stale] {
-        let operation = submit(
-            &mut sim,
-            get("b").with_consistency(consistency),
-            Some(rival),
-        );
+        let operation = submit(&mut sim, get("b").with_consistency(consistency), Some(rival));
         let value = Some("old".into());
-        assert_eq!(
-            wait_for_result(&mut sim, operation),
-            CommandResult::Get { value }
-        );
+        assert_eq!(wait_for_result(&mut sim, operation), CommandResult::Get { value });
     }
     act(&mut sim, Action::Heal);
     sim.run_ms(10_000);
     let report = report(&mut sim);
     assert_eq!(commands(&report.lost), [put("a", "2"), put("b", "old")]);
-    assert_eq!(
-        (report.rival, report.stale.len(), report.tombstoned.len()),
-        (None, 0, 2)
-    );
+    assert_eq!((report.rival, report.stale.len(), report.tombstoned.len()), (None, 0, 2));
     assert_eq!(read(&mut sim, "b"), None);
     assert_checks_pass(&mut sim);
 }
@@ -182,11 +167,7 @@ fn crash_leaves_the_old_or_the_new_generation() {
         start_store(&mut sim, stores[0]);
         sim.run_ms(5_000);
         let expected = if is_recovered { "1" } else { "2" };
-        assert_eq!(
-            read(&mut sim, "a").as_deref(),
-            Some(expected),
-            "{delay_ms} ms"
-        );
+        assert_eq!(read(&mut sim, "a").as_deref(), Some(expected), "{delay_ms} ms");
         assert_checks_pass(&mut sim);
         outcomes.push(is_recovered);
     }
@@ -204,10 +185,7 @@ fn survivor_that_missed_a_split_recovers_both_halves() {
     write(&mut sim, "x", "2");
     crash_all(&mut sim, &stores[..2]);
     let report = recover(&mut sim);
-    assert_eq!(
-        (report.regions.len(), commands(&report.lost)),
-        (2, vec![put("x", "2")])
-    );
+    assert_eq!((report.regions.len(), commands(&report.lost)), (2, vec![put("x", "2")]));
     assert_eq!(read(&mut sim, "x").as_deref(), Some("1"));
     assert_checks_pass(&mut sim);
 }
@@ -216,31 +194,20 @@ fn survivor_that_missed_a_split_recovers_both_halves() {
 fn count_is_exact_under_load_and_compaction() {
     let (mut sim, stores) = cluster(3, false);
     isolate(&mut sim, &stores[2..]);
-    let workload = Workload {
-        per_second: 1_000,
-        write_percent: 100,
-        ..Workload::default()
-    };
+    let workload = Workload { per_second: 1_000, write_percent: 100, ..Workload::default() };
     act(&mut sim, Action::Workload(Some(workload)));
     sim.run_ms(4_000);
     act(&mut sim, Action::Workload(None));
     sim.run_ms(3_000);
     send_admin_command(&mut sim, stores[0], AdminCommand::CompactLog { keep: 0 });
     sim.run_ms(500);
-    let history = sim
-        .conductor_mut()
-        .take_history()
-        .convert()
-        .expect("invalid history");
+    let history = sim.conductor_mut().take_history().convert().expect("invalid history");
     let acknowledged = history.iter().filter(|it| it.returned.is_some()).count();
     assert!(acknowledged > 3_000, "{acknowledged}");
     crash_all(&mut sim, &stores[..2]);
     let report = recover(&mut sim);
     // Only the first write reached the survivor.
-    assert_eq!(
-        (report.lost.count, report.is_exact),
-        (acknowledged as u64 - 1, true)
-    );
+    assert_eq!((report.lost.count, report.is_exact), (acknowledged as u64 - 1, true));
     assert_eq!(report.lost.listed.len(), 20);
 }
 
@@ -274,18 +241,9 @@ fn frame_warns_before_the_quorum_is_destroyed() {
     crash_all(&mut sim, &stores[..2]);
     let recovery = frame(&mut sim).recovery;
     assert!(recovery.critical.is_empty() && !recovery.outages[0].is_permanent);
-    act(
-        &mut sim,
-        Action::CorruptRow {
-            store: stores[0],
-            nth: 1,
-        },
-    );
+    act(&mut sim, Action::CorruptRow { store: stores[0], nth: 1 });
     assert_eq!(frame(&mut sim).recovery.critical, [(stores[1], R1)]);
-    let wipe = Action::Wipe {
-        store: stores[1],
-        identity: Identity::New,
-    };
+    let wipe = Action::Wipe { store: stores[1], identity: Identity::New };
     sim.act(wipe).expect("the store is down");
     let outage = frame(&mut sim).recovery.outages.remove(0);
     assert_eq!(

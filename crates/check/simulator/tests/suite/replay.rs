@@ -93,10 +93,7 @@ fn every_segment_can_be_replayed_after_reload() {
         assert!(sim.conductor().now() >= before);
         let second = wait_for_leader(&mut sim, &[]);
         assert_ne!(leader, second, "crashed store should stay down");
-        assert_eq!(
-            crate::support::read(&mut sim, "key").as_deref(),
-            Some("value")
-        );
+        assert_eq!(crate::support::read(&mut sim, "key").as_deref(), Some("value"));
         start_store(&mut sim, leader);
         sim.run_ms(2_000);
         let segments = check_replay(&mut sim);
@@ -115,10 +112,7 @@ fn reload_keeps_partition_and_abandons_operations() {
     sim.reload();
     assert_eq!(sim.conductor_mut().frame().cut, cut);
     let state = crate::support::operation_state(&mut sim, id);
-    assert!(matches!(
-        state,
-        types::frame::OperationState::Unknown { .. }
-    ));
+    assert!(matches!(state, types::frame::OperationState::Unknown { .. }));
     let next = crate::support::submit(&mut sim, crate::support::get("key"), None);
     assert!(next > id, "operation IDs should keep increasing");
 }
@@ -142,9 +136,7 @@ fn truncated_recording_is_replayed_up_to_last_complete_chunk() {
             let cut = bytes.len().min(length + missing);
             let recording = Recording::decode(&bytes[..cut]).expect("decoding failed");
             let replayed = replay(&recording).expect("replay diverged");
-            let known = ends
-                .iter()
-                .any(|(_, end)| replayed.segments == [end.clone()]);
+            let known = ends.iter().any(|(_, end)| replayed.segments == [end.clone()]);
             assert!(known && (missing > 0 || replayed.segments == [end.clone()]));
         }
     }
@@ -155,10 +147,7 @@ fn truncated_recording_is_replayed_up_to_last_complete_chunk() {
 fn replay_rejects_engine_version_mismatch() {
     let mut recording = sample_recording(1);
     recording.segments[0].engine_version = ENGINE_VERSION + 1;
-    assert!(matches!(
-        replay(&recording),
-        Err(Divergence::EngineMismatch { .. })
-    ));
+    assert!(matches!(replay(&recording), Err(Divergence::EngineMismatch { .. })));
 }
 
 #[test]
@@ -168,11 +157,9 @@ fn replay_reports_first_divergence() {
     answer.hash ^= 1;
     let (seq, store) = (answer.seq, answer.store);
     match replay(&recording) {
-        Err(Divergence::Output {
-            event,
-            store: found,
-            ..
-        }) => assert_eq!((event.seq, found), (seq, store)),
+        Err(Divergence::Output { event, store: found, .. }) => {
+            assert_eq!((event.seq, found), (seq, store))
+        }
         other => panic!("{other:?}"),
     }
 }
@@ -189,10 +176,7 @@ fn recording_with_missing_input_fails_to_replay() {
 
 #[test]
 fn corrupted_recording_is_rejected() {
-    assert!(matches!(
-        Recording::decode(b"GIF89a"),
-        Err(RecordingError::NotARecording { at: 0 })
-    ));
+    assert!(matches!(Recording::decode(b"GIF89a"), Err(RecordingError::NotARecording { at: 0 })));
     assert!(Recording::decode(b"").is_err());
     let mut sim = run_random_cluster(4, HostConfig::unreliable(4));
     let bytes = sim.recording().to_vec();
@@ -201,10 +185,7 @@ fn corrupted_recording_is_rejected() {
         corrupted[at] ^= 0x55;
         // A corrupted length can look like a truncated recording. Any other change is detected.
         if let Ok(recording) = Recording::decode(&corrupted) {
-            assert!(
-                recording.segments.is_empty() || replay(&recording).is_err(),
-                "byte {at}"
-            );
+            assert!(recording.segments.is_empty() || replay(&recording).is_err(), "byte {at}");
         }
     }
 }
@@ -224,11 +205,7 @@ fn invalid_external_input_diverges_without_panic() {
             command: Command::get(""),
             via: Some(unknown),
         }),
-        ExternalInput::Loaded {
-            store: unknown,
-            cycle: types::id::Cycle::new(5),
-            image: None,
-        },
+        ExternalInput::Loaded { store: unknown, cycle: types::id::Cycle::new(5), image: None },
         ExternalInput::Loaded {
             store: StoreId::new(1),
             cycle: types::id::Cycle::ZERO,

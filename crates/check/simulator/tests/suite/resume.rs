@@ -17,11 +17,7 @@ struct Host {
 
 impl Host {
     fn take_over(run: Continued<Server>) -> Self {
-        Self {
-            conductor: run.conductor,
-            stores: run.host,
-            earlier: run.earlier,
-        }
+        Self { conductor: run.conductor, stores: run.host, earlier: run.earlier }
     }
 
     fn run_until(&mut self, until: VirtualTime) {
@@ -40,11 +36,7 @@ impl Host {
         let running = self.conductor.running_stores().into_iter();
         let state = |(store, _)| self.stores.node(store).map(Node::state_hash);
         let stores = running.map(|it| state(it).expect("node is down")).collect();
-        (
-            self.conductor.run_hash(),
-            self.conductor.state_hash(),
-            stores,
-        )
+        (self.conductor.run_hash(), self.conductor.state_hash(), stores)
     }
 
     fn recording(&mut self) -> Recording {
@@ -91,10 +83,7 @@ fn resumed_run_makes_progress_and_is_replayable() {
         assert_eq!(host.conductor.now(), moment.now);
         assert_eq!(host.conductor.run_hash(), moment.run, "seed {seed}");
         host.run_until(moment.now.plus(500_000));
-        host.act(Action::Submit {
-            command: Command::put("k", "v"),
-            via: None,
-        });
+        host.act(Action::Submit { command: Command::put("k", "v"), via: None });
         host.run_until(moment.now.plus(2_000_000));
         let (run, conductor, stores) = host.hashes();
         let recording = host.recording();
@@ -106,9 +95,7 @@ fn resumed_run_makes_progress_and_is_replayable() {
         assert!(end.stores.iter().map(|store| store.state).eq(stores));
         // Check that seeking back to the point where the new host took over still works.
         let (event, now) = (moment.event, Some(moment.now));
-        playback
-            .seek(Goal::Event { event, now })
-            .expect("seek failed");
+        playback.seek(Goal::Event { event, now }).expect("seek failed");
         let at_takeover = playback.hashes().expect("no position");
         // Skip the conductor's hash, which may differ because late store outputs were delivered at
         // the instant of the takeover.
@@ -134,9 +121,7 @@ fn resumed_run_keeps_leader_and_crashed_stores() {
     let after = host.conductor.frame();
     let store_states = |frame: &types::frame::Frame| -> Vec<_> {
         let stores = frame.stores.iter();
-        stores
-            .map(|it| (it.life.clone(), it.role, it.term))
-            .collect()
+        stores.map(|it| (it.life.clone(), it.role, it.term)).collect()
     };
     assert_eq!(store_states(&after), store_states(&before));
     assert!(after.stores.iter().any(|it| it.role == Role::Leader));

@@ -23,11 +23,7 @@ use crate::support::{
 static ONE_VOTE_WINS: Rules = Rules {
     raft: &raft::Rules {
         vote_result: |_, yes, _| {
-            if yes > 0 {
-                VoteResult::Won
-            } else {
-                VoteResult::Open
-            }
+            if yes > 0 { VoteResult::Won } else { VoteResult::Open }
         },
         ..raft::CORRECT
     },
@@ -66,22 +62,14 @@ fn two_leaders_in_one_term_are_reported() {
     change_setting(&mut sim, "latency_ms_min", 800);
     let found = sim.run_until_condition(60_000, |sim| sim.conductor().violation().is_some());
     assert!(found, "no violation was reported");
-    let violation = sim
-        .conductor()
-        .violation()
-        .cloned()
-        .expect("condition was met");
+    let violation = sim.conductor().violation().cloned().expect("condition was met");
     assert_eq!(violation.invariant.number(), 1, "{violation}");
     assert_eq!(peer(&sim, violation.store).role, Role::Leader);
     assert!(violation.moment.event <= sim.conductor().event());
     let counts = sim.conductor().invariant_counts();
     sim.run_ms(1_000);
     assert_eq!(sim.conductor().violation(), Some(&violation));
-    assert_eq!(
-        sim.conductor().invariant_counts(),
-        counts,
-        "checking should stop"
-    );
+    assert_eq!(sim.conductor().invariant_counts(), counts, "checking should stop");
 }
 
 #[test]
@@ -115,10 +103,7 @@ fn run_with_injected_bugs_can_be_replayed() {
         let replayed = replay_nodes::<Server>(&recording, &RuleRegistries::from(REGISTRY))
             .expect("replay diverged");
         assert_eq!(replayed.segments.last(), Some(&end), "seed {seed}");
-        assert!(
-            replay(&recording).is_err(),
-            "replay should fail without the registry"
-        );
+        assert!(replay(&recording).is_err(), "replay should fail without the registry");
     }
 }
 
@@ -126,22 +111,12 @@ fn run_with_injected_bugs_can_be_replayed() {
 fn injected_bugs_survive_crashes_and_reloads() {
     let mut sim = cluster_with_invariant_checks(SimulationConfig::without_faults(9));
     sim.run_ms(100);
-    assert_eq!(
-        active_injected_bugs(&mut sim),
-        [None, None, None, None, None]
-    );
+    assert_eq!(active_injected_bugs(&mut sim), [None, None, None, None, None]);
     set_injected_bug(&mut sim, store(2), Some("one_vote"));
     assert_eq!(frame(&mut sim).stores[1].rules.as_deref(), Some("one_vote"));
-    assert_eq!(
-        active_injected_bugs(&mut sim)[1],
-        None,
-        "rule was applied too early"
-    );
+    assert_eq!(active_injected_bugs(&mut sim)[1], None, "rule was applied too early");
     sim.run_ms(1);
-    assert_eq!(
-        active_injected_bugs(&mut sim)[1].as_deref(),
-        Some("one_vote")
-    );
+    assert_eq!(active_injected_bugs(&mut sim)[1].as_deref(), Some("one_vote"));
     crash(&mut sim, store(2));
     crash(&mut sim, store(3));
     set_injected_bug(&mut sim, store(3), Some("one_vote"));
@@ -150,24 +125,15 @@ fn injected_bugs_survive_crashes_and_reloads() {
     }
     sim.run_ms(200);
     let buggy = Some("one_vote".to_owned());
-    assert_eq!(
-        active_injected_bugs(&mut sim)[..4],
-        [None, buggy.clone(), buggy.clone(), None]
-    );
+    assert_eq!(active_injected_bugs(&mut sim)[..4], [None, buggy.clone(), buggy.clone(), None]);
     sim.reload();
     sim.run_ms(200);
-    assert_eq!(
-        active_injected_bugs(&mut sim)[..4],
-        [None, buggy.clone(), buggy, None]
-    );
+    assert_eq!(active_injected_bugs(&mut sim)[..4], [None, buggy.clone(), buggy, None]);
     for healed in [2, 3] {
         set_injected_bug(&mut sim, store(healed), None);
     }
     sim.run_ms(1);
-    assert_eq!(
-        active_injected_bugs(&mut sim),
-        [None, None, None, None, None]
-    );
+    assert_eq!(active_injected_bugs(&mut sim), [None, None, None, None, None]);
 }
 
 #[test]
@@ -176,15 +142,9 @@ fn injecting_unknown_bug_is_rejected() {
     sim.run_ms(100);
     let before = (sim.segment_end(), sim.recording().len());
     let name = "no such rule".to_owned();
-    let refused = sim.act(Action::Rule {
-        store: store(1),
-        name: Some(name.clone()),
-    });
+    let refused = sim.act(Action::Rule { store: store(1), name: Some(name.clone()) });
     assert_eq!(refused, Err(Misuse::NoSuchRules { name }));
-    let unknown_store = sim.act(Action::Rule {
-        store: store(99),
-        name: None,
-    });
+    let unknown_store = sim.act(Action::Rule { store: store(99), name: None });
     assert_eq!(unknown_store, Err(Misuse::NoSuchStore { store: store(99) }));
     assert_eq!((sim.segment_end(), sim.recording().len()), before);
 }

@@ -77,10 +77,7 @@ fn seek_to_mid_round_event_stops_at_round_end() {
         assert!(at >= seq, "{event} was skipped");
         positions.push(at);
     }
-    let shared = positions
-        .windows(2)
-        .filter(|pair| pair[0] == pair[1])
-        .count();
+    let shared = positions.windows(2).filter(|pair| pair[0] == pair[1]).count();
     assert!(shared > 10, "only {shared} events share a round");
     assert!(positions.is_sorted());
 }
@@ -116,10 +113,7 @@ fn stepping_back_mirrors_stepping_forward() {
             playback.seek(Goal::Forward).expect("step failed");
         }
         let segments: Vec<u32> = forward.iter().map(|end| end.event.segment).collect();
-        assert!(
-            segments.contains(&1) && segments.contains(&2),
-            "{segments:?}"
-        );
+        assert!(segments.contains(&1) && segments.contains(&2), "{segments:?}");
         // Compare only the event and the run hash, because playback attributes an action between
         // two rounds to the position after the second round.
         for end in forward.iter().skip(1).rev() {
@@ -141,9 +135,7 @@ fn seek_by_time_includes_events_up_to_that_time() {
     let late = sim.segment_end();
     let mut playback = new_playback(&mut sim);
     let mut at = |ms: u64| {
-        playback
-            .seek(Goal::Time(VirtualTime::new(ms * 1_000)))
-            .expect("seek failed");
+        playback.seek(Goal::Time(VirtualTime::new(ms * 1_000))).expect("seek failed");
         playback.hashes().expect("no position")
     };
     assert_eq!(at(5_000), late);
@@ -174,12 +166,8 @@ fn new_leader_is_traced_to_previous_leader_crash() {
         sim.run_ms(2_000);
         let second = leader(&sim);
         let mut playback = new_playback(&mut sim);
-        playback
-            .seek(Goal::Time(VirtualTime::new(4_000_000)))
-            .expect("seek failed");
-        let why = playback
-            .explain(WhyTopic::Role(second), RegionId::new(1))
-            .expect("seek failed");
+        playback.seek(Goal::Time(VirtualTime::new(4_000_000))).expect("seek failed");
+        let why = playback.explain(WhyTopic::Role(second), RegionId::new(1)).expect("seek failed");
         let Some(TimelineItem::Act { action, .. }) = why.first() else {
             panic!("seed {seed}: {why:?}");
         };
@@ -199,14 +187,9 @@ fn new_leader_is_traced_to_previous_leader_crash() {
             }
         }
         assert_eq!(roles, [Role::Candidate, Role::Leader], "seed {seed}");
-        assert_eq!(
-            votes, 2,
-            "seed {seed}: expected two votes from other stores"
-        );
+        assert_eq!(votes, 2, "seed {seed}: expected two votes from other stores");
         // The explanation for the crashed store's own state must contain only the crash.
-        let why = playback
-            .explain(WhyTopic::Role(first), RegionId::new(1))
-            .expect("seek failed");
+        let why = playback.explain(WhyTopic::Role(first), RegionId::new(1)).expect("seek failed");
         assert_eq!(why.len(), 1, "{why:?}");
     }
 }
@@ -250,17 +233,12 @@ fn divergence_is_detected_after_discarding_checked_hashes() {
     let mut sim = Sim::new(simulator::random_config(2, seconds(4)));
     sim.run_ms(4_000);
     let mut recording = Recording::decode(sim.recording()).expect("invalid recording");
-    let last = recording.segments[0]
-        .outputs
-        .last_mut()
-        .expect("no outputs");
+    let last = recording.segments[0].outputs.last_mut().expect("no outputs");
     last.hash ^= 1;
     let seq = last.seq;
     let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
     for second in [2, 1, 3] {
-        playback
-            .seek(Goal::Time(seconds(second)))
-            .expect("seek failed");
+        playback.seek(Goal::Time(seconds(second))).expect("seek failed");
         playback.discard_compared_hashes();
         let excerpt = playback.recording_up_to_position().expect("no position");
         assert_eq!(excerpt.segments[0].outputs, []);
@@ -319,19 +297,11 @@ fn write_is_traced_from_request_to_commit() {
         let mut playback = new_playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(3_000_000));
         playback.seek(end).expect("seek failed");
-        let explain = |topic| {
-            playback
-                .explain(topic, RegionId::new(1))
-                .expect("seek failed")
-        };
+        let explain = |topic| playback.explain(topic, RegionId::new(1)).expect("seek failed");
         let why = explain(WhyTopic::Operation(id));
         let (kinds, index) = step_labels_and_entry_index(&why);
         let by_leader = |kind| (Some(leader), kind);
-        let wanted = [
-            (None, "requested"),
-            by_leader("proposed"),
-            by_leader("counted"),
-        ];
+        let wanted = [(None, "requested"), by_leader("proposed"), by_leader("counted")];
         assert_eq!(kinds, wanted, "seed {seed}");
         let index = index.expect("entry was not proposed");
         let why = explain(WhyTopic::Entry(follower, index));
@@ -389,9 +359,7 @@ fn explanations_are_rarely_empty_and_cite_only_past_events() {
             .iter()
             .rev()
             .filter(|fact| fact.fact.region == frame.region.id && fact.fact.body.is_explainable());
-        let reports = reports
-            .map(|fact| WhyTopic::Report(fact.store, fact.fact.cause))
-            .take(5);
+        let reports = reports.map(|fact| WhyTopic::Report(fact.store, fact.fact.cause)).take(5);
         let entries = frame.stores.iter().flat_map(|store| {
             let newest = store.entries.iter().rev().take(4);
             newest.map(|entry| WhyTopic::Entry(store.id, entry.index))
@@ -399,9 +367,7 @@ fn explanations_are_rarely_empty_and_cite_only_past_events() {
         let operations = frame.operations.iter();
         let operations = operations.map(|it| WhyTopic::Operation(it.id));
         for topic in stores.chain(reports).chain(entries).chain(operations) {
-            let why = playback
-                .explain(topic, frame.region.id)
-                .expect("seek failed");
+            let why = playback.explain(topic, frame.region.id).expect("seek failed");
             // A non-empty explanation of a reported fact must end with that fact. The explanation
             // is empty if the fact occurs after the playback position.
             if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
@@ -409,10 +375,7 @@ fn explanations_are_rarely_empty_and_cite_only_past_events() {
                     panic!("seed {seed}: {topic:?} has {why:?}");
                 };
                 let causes = [Some(last.fact.cause), last.fact.waited_for];
-                assert!(
-                    last.store == store && causes.contains(&Some(event)),
-                    "seed {seed}"
-                );
+                assert!(last.store == store && causes.contains(&Some(event)), "seed {seed}");
             }
             queried += 1;
             answered += usize::from(!why.is_empty());
@@ -421,17 +384,11 @@ fn explanations_are_rarely_empty_and_cite_only_past_events() {
                     TimelineItem::Fact(fact) => (fact.at, fact.fact.cause),
                     TimelineItem::Act { at, event, .. } => (*at, *event),
                 };
-                assert!(
-                    at <= frame.now && event <= frame.event,
-                    "seed {seed}: {link:?}"
-                );
+                assert!(at <= frame.now && event <= frame.event, "seed {seed}: {link:?}");
             }
         }
     }
-    assert!(
-        queried >= 200 && answered * 10 >= queried * 9,
-        "{answered} of {queried}"
-    );
+    assert!(queried >= 200 && answered * 10 >= queried * 9, "{answered} of {queried}");
 }
 
 #[test]
@@ -443,20 +400,13 @@ fn share_link_is_short_and_restores_position() {
         crash(&mut sim, first);
         sim.run_ms(10_000);
         let mut playback = new_playback(&mut sim);
-        playback
-            .seek(Goal::Time(VirtualTime::new(7_000_000)))
-            .expect("seek failed");
+        playback.seek(Goal::Time(VirtualTime::new(7_000_000))).expect("seek failed");
         let wanted = playback.hashes();
-        let link = playback
-            .recording_up_to_position()
-            .expect("no position")
-            .encode_link();
+        let link = playback.recording_up_to_position().expect("no position").encode_link();
         assert!(link.len() < 1_000, "{} bytes", link.len());
         let recording = Recording::decode_any(&link).expect("invalid link");
         let mut opened = Playback::<Server>::new(recording, RuleRegistries::default());
-        opened
-            .seek(Goal::Time(VirtualTime::new(1 << 40)))
-            .expect("seek failed");
+        opened.seek(Goal::Time(VirtualTime::new(1 << 40))).expect("seek failed");
         assert_eq!(opened.hashes(), wanted, "seed {seed}");
         assert!(opened.matches_recording());
         // A shared link supports seeking like any other recording.
@@ -479,31 +429,21 @@ type FramePredicate = fn(before: &Frame, frame: &Frame) -> bool;
 
 /// Search conditions, each with a predicate that recognizes the event in a frame.
 const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
-    (UntilEvent::Vote, None, |_, frame| {
-        frame.facts.iter().any(is_granted_vote)
-    }),
+    (UntilEvent::Vote, None, |_, frame| frame.facts.iter().any(is_granted_vote)),
     (UntilEvent::Vote, Some(StoreId::new(2)), |_, frame| {
         let mut facts = frame.facts.iter();
         facts.any(|fact| fact.store == StoreId::new(2) && is_granted_vote(fact))
     }),
-    (
-        UntilEvent::Received(MessageKind::Append),
-        Some(StoreId::new(3)),
-        |_, frame| {
-            let mut arrived = frame.arrived.iter();
-            arrived.any(|it| it.to == StoreId::new(3) && it.kind == MessageKind::Append)
-        },
-    ),
-    (
-        UntilEvent::Sent(MessageKind::RequestVote),
-        None,
-        |before, frame| {
-            let lost = frame.lost.iter().map(|lost| &lost.message);
-            let mut messages = frame.messages.iter().chain(lost);
-            let is_new = |it: &MessageFrame| it.id.event > before.event;
-            messages.any(|it| is_new(it) && it.kind == MessageKind::RequestVote)
-        },
-    ),
+    (UntilEvent::Received(MessageKind::Append), Some(StoreId::new(3)), |_, frame| {
+        let mut arrived = frame.arrived.iter();
+        arrived.any(|it| it.to == StoreId::new(3) && it.kind == MessageKind::Append)
+    }),
+    (UntilEvent::Sent(MessageKind::RequestVote), None, |before, frame| {
+        let lost = frame.lost.iter().map(|lost| &lost.message);
+        let mut messages = frame.messages.iter().chain(lost);
+        let is_new = |it: &MessageFrame| it.id.event > before.event;
+        messages.any(|it| is_new(it) && it.kind == MessageKind::RequestVote)
+    }),
     (UntilEvent::Term(Term::new(8)), None, |before, frame| {
         let reaches = |frame: &Frame| frame.stores.iter().any(|it| it.term >= Term::new(8));
         // Ignore stores that just restarted, because they had already reached their term before the
@@ -521,10 +461,7 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
 ];
 
 fn is_granted_vote(fact: &FactFrame) -> bool {
-    let FactBody::Raft(RaftFact::VoteDecided {
-        verdict, pre_vote, ..
-    }) = fact.fact.body
-    else {
+    let FactBody::Raft(RaftFact::VoteDecided { verdict, pre_vote, .. }) = fact.fact.body else {
         return false;
     };
     verdict == VoteVerdict::Granted && !pre_vote
@@ -553,10 +490,7 @@ fn run_with_crashes(seed: u64, reloads: bool) -> Sim {
 
 #[test]
 fn search_finds_every_match_in_both_directions() {
-    let start = Goal::Event {
-        event: EventId { segment: 1, seq: 0 },
-        now: None,
-    };
+    let start = Goal::Event { event: EventId { segment: 1, seq: 0 }, now: None };
     let mut playback = new_playback(&mut run_with_crashes(3, true));
     playback.seek(start).expect("seek failed");
     let mut before = playback.frame(None).expect("no position");
@@ -577,11 +511,7 @@ fn search_finds_every_match_in_both_directions() {
     for ((event, store, _), mut events) in SEARCH_CASES.into_iter().zip(shown) {
         assert!(!events.is_empty(), "{event:?} never happened");
         let region = None;
-        let until = Until {
-            event,
-            store,
-            region,
-        };
+        let until = Until { event, store, region };
         for is_later in [true, false] {
             let from = if is_later { start } else { Goal::End };
             playback.seek(from).expect("seek failed");
@@ -603,17 +533,10 @@ fn live_stop_event_fires_where_playback_search_stops() {
     let mut playback = new_playback(&mut run_with_crashes(5, false));
     for (event, store, _) in SEARCH_CASES {
         let region = None;
-        let until = Until {
-            event,
-            store,
-            region,
-        };
+        let until = Until { event, store, region };
         let start = Goal::Time(VirtualTime::new(300_000));
         playback.seek(start).expect("seek failed");
-        let search = Goal::Search {
-            until,
-            is_later: true,
-        };
+        let search = Goal::Search { until, is_later: true };
         playback.seek(search).expect("search failed");
         let found = playback.hashes().expect("no position");
         playback.seek(Goal::Back).expect("step failed");
@@ -624,10 +547,7 @@ fn live_stop_event_fires_where_playback_search_stops() {
         let (conductor, host) = (&mut run.conductor, &mut run.host);
         conductor.set_stop_event(Some(until));
         while conductor.event() < found.event {
-            assert!(
-                !conductor.take_stop_event_reached(),
-                "{until:?} is met too early"
-            );
+            assert!(!conductor.take_stop_event_reached(), "{until:?} is met too early");
             let is_open = host.open_round(conductor, |conductor| conductor.next(found.now));
             assert!(is_open, "{until:?} is not met");
             host.close_round(conductor);

@@ -41,21 +41,13 @@ fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> 
 }
 
 fn has_all_keys(sim: &Sim, id: StoreId) -> bool {
-    let is_up = sim
-        .conductor()
-        .running_stores()
-        .iter()
-        .any(|(running, _)| *running == id);
+    let is_up = sim.conductor().running_stores().iter().any(|(running, _)| *running == id);
     is_up && peer(sim, id).data_len >= KEY_COUNT && peer(sim, id).snapshot == SnapshotState::Idle
 }
 
 fn assert_catches_up(sim: &mut Sim) {
     let done = |sim: &mut Sim| has_all_keys(sim, store(3));
-    assert!(
-        sim.run_until_condition(60_000, done),
-        "{:?}",
-        frame(sim).stores
-    );
+    assert!(sim.run_until_condition(60_000, done), "{:?}", frame(sim).stores);
 }
 
 #[test]
@@ -99,16 +91,9 @@ fn snapshot_chunks_do_not_starve_heartbeats() {
         assert_eq!(states.len(), 2, "seed {seed}: {states:?}");
         // The bound allows for the latency, one chunk, and a few small messages.
         let longest = heartbeats.iter().max();
-        assert!(
-            longest.is_some_and(|ms| *ms <= 25 + 104 + 20),
-            "seed {seed}: {longest:?}"
-        );
+        assert!(longest.is_some_and(|ms| *ms <= 25 + 104 + 20), "seed {seed}: {longest:?}");
         // Overtaking a chunk on the link does not count as reordering.
-        assert_eq!(
-            simulator::effective_faults(&sim)[&FaultKind::Reorder],
-            0,
-            "seed {seed}"
-        );
+        assert_eq!(simulator::effective_faults(&sim)[&FaultKind::Reorder], 0, "seed {seed}");
         check_replay(&mut sim);
     }
 }

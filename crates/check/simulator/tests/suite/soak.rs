@@ -90,11 +90,7 @@ fn soaked_clusters_make_progress() {
 fn long_multiraft_soak_covers_all_events() {
     let all = run_soak(Profile::MultiRaft, 1, COVERAGE_SEED_COUNT);
     check_liveness(&all);
-    assert!(
-        all.faults.values().all(|times| *times > 0),
-        "{:?}",
-        all.faults
-    );
+    assert!(all.faults.values().all(|times| *times > 0), "{:?}", all.faults);
     assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
     // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The usual
     // limit is 2%, which a small sample can exceed by chance.

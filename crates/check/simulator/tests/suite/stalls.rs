@@ -35,11 +35,7 @@ fn stalled_leader_is_replaced_and_catches_up() {
 #[test]
 fn messages_to_stalled_store_are_queued() {
     let (mut sim, leader) = cluster_with_leader(11);
-    let follower = if leader == StoreId::new(1) {
-        StoreId::new(2)
-    } else {
-        StoreId::new(1)
-    };
+    let follower = if leader == StoreId::new(1) { StoreId::new(2) } else { StoreId::new(1) };
     write(&mut sim, "key", "the client knows the leader now");
     sim.set_stuck(follower, true);
     for nth in 0..5 {
@@ -48,10 +44,7 @@ fn messages_to_stalled_store_are_queued() {
     let behind = peer(&sim, leader).last.index;
     sim.set_stuck(follower, false);
     sim.run_ms(200);
-    assert!(
-        peer(&sim, follower).last.index >= behind,
-        "queued appends were not delivered"
-    );
+    assert!(peer(&sim, follower).last.index >= behind, "queued appends were not delivered");
 }
 
 #[test]
@@ -76,16 +69,10 @@ fn request_to_stalled_store_has_unknown_result_until_reply() {
     sim.run_ms(200);
     let id = submit(&mut sim, crate::support::put("key", "value"), Some(stuck));
     sim.run_ms(4_000);
-    assert!(matches!(
-        operation_state(&mut sim, id),
-        OperationState::Unknown { .. }
-    ));
+    assert!(matches!(operation_state(&mut sim, id), OperationState::Unknown { .. }));
     sim.set_stuck(stuck, false);
     sim.run_ms(2_000);
     let settled = operation_state(&mut sim, id);
-    let known = matches!(
-        settled,
-        OperationState::Failed { .. } | OperationState::Done { .. }
-    );
+    let known = matches!(settled, OperationState::Failed { .. } | OperationState::Done { .. });
     assert!(known, "{settled:?}");
 }

@@ -42,10 +42,7 @@ fn step_delivers_at_most_one_input() {
             other => panic!("{other:?}"),
         }
     }
-    assert!(matches!(
-        conductor.next(seconds(1)),
-        Next::Idle { next_at: None }
-    ));
+    assert!(matches!(conductor.next(seconds(1)), Next::Idle { next_at: None }));
 }
 
 #[test]
@@ -73,13 +70,8 @@ fn stores_boot_in_one_round_after_disks_load() {
         image: true,
     };
     assert_eq!(effects, [load(1), load(2), load(3)]);
-    let pending = |id| PendingIo::Load {
-        store: StoreId::new(id),
-    };
-    assert_eq!(
-        conductor.next(seconds(9)),
-        Next::Held(vec![pending(1), pending(2), pending(3)])
-    );
+    let pending = |id| PendingIo::Load { store: StoreId::new(id) };
+    assert_eq!(conductor.next(seconds(9)), Next::Held(vec![pending(1), pending(2), pending(3)]));
     for id in [3, 1] {
         conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
@@ -89,11 +81,7 @@ fn stores_boot_in_one_round_after_disks_load() {
     let Next::Round(round) = conductor.next(seconds(9)) else {
         panic!("expected a round that boots two stores");
     };
-    let stores: Vec<u64> = round
-        .deliveries
-        .iter()
-        .map(|delivery| delivery.store.get())
-        .collect();
+    let stores: Vec<u64> = round.deliveries.iter().map(|delivery| delivery.store.get()).collect();
     assert_eq!(stores, [1, 3]);
     let boots =
         |delivery: &cluster::Delivery| matches!(delivery.request, StoreRequest::Boot { .. });
@@ -126,19 +114,14 @@ fn early_write_completion_does_not_change_state_hash() {
     let Next::Held(pending) = conductor.next(seconds(1)) else {
         panic!("expected to wait for two disks");
     };
-    assert!(!pending.contains(&PendingIo::Disk {
-        store: StoreId::new(2),
-        cycle: Cycle::new(1),
-    }));
+    assert!(!pending.contains(&PendingIo::Disk { store: StoreId::new(2), cycle: Cycle::new(1) }));
 }
 
 #[test]
 fn unexpected_output_is_dropped() {
     let mut conductor = booting_conductor();
     let store = StoreId::new(2);
-    conductor
-        .act(types::action::Action::Crash { store })
-        .expect("crash was rejected");
+    conductor.act(types::action::Action::Crash { store }).expect("crash was rejected");
     assert!(!conductor.submit_output(store, output_with_write()));
     assert!(conductor.submit_output(StoreId::new(1), empty_output()));
     assert!(
@@ -152,29 +135,14 @@ fn wakeup_in_past_does_not_stall_clock() {
     let mut conductor = booting_conductor();
     for id in 1..=3 {
         let wake_at = Some(StoreTime::ZERO);
-        conductor.submit_output(
-            StoreId::new(id),
-            Output {
-                wake_at,
-                ..Output::default()
-            },
-        );
+        conductor.submit_output(StoreId::new(id), Output { wake_at, ..Output::default() });
     }
-    assert!(matches!(
-        conductor.next(VirtualTime::ZERO),
-        Next::Idle { next_at: Some(_) }
-    ));
+    assert!(matches!(conductor.next(VirtualTime::ZERO), Next::Idle { next_at: Some(_) }));
 }
 
 fn new_conductor() -> Conductor {
-    let settings = Settings {
-        stores: 3,
-        ..Settings::default()
-    };
-    Conductor::create(ClusterConfig {
-        settings,
-        workload: None,
-    })
+    let settings = Settings { stores: 3, ..Settings::default() };
+    Conductor::create(ClusterConfig { settings, workload: None })
 }
 
 /// Returns a conductor that is waiting for the first outputs of its three stores.
@@ -196,10 +164,7 @@ fn empty_output() -> Output {
 /// Returns an output with a disk write.
 fn output_with_write() -> Output {
     Output {
-        write: Some(Arc::new(types::disk::DiskWrite {
-            cycle: Cycle::new(1),
-            ops: Vec::new(),
-        })),
+        write: Some(Arc::new(types::disk::DiskWrite { cycle: Cycle::new(1), ops: Vec::new() })),
         ..Output::default()
     }
 }

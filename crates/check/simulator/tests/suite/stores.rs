@@ -99,10 +99,7 @@ fn store_count_stays_between_1_and_9() {
         add_store(&mut sim);
     }
     let limit = MAX_STORES;
-    assert_eq!(
-        sim.act(Action::AddStore),
-        Err(Misuse::TooManyStores { limit })
-    );
+    assert_eq!(sim.act(Action::AddStore), Err(Misuse::TooManyStores { limit }));
     let scheduler = StoreId::SCHEDULER;
     for removed in [scheduler, store(10)] {
         assert_eq!(
@@ -190,10 +187,7 @@ fn stale_peer_learns_of_removal_via_scheduler() {
             sim.run_ms(1_000);
         }
         assert_eq!(peer_count(&sim, removed), 1);
-        let request = OperatorRequest::RemovePeer {
-            region,
-            store: removed,
-        };
+        let request = OperatorRequest::RemovePeer { region, store: removed };
         act(&mut sim, Action::Operator { request });
         wait_for_members(&mut sim, |on| *on == [store(4), store(5)]);
         act(&mut sim, Action::Heal);

@@ -61,12 +61,7 @@ pub(crate) fn leader(sim: &Sim, excluded: &[StoreId]) -> Option<StoreId> {
 
 /// Returns the state of the first peer on a running store.
 pub(crate) fn peer(sim: &Sim, id: StoreId) -> PeerView {
-    let view = sim
-        .node(id)
-        .expect("store is down")
-        .store()
-        .expect("no store")
-        .view();
+    let view = sim.node(id).expect("store is down").store().expect("no store").view();
     view.peers.into_iter().next().expect("no peer")
 }
 
@@ -114,17 +109,13 @@ pub(crate) fn change_setting(sim: &mut Sim, name: &str, value: u64) {
 
 /// Partitions the `isolated` stores from all others.
 pub(crate) fn isolate(sim: &mut Sim, isolated: &[StoreId]) {
-    let (left, right) = store_ids(sim)
-        .into_iter()
-        .partition(|id| isolated.contains(id));
+    let (left, right) = store_ids(sim).into_iter().partition(|id| isolated.contains(id));
     let groups = vec![left, right];
     act(sim, Action::Partition { groups });
 }
 
 pub(crate) fn store_ids(sim: &Sim) -> Vec<StoreId> {
-    (1..=sim.conductor().settings().stores)
-        .map(StoreId::new)
-        .collect()
+    (1..=sim.conductor().settings().stores).map(StoreId::new).collect()
 }
 
 pub(crate) fn submit(sim: &mut Sim, command: Command, via: Option<StoreId>) -> OperationId {
@@ -156,10 +147,7 @@ pub(crate) fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState 
 /// Runs until an operation finishes, and asserts that it was acknowledged.
 pub(crate) fn wait_for_result(sim: &mut Sim, id: OperationId) -> CommandResult {
     let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
-    assert!(
-        sim.run_until_condition(20_000, settled),
-        "{id} is still pending after 20 s"
-    );
+    assert!(sim.run_until_condition(20_000, settled), "{id} is still pending after 20 s");
     match operation_state(sim, id) {
         OperationState::Done { result, .. } => result,
         other => panic!("{id} ended as {other:?}"),
@@ -173,10 +161,7 @@ pub(crate) fn write(sim: &mut Sim, key: &str, value: &str) {
     for _ in 0..10 {
         let id = submit(sim, put(key, value), None);
         let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
-        assert!(
-            sim.run_until_condition(20_000, settled),
-            "{id} is still pending after 20 s"
-        );
+        assert!(sim.run_until_condition(20_000, settled), "{id} is still pending after 20 s");
         match operation_state(sim, id) {
             OperationState::Done { result, .. } => return assert_eq!(result, CommandResult::Put),
             other => failures.push(other),
@@ -227,9 +212,7 @@ pub(crate) fn check_agreement(sim: &Sim) -> Result<(), String> {
         let (commit, applied) = (view.hard_state.commit, view.applied);
         if view.last.index != commit || applied != commit {
             let last = view.last;
-            return Err(format!(
-                "{id}: last {last}, commit {commit}, applied {applied}"
-            ));
+            return Err(format!("{id}: last {last}, commit {commit}, applied {applied}"));
         }
         if view.log != first.log || view.data != first.data {
             return Err(format!("{id} differs from the first store"));
@@ -244,11 +227,7 @@ pub(crate) fn check_replay(sim: &mut Sim) -> Vec<SegmentEnd> {
     let seed = sim.conductor().settings().seed;
     match replay(&recording) {
         Ok(replayed) => {
-            assert_eq!(
-                replayed.segments.last(),
-                Some(&sim.segment_end()),
-                "seed {seed}"
-            );
+            assert_eq!(replayed.segments.last(), Some(&sim.segment_end()), "seed {seed}");
             replayed.segments
         }
         Err(divergence) => panic!("seed {seed}: {divergence}"),

@@ -38,10 +38,7 @@ fn step_labels(why: &[TimelineItem]) -> Vec<(Option<StoreId>, &'static str)> {
     let label = |body: &FactBody| match body {
         FactBody::PeerRemoved { .. } => "destroyed",
         FactBody::Crashed(_) => "crashed",
-        FactBody::RegionChanged {
-            by: RegionChange::Membership,
-            ..
-        } => "members",
+        FactBody::RegionChanged { by: RegionChange::Membership, .. } => "members",
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { role, .. } => match role {
                 Role::Leader => "leads",
@@ -77,25 +74,14 @@ fn vote_is_traced_to_campaign_and_crash() {
         sim.run_ms(300);
         let stores = store_frames(&mut sim);
         let mut voters = stores.iter().filter(|it| it.vote == Some(second));
-        let voter = voters
-            .find(|it| it.id != second)
-            .expect("no other voter")
-            .id;
+        let voter = voters.find(|it| it.id != second).expect("no other voter").id;
         let why = causal_chain(&mut sim, WhyTopic::Vote(voter));
-        let wanted = [
-            (None, "you"),
-            (Some(second), "campaigns"),
-            (Some(voter), "votes"),
-        ];
+        let wanted = [(None, "you"), (Some(second), "campaigns"), (Some(voter), "votes")];
         assert_eq!(step_labels(&why), wanted, "seed {seed}");
         let Some(TimelineItem::Fact(vote)) = why.last() else {
             panic!("{why:?}");
         };
-        let FactBody::Raft(RaftFact::VoteDecided {
-            candidate_last,
-            own_last,
-            ..
-        }) = vote.fact.body
+        let FactBody::Raft(RaftFact::VoteDecided { candidate_last, own_last, .. }) = vote.fact.body
         else {
             panic!("{vote:?}");
         };
@@ -158,24 +144,13 @@ fn rejected_append_reports_missing_entry() {
     let cause = Cell::new(None);
     let is_refused = |sim: &mut Sim| {
         let facts = frame(sim).facts;
-        cause.set(
-            facts
-                .iter()
-                .find(|fact| refused(fact))
-                .map(|fact| fact.fact.cause),
-        );
+        cause.set(facts.iter().find(|fact| refused(fact)).map(|fact| fact.fact.cause));
         cause.get().is_some()
     };
-    assert!(
-        sim.run_until_condition(5_000, is_refused),
-        "no append was rejected"
-    );
+    assert!(sim.run_until_condition(5_000, is_refused), "no append was rejected");
     let cause = cause.get().expect("condition was met");
     let why = causal_chain(&mut sim, WhyTopic::Report(behind, cause));
-    assert_eq!(
-        step_labels(&why).last(),
-        Some(&(Some(behind), "refuses entries"))
-    );
+    assert_eq!(step_labels(&why).last(), Some(&(Some(behind), "refuses entries")));
     let Some(TimelineItem::Fact(fact)) = why.last() else {
         panic!("{why:?}");
     };
@@ -204,10 +179,7 @@ fn rejected_vote_is_traced_to_campaign() {
         let refuses = |fact: &FactFrame| {
             matches!(
                 fact.fact.body,
-                FactBody::Raft(RaftFact::VoteDecided {
-                    verdict: VoteVerdict::LogBehind,
-                    ..
-                })
+                FactBody::Raft(RaftFact::VoteDecided { verdict: VoteVerdict::LogBehind, .. })
             )
         };
         send_admin_command(&mut sim, behind, AdminCommand::Campaign);
@@ -219,10 +191,7 @@ fn rejected_vote_is_traced_to_campaign() {
             };
             let topic = WhyTopic::Report(refusal.store, refusal.fact.cause);
             let why = causal_chain(&mut sim, topic);
-            assert!(
-                step_labels(&why).contains(&(Some(behind), "campaigns")),
-                "{why:?}"
-            );
+            assert!(step_labels(&why).contains(&(Some(behind), "campaigns")), "{why:?}");
             assert_eq!(why.last(), Some(&TimelineItem::Fact(Box::new(refusal))));
             return;
         }
@@ -251,10 +220,7 @@ fn three_replica_cluster() -> (Sim, StoreId, StoreId) {
 #[test]
 fn destroyed_peer_is_traced_to_conf_change() {
     let (mut sim, gone, _) = three_replica_cluster();
-    let request = OperatorRequest::RemovePeer {
-        region: REGION,
-        store: gone,
-    };
+    let request = OperatorRequest::RemovePeer { region: REGION, store: gone };
     act(&mut sim, Action::Operator { request });
     let is_gone = |sim: &mut Sim| {
         let stores = store_frames(sim);
@@ -272,16 +238,10 @@ fn destroyed_peer_is_traced_to_conf_change() {
 fn missing_replica_is_traced_to_partition() {
     let (mut sim, _, new) = three_replica_cluster();
     isolate(&mut sim, &[new]);
-    let request = OperatorRequest::AddPeer {
-        region: REGION,
-        store: new,
-    };
+    let request = OperatorRequest::AddPeer { region: REGION, store: new };
     act(&mut sim, Action::Operator { request });
     let is_member = |sim: &mut Sim| frame(sim).region.peer_on(new).is_some();
-    assert!(
-        sim.run_until_condition(20_000, is_member),
-        "peer was not added"
-    );
+    assert!(sim.run_until_condition(20_000, is_member), "peer was not added");
     let steps = step_labels(&causal_chain(&mut sim, WhyTopic::Role(new)));
     let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "you", "members"]);
@@ -321,14 +281,8 @@ fn paused_store_is_traced_to_user_action() {
 #[test]
 fn new_leader_is_traced_to_clogged_links() {
     let (mut sim, first) = cluster_with_leader(2);
-    let plan = LinkPlan {
-        clogged: true,
-        ..LinkPlan::from_settings(&frame(&mut sim).settings)
-    };
-    let others: Vec<StoreId> = store_ids(&sim)
-        .into_iter()
-        .filter(|it| *it != first)
-        .collect();
+    let plan = LinkPlan { clogged: true, ..LinkPlan::from_settings(&frame(&mut sim).settings) };
+    let others: Vec<StoreId> = store_ids(&sim).into_iter().filter(|it| *it != first).collect();
     for to in &others {
         let (from, to) = (first, *to);
         let plan = Some(plan);

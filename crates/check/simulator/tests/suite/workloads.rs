@@ -15,11 +15,7 @@ use crate::support::{
 };
 
 fn write_only_workload() -> Workload {
-    Workload {
-        per_second: 50,
-        write_percent: 100,
-        ..Workload::default()
-    }
+    Workload { per_second: 50, write_percent: 100, ..Workload::default() }
 }
 
 #[test]
@@ -61,10 +57,7 @@ fn load_samples_report_backpressure_without_quorum() {
 #[test]
 fn linearizability_check_completes_after_quorum_loss() {
     let (mut sim, leader) = cluster_with_leader(4);
-    let mixed = Workload {
-        write_percent: 80,
-        ..write_only_workload()
-    };
+    let mixed = Workload { write_percent: 80, ..write_only_workload() };
     act(&mut sim, Action::Workload(Some(mixed)));
     sim.run_ms(2_000);
     let stores = sim.conductor().stores();
@@ -76,10 +69,7 @@ fn linearizability_check_completes_after_quorum_loss() {
     sim.run_ms(10_000);
     let mut checker = HistoryChecker::new(true);
     let history = sim.conductor_mut().take_history();
-    history
-        .events
-        .iter()
-        .for_each(|event| checker.observe(event));
+    history.events.iter().for_each(|event| checker.observe(event));
     assert_eq!(checker.check().verdict, HistoryVerdict::Linearizable);
     assert!(frame(&mut sim).load.done > 400);
 }
@@ -121,10 +111,7 @@ fn workload_can_be_replaced_and_stopped() {
 #[test]
 fn out_of_range_workload_is_rejected() {
     let (mut sim, _) = cluster_with_leader(4);
-    let workload = Workload {
-        per_second: 0,
-        ..Workload::default()
-    };
+    let workload = Workload { per_second: 0, ..Workload::default() };
     let (name, min, max) = ("per_second".to_owned(), 1, 5_000);
     assert_eq!(
         sim.act(Action::Workload(Some(workload))),

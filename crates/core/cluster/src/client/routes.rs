@@ -31,12 +31,7 @@ pub(crate) struct Route {
 impl Route {
     fn new(region: Region) -> Self {
         let first = region.peers.iter().map(|peer| peer.store).min();
-        Self {
-            region,
-            leader: None,
-            timed_out: None,
-            next_store: first.unwrap_or(StoreId::new(1)),
-        }
+        Self { region, leader: None, timed_out: None, next_store: first.unwrap_or(StoreId::new(1)) }
     }
 
     pub(crate) fn target_store(&self) -> StoreId {
@@ -193,18 +188,12 @@ mod tests {
     use super::*;
 
     fn region(id: u64, start: &'static str, end: &'static str, version: u64) -> Region {
-        let peer = |n| PeerMeta {
-            id: PeerId::new(10 * id + n),
-            store: StoreId::new(n),
-        };
+        let peer = |n| PeerMeta { id: PeerId::new(10 * id + n), store: StoreId::new(n) };
         Region {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch {
-                conf_ver: 1,
-                version,
-            },
+            epoch: RegionEpoch { conf_ver: 1, version },
             peers: (1..=3).map(peer).collect(),
         }
     }
@@ -232,10 +221,7 @@ mod tests {
         routes.set_leader(RegionId::new(1), StoreId::new(2));
         routes.update(region(1, "", "m", 2));
         assert_eq!(
-            (
-                region_id_for_key(&routes, "a"),
-                region_id_for_key(&routes, "x")
-            ),
+            (region_id_for_key(&routes, "a"), region_id_for_key(&routes, "x")),
             (Some(1), None)
         );
         routes.update(region(2, "m", "", 2));
@@ -284,10 +270,7 @@ mod tests {
         let targets = |routes: &Routes| {
             ["a", "x"].map(|key| {
                 let cached = routes.find(&Bytes::from_static(key.as_bytes()));
-                cached
-                    .expect("key should have a route")
-                    .target_store()
-                    .get()
+                cached.expect("key should have a route").target_store().get()
             })
         };
         routes.on_epoch_not_match(id, StoreId::new(2), &parts);

@@ -47,9 +47,7 @@ impl LeaderSearch {
     /// The number of stores that report `leader` as the leader.
     fn supporter_count(&self, leader: StoreId) -> usize {
         let reported_leaders = self.reported_leaders.values();
-        reported_leaders
-            .filter(|reported_leaders| **reported_leaders == Some(leader))
-            .count()
+        reported_leaders.filter(|reported_leaders| **reported_leaders == Some(leader)).count()
     }
 
     /// Returns the store that is most likely the leader, and its region. Prefers an up-to-date
@@ -64,11 +62,7 @@ impl LeaderSearch {
         let claims = self.claims.iter().map(|(store, region)| (*store, region));
         claims.max_by_key(|&(store, region)| {
             let has_responded = timed_out != Some(store);
-            (
-                routes.is_current(region),
-                self.supporter_count(store),
-                has_responded,
-            )
+            (routes.is_current(region), self.supporter_count(store), has_responded)
         })
     }
 
@@ -81,10 +75,7 @@ impl LeaderSearch {
                 && self.supporter_count(store) > region.peers.len() / 2
                 && route.is_none_or(|route| route.timed_out != Some(store))
         };
-        self.pending.is_empty()
-            || self
-                .most_likely_leader(routes, route)
-                .is_some_and(has_majority)
+        self.pending.is_empty() || self.most_likely_leader(routes, route).is_some_and(has_majority)
     }
 }
 
@@ -128,10 +119,7 @@ impl Client {
         for store in stores.filter(|store| *store != StoreId::SCHEDULER) {
             self.requests += 1;
             let request = Request {
-                id: RequestId {
-                    client: self.id,
-                    seq: ctx.unique_sequence_number(self.requests),
-                },
+                id: RequestId { client: self.id, seq: ctx.unique_sequence_number(self.requests) },
                 region: operation.region,
                 epoch: RegionEpoch::default(),
                 command: Command::get(operation.command().key().clone()),

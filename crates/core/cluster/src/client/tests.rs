@@ -10,10 +10,7 @@ use super::*;
 use crate::slot::ProcessState;
 
 fn peer(id: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(id),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(id) }
 }
 
 fn running_slot(id: u64) -> (StoreId, Slot) {
@@ -50,11 +47,7 @@ impl Fixture {
         Self {
             client,
             now: VirtualTime::ZERO,
-            settings: Settings {
-                election_ticks: 1_000,
-                tick_ms: 1_000,
-                ..Settings::default()
-            },
+            settings: Settings { election_ticks: 1_000, tick_ms: 1_000, ..Settings::default() },
             queue: Queue::default(),
             rng: Rng::new(&1_u64),
             history: History::default(),
@@ -83,11 +76,8 @@ impl Fixture {
 
     /// Submits a batch that deletes two keys.
     fn submit_batch(&mut self) -> OperationId {
-        let change = |key| Change {
-            cf: ColumnFamily::Default,
-            key: Bytes::from_static(key),
-            value: None,
-        };
+        let change =
+            |key| Change { cf: ColumnFamily::Default, key: Bytes::from_static(key), value: None };
         let changes = [&b"k"[..], b"z"].map(change).into();
         self.submit(Command::Batch { changes }, None)
     }
@@ -127,10 +117,7 @@ impl Fixture {
 }
 
 fn not_leader(leader: Option<u64>) -> ReplyError {
-    ReplyError::NotLeader {
-        region: RegionId::new(1),
-        leader: leader.map(peer),
-    }
+    ReplyError::NotLeader { region: RegionId::new(1), leader: leader.map(peer) }
 }
 
 #[test]
@@ -144,10 +131,7 @@ fn follows_leader_hint_with_new_request_id() {
     assert_eq!(second, StoreId::new(3));
     assert_ne!(retry, request);
     fixture.reply(second, retry, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
     assert_eq!(fixture.next_request(), None, "unexpected request");
 }
 
@@ -182,15 +166,9 @@ fn late_reply_resolves_unknown_outcome() {
     let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(fixture.next_request(), None, "command must not be resent");
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Unknown { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Unknown { .. }));
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
 }
 
 #[test]
@@ -201,10 +179,7 @@ fn late_rejection_fails_operation_with_unknown_outcome() {
     assert_eq!(fixture.next_request(), None);
     let term = Term::new(7);
     fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Failed { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Failed { .. }));
 }
 
 #[test]
@@ -224,10 +199,7 @@ fn stale_command_error_is_not_retried_if_user_chose_store() {
     let (store, request) = fixture.next_request().expect("no request");
     let term = Term::new(7);
     fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Failed { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Failed { .. }));
     assert_eq!(fixture.next_request(), None);
 }
 
@@ -239,10 +211,7 @@ fn invalid_command_is_not_retried() {
     let (bytes, limit) = (2, 1);
     let error = ReplyError::ValueTooLong { bytes, limit };
     fixture.reply(store, request, Err(error));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Failed { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Failed { .. }));
     assert_eq!(fixture.next_request(), None);
 }
 
@@ -256,10 +225,7 @@ fn key_not_in_region_is_retried_except_for_batches() {
     let error = ReplyError::KeyNotInRegion { region };
     fixture.reply(store, request, Err(error.clone()));
     let at = fixture.now;
-    let failed = OperationState::Failed {
-        at,
-        error: error.clone(),
-    };
+    let failed = OperationState::Failed { at, error: error.clone() };
     assert_eq!(fixture.operation_state(id), failed);
     let id = fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
@@ -279,21 +245,12 @@ fn final_error_with_pending_attempt_leaves_outcome_unknown() {
     let region = RegionId::new(1);
     let error = ReplyError::KeyNotInRegion { region };
     fixture.reply(store, request, Err(error));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Unknown { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Unknown { .. }));
     let (store, request) = fixture.next_request().expect("no next operation");
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(next),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(next), OperationState::Done { .. }));
     fixture.reply(first, unanswered, Ok(CommandResult::Batch));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
 }
 
 #[test]
@@ -305,10 +262,7 @@ fn operation_ends_as_never_sent_if_connections_are_refused() {
         fixture.with_client(|client, ctx| client.on_connection_refused(store, request, ctx));
         tries += 1;
     }
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::NeverSent { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::NeverSent { .. }));
     assert!(tries > 3, "{tries}");
 }
 
@@ -319,10 +273,7 @@ fn not_leader_error_fails_operation_if_user_chose_store() {
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     fixture.reply(store, request, Err(not_leader(Some(1))));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Failed { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Failed { .. }));
 }
 
 #[test]
@@ -368,10 +319,7 @@ fn new_client_probes_before_first_command() {
     assert_eq!(store, StoreId::new(2));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
     // The leader has just replied, so the client does not probe again.
     fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
@@ -390,10 +338,8 @@ fn late_probe_response_does_not_resend_command() {
     // The scheduler is slow, so the client starts to probe.
     let [first, second, _] = fixture.take_probes();
     fixture.reply(StoreId::new(1), first, leader_probe_response());
-    let route = Some(types::scheduler::Route {
-        region: region(1, "", "", 0),
-        leader: Some(peer(1)),
-    });
+    let route =
+        Some(types::scheduler::Route { region: region(1, "", "", 0), leader: Some(peer(1)) });
     fixture.with_client(|client, ctx| client.on_route_reply(RouteReply { id: first, route }, ctx));
     assert_eq!(fixture.client.operations[&id].frame.sendings, 1);
     fixture.reply(StoreId::new(2), second, Err(not_leader(Some(1))));
@@ -418,10 +364,7 @@ fn search_prefers_leader_that_did_not_time_out() {
     for timed_out in [1, 2] {
         let mut fixture = Fixture::new();
         fixture.client.last_reply_at.clear();
-        fixture
-            .client
-            .routes
-            .on_timeout(RegionId::new(1), StoreId::new(timed_out));
+        fixture.client.routes.on_timeout(RegionId::new(1), StoreId::new(timed_out));
         fixture.submit_put(None);
         let [first, second, third] = fixture.take_probes();
         fixture.reply(StoreId::new(1), first, leader_probe_response());
@@ -453,19 +396,14 @@ fn command_is_not_sent_to_unresponsive_leader() {
     let id = fixture.submit_put(None);
     while let Some((store, request)) = fixture.next_request() {
         if store == StoreId::new(1) {
-            assert!(
-                !fixture.client.unanswered.contains_key(&request),
-                "not a probe"
-            );
+            assert!(!fixture.client.unanswered.contains_key(&request), "not a probe");
         } else {
             fixture.reply(store, request, Err(not_leader(Some(1))));
         }
     }
     let state = fixture.operation_state(id);
-    let has_no_effect = matches!(
-        state,
-        OperationState::NeverSent { .. } | OperationState::Failed { .. }
-    );
+    let has_no_effect =
+        matches!(state, OperationState::NeverSent { .. } | OperationState::Failed { .. });
     assert!(has_no_effect, "{state:?}");
 }
 
@@ -498,10 +436,7 @@ fn session_operation_stays_open_while_attempt_is_pending() {
             assert_eq!(fixture.operation_state(id), OperationState::Open);
         }
         fixture.reply(first, unanswered, Ok(CommandResult::Put));
-        assert!(matches!(
-            fixture.operation_state(id),
-            OperationState::Done { .. }
-        ));
+        assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
     }
 }
 
@@ -514,20 +449,11 @@ fn session_abandons_overdue_operation_when_next_is_submitted() {
     let (store, unanswered) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     let (store, request) = fixture.next_request().expect("no next operation");
-    assert!(matches!(
-        fixture.operation_state(stuck),
-        OperationState::Unknown { .. }
-    ));
+    assert!(matches!(fixture.operation_state(stuck), OperationState::Unknown { .. }));
     fixture.reply(store, request, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(next),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(next), OperationState::Done { .. }));
     fixture.reply(StoreId::new(2), unanswered, Ok(CommandResult::Put));
-    assert!(matches!(
-        fixture.operation_state(stuck),
-        OperationState::Done { .. }
-    ));
+    assert!(matches!(fixture.operation_state(stuck), OperationState::Done { .. }));
 
     // An operation that is already overdue ends as soon as the next one is submitted.
     let stuck = fixture.submit_put(Some(2));
@@ -538,10 +464,7 @@ fn session_abandons_overdue_operation_when_next_is_submitted() {
     let started_at = fixture.now;
     fixture.submit_put(None);
     fixture.next_request().expect("no request");
-    assert!(matches!(
-        fixture.operation_state(stuck),
-        OperationState::Unknown { .. }
-    ));
+    assert!(matches!(fixture.operation_state(stuck), OperationState::Unknown { .. }));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
 }
 
@@ -550,10 +473,7 @@ fn region(id: u64, start: &'static str, end: &'static str, version: u64) -> Regi
         id: RegionId::new(id),
         start: Bytes::from_static(start.as_bytes()),
         end: Bytes::from_static(end.as_bytes()),
-        epoch: RegionEpoch {
-            conf_ver: 0,
-            version,
-        },
+        epoch: RegionEpoch { conf_ver: 0, version },
         peers: (1..=3).map(peer).collect(),
     }
 }
@@ -565,10 +485,9 @@ fn epoch_not_match(current: Vec<Region>) -> Result<CommandResult, ReplyError> {
 #[test]
 fn split_triggers_immediate_retry_at_same_store() {
     // Test both cases: after the split, the key is in the left region or in the right one.
-    for (parts, expected) in [
-        (vec![region(1, "", "m", 1)], 1),
-        (vec![region(1, "", "a", 1), region(2, "a", "", 1)], 2),
-    ] {
+    for (parts, expected) in
+        [(vec![region(1, "", "m", 1)], 1), (vec![region(1, "", "a", 1), region(2, "a", "", 1)], 2)]
+    {
         let mut fixture = Fixture::new();
         fixture.submit_put(None);
         let (first, request) = fixture.next_request().expect("no request");
@@ -578,23 +497,15 @@ fn split_triggers_immediate_retry_at_same_store() {
         for version in 1..10 {
             let replied_at = fixture.now;
             let mut parts = parts.clone();
-            parts
-                .iter_mut()
-                .for_each(|part| part.epoch.version = version);
+            parts.iter_mut().for_each(|part| part.epoch.version = version);
             fixture.reply(store, request, epoch_not_match(parts));
             (store, request) = fixture.next_request().expect("no retry");
             assert_eq!(store, StoreId::new(2));
             let max_latency_us = fixture.settings.latency_ms_max * 1_000;
-            assert!(
-                fixture.now.since(replied_at) <= max_latency_us,
-                "retry was delayed"
-            );
+            assert!(fixture.now.since(replied_at) <= max_latency_us, "retry was delayed");
         }
         let operation = fixture.client.operations.values().next();
-        assert_eq!(
-            operation.map(|operation| operation.region.get()),
-            Some(expected)
-        );
+        assert_eq!(operation.map(|operation| operation.region.get()), Some(expected));
     }
 }
 
@@ -628,21 +539,14 @@ fn invocation_times(fixture: &Fixture) -> Vec<u64> {
         HistoryEvent::Invoked { at, .. } => Some(at.get() / 1_000),
         HistoryEvent::Returned { .. } => None,
     };
-    fixture
-        .history
-        .events
-        .iter()
-        .filter_map(invocation_times)
-        .collect()
+    fixture.history.events.iter().filter_map(invocation_times).collect()
 }
 
 #[test]
 fn invocation_is_recorded_at_first_attempt() {
     let mut fixture = Fixture::new();
-    (
-        fixture.settings.sessions,
-        fixture.settings.client_timeout_ms,
-    ) = (types::settings::Override::On, 600_000);
+    (fixture.settings.sessions, fixture.settings.client_timeout_ms) =
+        (types::settings::Override::On, 600_000);
     fixture.client.enable_history();
     fixture.submit_put(None);
     fixture.submit_put(None);
@@ -666,33 +570,20 @@ fn never_sent_operation_is_not_recorded() {
     let id = fixture.submit_put(None);
     // No store responds to the probes.
     while fixture.next_request().is_some() {}
-    assert!(matches!(
-        fixture.operation_state(id),
-        OperationState::NeverSent { .. }
-    ));
+    assert!(matches!(fixture.operation_state(id), OperationState::NeverSent { .. }));
     assert_eq!(fixture.history.events, []);
 }
 
 #[test]
 fn scan_retries_region_and_ignores_stale_reply() {
     let mut fixture = Fixture::new();
-    let mut left = fixture
-        .client
-        .routes
-        .find(&Bytes::new())
-        .expect("no route")
-        .region
-        .clone();
+    let mut left = fixture.client.routes.find(&Bytes::new()).expect("no route").region.clone();
     let mut right = left.clone();
     (left.end, right.start) = (Bytes::from_static(b"m"), Bytes::from_static(b"m"));
     (left.epoch.version, right.epoch.version, right.id) = (2, 2, RegionId::new(2));
     assert!(fixture.client.routes.update(left) && fixture.client.routes.update(right));
     let pair = |key: &'static str| (Bytes::from(key), Bytes::from(key));
-    let part = |key| {
-        Ok(CommandResult::Scan {
-            pairs: vec![pair(key)],
-        })
-    };
+    let part = |key| Ok(CommandResult::Scan { pairs: vec![pair(key)] });
 
     let id = fixture.submit(Command::scan("", "", 10), None);
     let (store, first) = fixture.next_request().expect("no request");
@@ -705,9 +596,6 @@ fn scan_retries_region_and_ignores_stale_reply() {
     fixture.reply(other, retry, part("z"));
     let pairs = vec![pair("a"), pair("z")];
     let (at, result) = (fixture.now, CommandResult::Scan { pairs });
-    assert_eq!(
-        fixture.operation_state(id),
-        OperationState::Done { at, result }
-    );
+    assert_eq!(fixture.operation_state(id), OperationState::Done { at, result });
     assert_eq!(fixture.next_request(), None);
 }

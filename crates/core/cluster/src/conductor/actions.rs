@@ -60,16 +60,12 @@ impl Conductor {
                 self.queue.push(due, Event::Rules { store });
             }
             Action::Link { from, to, plan } => self.set_link(from, to, plan),
-            Action::Message {
-                id,
-                duplicate,
-                action,
-            } => self.apply_message_action((id, duplicate), action),
+            Action::Message { id, duplicate, action } => {
+                self.apply_message_action((id, duplicate), action)
+            }
             Action::Admin { store, request } => self.send_admin_request(store, request),
             Action::Wipe { store, identity } => {
-                return Ok(ActionOutcome::StoreAssigned(
-                    self.wipe_disk(store, identity),
-                ));
+                return Ok(ActionOutcome::StoreAssigned(self.wipe_disk(store, identity)));
             }
             Action::AddStore => return Ok(ActionOutcome::StoreAssigned(self.add_store())),
             Action::RemoveStore { store } => self.remove_store(store),
@@ -81,9 +77,7 @@ impl Conductor {
             Action::Submit { command, via } => {
                 let operation =
                     self.with_client(UI_CLIENT, |client, ctx| client.submit(command, via, ctx));
-                return Ok(ActionOutcome::Submitted(
-                    operation.expect("the UI client exists"),
-                ));
+                return Ok(ActionOutcome::Submitted(operation.expect("the UI client exists")));
             }
             fault => self.inject_machine_fault(&fault),
         }
@@ -142,11 +136,9 @@ impl Conductor {
             Action::Link { from, to, plan } => {
                 self.check_link_override(*from, *to, plan.as_ref())?;
             }
-            Action::Message {
-                id,
-                duplicate,
-                action,
-            } => self.check_message_action((*id, *duplicate), *action)?,
+            Action::Message { id, duplicate, action } => {
+                self.check_message_action((*id, *duplicate), *action)?
+            }
             Action::Admin { store, request } => {
                 self.check_admin_command(*store, &request.command)?;
             }
@@ -155,9 +147,7 @@ impl Conductor {
                 via.map_or(Ok(()), |store| self.check_target_store(command, store))?;
             }
             Action::Set { name, value } => return self.settings_after_change(name, *value),
-            _ => action
-                .store()
-                .map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
+            _ => action.store().map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
         }
         Ok(self.settings)
     }
@@ -214,11 +204,7 @@ impl Conductor {
         let due = ceil_ms(self.now);
         let stores: Vec<StoreId> = self.slots.keys().copied().collect();
         for store in stores {
-            let has_changed = if store == StoreId::SCHEDULER {
-                for_scheduler
-            } else {
-                for_stores
-            };
+            let has_changed = if store == StoreId::SCHEDULER { for_scheduler } else { for_stores };
             if has_changed {
                 self.queue.push(due, Event::Options { store });
             }

@@ -26,9 +26,7 @@ impl Conductor {
             _ if command.has_preallocated_ids() => Err(Misuse::NamesNewIds),
             AdminCommand::AddVoter { store } => self.check_store_exists(*store),
             AdminCommand::ChangeVoters { voters } => {
-                voters
-                    .iter()
-                    .try_for_each(|store| self.check_store_exists(*store))?;
+                voters.iter().try_for_each(|store| self.check_store_exists(*store))?;
                 let distinct: SortedSet<_> = voters.iter().collect();
                 let is_valid = !voters.is_empty() && distinct.len() == voters.len();
                 is_valid.then_some(()).ok_or(Misuse::BadVoters)
@@ -64,19 +62,14 @@ impl Conductor {
     }
 
     pub(super) fn send_admin_request(&mut self, store: StoreId, request: AdminRequest) {
-        let action = Action::Admin {
-            store,
-            request: request.clone(),
-        };
+        let action = Action::Admin { store, request: request.clone() };
         let id = self.admin.submit(action, self.now);
         let request = Box::new(request);
         self.schedule_with_client_latency(Event::Admin { id, store, request });
     }
 
     pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
-        let action = Action::Operator {
-            request: request.clone(),
-        };
+        let action = Action::Operator { request: request.clone() };
         let id = Some(self.admin.submit(action, self.now));
         let request = Box::new(request);
         self.schedule_with_client_latency(Event::Operator { id, request });

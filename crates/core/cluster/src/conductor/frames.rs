@@ -32,11 +32,7 @@ impl Conductor {
             run_hash: self.run_hash,
             pace: Pace::default(),
             settings: self.settings,
-            region: self
-                .projection
-                .shown_region()
-                .unwrap_or(&self.region)
-                .clone(),
+            region: self.projection.shown_region().unwrap_or(&self.region).clone(),
             recovery: self.recovery_frame(&regions),
             regions,
             scheduler: self.scheduler_status(),
@@ -116,10 +112,7 @@ impl Conductor {
             Event::Message(flight) => Some(flight.frame.clone()),
             _ => None,
         };
-        let held = self
-            .network
-            .held_messages()
-            .map(|flight| flight.frame.clone());
+        let held = self.network.held_messages().map(|flight| flight.frame.clone());
         let scheduled = self.queue.events().filter_map(in_flight);
         let mut messages: Vec<MessageFrame> = scheduled.chain(held).collect();
         sort::by_key(&mut messages, |message| (message.id, message.duplicate));
@@ -128,12 +121,8 @@ impl Conductor {
 
     fn newest_operations(&self) -> Vec<OperationFrame> {
         let ui_client = &self.clients[&UI_CLIENT];
-        let mut newest: Vec<OperationFrame> = ui_client
-            .operations()
-            .rev()
-            .take(MAX_FRAME_OPERATIONS)
-            .cloned()
-            .collect();
+        let mut newest: Vec<OperationFrame> =
+            ui_client.operations().rev().take(MAX_FRAME_OPERATIONS).cloned().collect();
         newest.reverse();
         newest
     }

@@ -68,9 +68,7 @@ impl Conductor {
     pub fn on_write_late(&mut self, store: StoreId, cycle: Cycle) {
         let slot = self.slots.get(&store);
         let open = slot.and_then(|slot| slot.write);
-        let Some(due) = open
-            .filter(|write| write.cycle == cycle)
-            .and_then(|write| write.due)
+        let Some(due) = open.filter(|write| write.cycle == cycle).and_then(|write| write.due)
         else {
             return;
         };
@@ -103,11 +101,7 @@ impl Conductor {
             slot.is_image_recorded || image.is_some(),
             "{store} loads for the first time in this segment, so its image is needed"
         );
-        self.record_input(ExternalInput::Loaded {
-            store,
-            cycle: last_cycle,
-            image,
-        });
+        self.record_input(ExternalInput::Loaded { store, cycle: last_cycle, image });
         self.notify_monitor(|invariant_monitor, moment| {
             invariant_monitor.on_loaded(moment, store, last_cycle);
         });
@@ -134,11 +128,7 @@ impl Conductor {
     /// Lets the clock advance while a starting store is still loading its disk.
     pub fn on_load_late(&mut self, store: StoreId) {
         let state = self.slots.get(&store).map(|slot| &slot.state);
-        if let Some(&ProcessState::Starting(Load::Due {
-            boot,
-            loaded: false,
-        })) = state
-        {
+        if let Some(&ProcessState::Starting(Load::Due { boot, loaded: false })) = state {
             self.record_input(ExternalInput::LoadLate(store));
             self.queue.remove(boot);
             self.slot_mut(store).state = ProcessState::Starting(Load::Late);

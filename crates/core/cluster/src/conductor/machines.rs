@@ -58,11 +58,7 @@ impl Conductor {
     /// is still overdue, the inputs stay queued and none are returned.
     pub(super) fn end_pause(&mut self, store: StoreId) -> Vec<Delivered> {
         let slot = self.slot_mut(store);
-        let mut waiting = slot
-            .pause
-            .take()
-            .map(|pause| pause.waiting)
-            .unwrap_or_default();
+        let mut waiting = slot.pause.take().map(|pause| pause.waiting).unwrap_or_default();
         if let Some(late) = &mut slot.late {
             late.waiting.append(&mut waiting);
         }
@@ -110,11 +106,7 @@ impl Conductor {
             }
         };
         let old = self.slots.remove(&store).expect("unknown store");
-        let incarnation = if replacement == store {
-            old.incarnation
-        } else {
-            Incarnation::ZERO
-        };
+        let incarnation = if replacement == store { old.incarnation } else { Incarnation::ZERO };
         let slot = Slot {
             is_image_recorded: old.is_image_recorded && replacement == store,
             is_full: old.is_full,

@@ -24,10 +24,7 @@ pub enum ClientInput {
         via: Option<StoreId>,
     },
     /// A call to [`Conductor::allow_any_store`].
-    AllowAnyStore {
-        client: ClientId,
-        operation: OperationId,
-    },
+    AllowAnyStore { client: ClientId, operation: OperationId },
     /// A call to [`Conductor::set_client_loss`], with the loss rate in thousandths.
     SetLoss(u64),
 }
@@ -74,16 +71,9 @@ impl Conductor {
     /// Returns [`Misuse`] if the command is invalid, which can happen in a corrupt recording.
     pub(crate) fn replay_client_input(&mut self, input: ClientInput) -> Result<(), Misuse> {
         match input {
-            ClientInput::Drive {
-                client,
-                command,
-                via,
-            } => {
+            ClientInput::Drive { client, command, via } => {
                 let submitted = command.clone();
-                self.check_action(&Action::Submit {
-                    command: submitted,
-                    via,
-                })?;
+                self.check_action(&Action::Submit { command: submitted, via })?;
                 self.submit_as_client_via(client, command, via);
             }
             ClientInput::AllowAnyStore { client, operation } => {

@@ -78,21 +78,12 @@ impl Conductor {
             let is_local = |peer| self.projection.store_of(peer) == Some(store);
             let unanswered = &self.clients[&UI_CLIENT].unanswered;
             self.costs.on_fact((store, &fact), unanswered, &is_local);
-            self.recovery.on_fact(
-                (store, &fact),
-                &self.projection,
-                &mut self.history,
-                self.now,
-            );
+            self.recovery.on_fact((store, &fact), &self.projection, &mut self.history, self.now);
             if let FactBody::Proposed { request, at } = fact.body
                 && let Some(operation) = self.ui_operation_for_request(request)
             {
                 let region = fact.region;
-                self.projection.on_operation_logged(LoggedOperation {
-                    operation,
-                    region,
-                    at,
-                });
+                self.projection.on_operation_logged(LoggedOperation { operation, region, at });
             }
             if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
                 self.meter.sample_at(self.now).entries += entries.len() as u64;

@@ -53,10 +53,7 @@ impl Conductor {
         for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
-        for link in self
-            .network
-            .links_with_increased_bandwidth(self.now, &self.settings)
-        {
+        for link in self.network.links_with_increased_bandwidth(self.now, &self.settings) {
             let mut flights = self.queue.take_link_messages(link.0, link.1);
             let (now, settings) = (self.now, &self.settings);
             self.network.reschedule(link, &mut flights, now, settings);

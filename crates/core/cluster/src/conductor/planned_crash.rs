@@ -31,11 +31,7 @@ pub(crate) struct PlannedCrash {
 
 impl PlannedCrash {
     pub(crate) const fn new(moment: CrashMoment) -> Self {
-        Self {
-            moment,
-            uncommitted: None,
-            is_writing: false,
-        }
+        Self { moment, uncommitted: None, is_writing: false }
     }
 
     fn observe_output(&mut self, output: &Output) {
@@ -70,14 +66,8 @@ pub fn has_voted(output: &Output) -> bool {
         matches!(
             body,
             FactBody::Raft(
-                RaftFact::VoteDecided {
-                    verdict: VoteVerdict::Granted,
-                    pre_vote: false,
-                    ..
-                } | RaftFact::RoleChanged {
-                    role: Role::Candidate,
-                    ..
-                }
+                RaftFact::VoteDecided { verdict: VoteVerdict::Granted, pre_vote: false, .. }
+                    | RaftFact::RoleChanged { role: Role::Candidate, .. }
             )
         )
     })
@@ -110,8 +100,7 @@ impl Conductor {
 
     pub(super) fn crash_as_planned(&mut self, store: StoreId) {
         if let Some(PlannedCrash { moment, .. }) = self.slot_mut(store).planned_crash.take() {
-            self.projection
-                .on_planned_crash(store, moment, self.now, self.event);
+            self.projection.on_planned_crash(store, moment, self.now, self.event);
         }
         self.end_process(store, ProcessState::Crashed);
     }

@@ -35,9 +35,7 @@ impl Conductor {
 
     /// The region's running replicas, and the one whose log is the most up to date.
     fn find_survivors(&self, region: RegionId) -> Option<(Vec<Replica<'_>>, Replica<'_>)> {
-        let mut all = self
-            .projection
-            .survivors(region, &|store| self.is_up(store));
+        let mut all = self.projection.survivors(region, &|store| self.is_up(store));
         // A crash can undo the split that created a peer.
         all.retain(|(_, it)| self.slots[&it.id].incarnation == it.incarnation);
         let rank = |(region, it): &Replica<'_>| {
@@ -48,12 +46,8 @@ impl Conductor {
     }
 
     fn find_outage(&self, region: RegionId) -> Option<Outage> {
-        let down = self
-            .projection
-            .missing_voters(region, &|store| self.is_alive(store))?;
-        let gone = self
-            .projection
-            .missing_voters(region, &|store| self.has_disk(store));
+        let down = self.projection.missing_voters(region, &|store| self.is_alive(store))?;
+        let gone = self.projection.missing_voters(region, &|store| self.has_disk(store));
         Some(Outage {
             region,
             is_permanent: gone.is_some(),
@@ -63,9 +57,7 @@ impl Conductor {
     }
 
     fn is_recovering(&self, region: RegionId) -> bool {
-        self.recovery
-            .recovering_stores(region)
-            .any(|store| self.is_alive(store))
+        self.recovery.recovering_stores(region).any(|store| self.is_alive(store))
     }
 
     /// Chooses the survivor and the new configuration for `region`.
@@ -112,9 +104,7 @@ impl Conductor {
         regions.extend(self.projection.merge_partners(region, best.id));
         for forced in &mut regions {
             forced.epoch = RegionEpoch::in_generation(generation, 1);
-            forced
-                .peers
-                .retain(|peer| survivors.iter().any(|(_, it)| it.id == peer.store));
+            forced.peers.retain(|peer| survivors.iter().any(|(_, it)| it.id == peer.store));
         }
         let source = source.clone();
         Ok((best.id, RecoveryPlan { source, regions }))
@@ -131,10 +121,8 @@ impl Conductor {
     pub(super) fn track_reply(&mut self, reply: &Reply) {
         let client = reply.id.client;
         if self.recovery.on_reply(reply, &self.projection)
-            && let Some(operation) = self
-                .clients
-                .get(&client)
-                .and_then(|it| it.unanswered.get(&reply.id))
+            && let Some(operation) =
+                self.clients.get(&client).and_then(|it| it.unanswered.get(&reply.id))
         {
             self.recovery.invalidated.push((client, *operation));
         }
@@ -148,11 +136,7 @@ impl Conductor {
     pub(super) fn recovery_frame(&self, regions: &[RegionFrame]) -> RecoveryFrame {
         let mut frame = RecoveryFrame::default();
         let down: Vec<StoreId> = self.stores().filter(|it| !self.is_alive(*it)).collect();
-        frame.corrupt = down
-            .iter()
-            .copied()
-            .filter(|it| !self.has_disk(*it))
-            .collect();
+        frame.corrupt = down.iter().copied().filter(|it| !self.has_disk(*it)).collect();
         for region in regions.iter().map(|it| it.region.id) {
             let outage = self.find_outage(region);
             let is_lost = outage.as_ref().is_some_and(|it| it.is_permanent);
@@ -163,9 +147,7 @@ impl Conductor {
                     frame.critical.push((store, region));
                 }
             }
-            frame
-                .outages
-                .extend(outage.filter(|_| !self.is_recovering(region)));
+            frame.outages.extend(outage.filter(|_| !self.is_recovering(region)));
         }
         let reports = self.recovery.reports().rev().take(MAX_FRAME_REPORTS);
         frame.reports = reports.map(|report| self.report_frame(report)).collect();
@@ -186,9 +168,7 @@ impl Conductor {
         let mut stale: Vec<StoreId> = self.stores().collect();
         stale.retain(|store| old.iter().any(|(_, it)| it.id == *store));
         let is_running = |store| stale.contains(&store) && self.is_up(store);
-        let rival = old
-            .iter()
-            .find(|it| self.projection.leads_quorum(**it, &is_running));
+        let rival = old.iter().find(|it| self.projection.leads_quorum(**it, &is_running));
         RecoveryReport {
             regions: report.regions.clone(),
             lost: newest(&report.lost),

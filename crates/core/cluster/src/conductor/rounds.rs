@@ -125,9 +125,7 @@ impl Conductor {
     /// The disk loads and writes that the host must finish before the events up to `last` can run.
     fn blocking_io_up_to(&self, last: Key) -> Vec<PendingIo> {
         let events = self.queue.events_up_to(last);
-        events
-            .filter_map(|event| self.blocking_io_for(event))
-            .collect()
+        events.filter_map(|event| self.blocking_io_for(event)).collect()
     }
 
     fn blocking_io_for(&self, event: &Event) -> Option<PendingIo> {
@@ -204,8 +202,7 @@ impl Conductor {
                 self.deliver_input(store, Input::Admin(*request), pending_requests);
             }
             Event::Admin { id, store, .. } => {
-                self.admin
-                    .fail_request(id, AdminError::StoreDown(store), self.now);
+                self.admin.fail_request(id, AdminError::StoreDown(store), self.now);
             }
         }
     }
@@ -309,8 +306,7 @@ impl Conductor {
                     }
                     self.deliver_input(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
-                    self.admin
-                        .fail_request(id, AdminError::SchedulerUnavailable, self.now);
+                    self.admin.fail_request(id, AdminError::SchedulerUnavailable, self.now);
                 }
             }
             _ => unreachable!("not a scheduler event"),
@@ -378,10 +374,7 @@ impl Conductor {
         input: Input,
         pending_requests: &mut PendingRequests,
     ) {
-        let delivered = Delivered {
-            event: self.event,
-            input,
-        };
+        let delivered = Delivered { event: self.event, input };
         let slot = self.slot_mut(store);
         if let Some(pause) = &mut slot.pause {
             pause.waiting.push(delivered);
@@ -409,11 +402,7 @@ impl Conductor {
     ) {
         let (id, slot) = (self.event, self.slot_mut(store));
         let incarnation = slot.incarnation;
-        let mut waiting = slot
-            .late
-            .take()
-            .map(|late| late.waiting)
-            .unwrap_or_default();
+        let mut waiting = slot.late.take().map(|late| late.waiting).unwrap_or_default();
         if let Some(pause) = &mut slot.pause {
             waiting.append(&mut pause.waiting);
             pause.waiting = std::mem::take(&mut waiting);
@@ -446,17 +435,9 @@ impl Conductor {
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))
                 }
             };
-            let pending = PendingOutput {
-                incarnation,
-                event,
-                output: None,
-            };
+            let pending = PendingOutput { incarnation, event, output: None };
             round.pending.insert(store, pending);
-            deliveries.push(Delivery {
-                store,
-                incarnation,
-                request,
-            });
+            deliveries.push(Delivery { store, incarnation, request });
         }
         self.round = (!deliveries.is_empty()).then_some(round);
         deliveries
@@ -469,10 +450,7 @@ impl Conductor {
     /// Returns `false` if no output was expected, for example after a crash.
     pub fn submit_output(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
         let output = output.into();
-        let pending = self
-            .round
-            .as_mut()
-            .and_then(|round| round.pending.get_mut(&store));
+        let pending = self.round.as_mut().and_then(|round| round.pending.get_mut(&store));
         match pending {
             Some(pending) if pending.output.is_none() => {
                 pending.output = Some(output);

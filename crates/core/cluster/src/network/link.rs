@@ -49,9 +49,8 @@ const MIN_HEARTBEATS_PER_TIMEOUT: u64 = 2;
 /// The long-tail latency distribution: the latency at every fifth percentile, in thousandths of the
 /// latency range. Values in between are interpolated linearly. For example, 90% of messages fall
 /// within the lowest 30% of the range.
-const LONG_TAIL_PERCENTILES: [u64; 21] = [
-    0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
-];
+const LONG_TAIL_PERCENTILES: [u64; 21] =
+    [0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000];
 /// The exclusive upper bound of the random values from which long-tail latencies are computed.
 const LONG_TAIL_SAMPLE_RANGE: u64 = 1_000_000;
 
@@ -196,10 +195,7 @@ impl Link {
         self.limit = plan.bytes_per_ms;
         let kind = message.body.kind();
         let lane = LaneKind::for_message(kind);
-        let is_heartbeat = matches!(
-            kind,
-            MessageKind::Heartbeat | MessageKind::HeartbeatResponse
-        );
+        let is_heartbeat = matches!(kind, MessageKind::Heartbeat | MessageKind::HeartbeatResponse);
         if is_heartbeat && !self.heartbeats.try_admit(now, settings) {
             return None;
         }
@@ -227,8 +223,7 @@ impl Link {
         let end = start.plus(duration_us);
         self.lane_mut(lane).free_at = end;
         if is_heartbeat {
-            self.heartbeats
-                .add_heartbeat(duration_us, is_busy, settings);
+            self.heartbeats.add_heartbeat(duration_us, is_busy, settings);
         }
         Some(end)
     }
@@ -240,11 +235,7 @@ impl Link {
             LaneKind::Short | LaneKind::Ordinary => self.short.free_at.max(self.ordinary.free_at),
             LaneKind::Chunks => self.chunks.free_at,
         };
-        let shared = if free_at > now {
-            PACKET_OVERHEAD_BYTES
-        } else {
-            0
-        };
+        let shared = if free_at > now { PACKET_OVERHEAD_BYTES } else { 0 };
         message_size(&message.body) - shared
     }
 
@@ -283,9 +274,7 @@ impl Link {
     /// times if the bandwidth is limited.
     pub(super) fn release_all(&mut self, plan: &LinkPlan, now: VirtualTime) -> Vec<Flight> {
         let mut released = std::mem::take(&mut self.waiting);
-        sort::by_key(&mut released, |flight| {
-            (flight.frame.due, flight.message_key())
-        });
+        sort::by_key(&mut released, |flight| (flight.frame.due, flight.message_key()));
         let mut before = None;
         for flight in &mut released {
             let bytes = message_size(&flight.message.body);
@@ -346,10 +335,9 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
             MessageBody::Snapshot { snapshot } => snapshot.data.len() as u64,
             _ => 0,
         },
-        PeerMessage::Transfer {
-            message: TransferMessage::Chunk { bytes, .. },
-            ..
-        } => bytes.len() as u64,
+        PeerMessage::Transfer { message: TransferMessage::Chunk { bytes, .. }, .. } => {
+            bytes.len() as u64
+        }
         PeerMessage::Transfer { .. }
         | PeerMessage::Tombstone { .. }
         | PeerMessage::Hibernate(_)
@@ -376,10 +364,8 @@ pub(super) fn sample_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut 
 /// both below [`LONG_TAIL_SAMPLE_RANGE`].
 fn long_tail_quantile(draw: u64) -> u64 {
     let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
-    let (part, rest) = (
-        draw / (LONG_TAIL_SAMPLE_RANGE / parts),
-        draw % (LONG_TAIL_SAMPLE_RANGE / parts),
-    );
+    let (part, rest) =
+        (draw / (LONG_TAIL_SAMPLE_RANGE / parts), draw % (LONG_TAIL_SAMPLE_RANGE / parts));
     let at = |part: u64| LONG_TAIL_PERCENTILES[usize::try_from(part).expect("index fits in usize")];
     let (below, above) = (at(part), at(part + 1));
     below * (LONG_TAIL_SAMPLE_RANGE / 1_000) + (above - below) * rest * parts / 1_000
@@ -393,11 +379,7 @@ pub(super) fn sample_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let is_reordered = rng.chance(plan.reorder_permille);
     let (min_factor, max_factor) = REORDER_DELAY_FACTORS;
     let extra = rng.between(min_factor * longest, max_factor * longest);
-    if is_reordered {
-        (latency + extra, true)
-    } else {
-        (latency, false)
-    }
+    if is_reordered { (latency + extra, true) } else { (latency, false) }
 }
 
 #[cfg(test)]

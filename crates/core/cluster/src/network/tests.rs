@@ -9,10 +9,7 @@ use super::*;
 use types::link::LatencyShape;
 
 fn heartbeat_message(from: u64, to: u64) -> StoreMessage {
-    let peer = |id| PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(id),
-    };
+    let peer = |id| PeerMeta { id: PeerId::new(id), store: StoreId::new(id) };
     StoreMessage {
         region: RegionId::new(1),
         epoch: RegionEpoch::default(),
@@ -23,19 +20,13 @@ fn heartbeat_message(from: u64, to: u64) -> StoreMessage {
             from: PeerId::new(from),
             to: PeerId::new(to),
             term: Term::new(1),
-            body: MessageBody::Heartbeat {
-                commit: LogIndex::ZERO,
-                round: 0,
-            },
+            body: MessageBody::Heartbeat { commit: LogIndex::ZERO, round: 0 },
         }),
     }
 }
 
 fn output_id(nth: u32) -> OutputId {
-    OutputId {
-        event: EventId { segment: 1, seq: 1 },
-        nth,
-    }
+    OutputId { event: EventId { segment: 1, seq: 1 }, nth }
 }
 
 /// Sends `count` messages from S1 to S2 at the same instant.
@@ -43,13 +34,7 @@ fn send_messages(settings: &Settings, count: u32) -> Vec<Sent> {
     let (mut network, mut rng) = (Network::default(), Rng::new(&3_u64));
     let mut send = |nth| {
         let now = VirtualTime::new(1_234);
-        network.send(
-            heartbeat_message(1, 2),
-            output_id(nth),
-            now,
-            settings,
-            &mut rng,
-        )
+        network.send(heartbeat_message(1, 2), output_id(nth), now, settings, &mut rng)
     };
     (0..count).map(&mut send).collect()
 }
@@ -72,20 +57,13 @@ fn link_delivers_messages_in_order() {
 
 #[test]
 fn reordered_message_is_overtaken() {
-    let settings = Settings {
-        reorder_permille: 300,
-        ..Settings::default()
-    };
+    let settings = Settings { reorder_permille: 300, ..Settings::default() };
     assert!(!arrival_times(&send_messages(&settings, 100)).is_sorted());
 }
 
 #[test]
 fn loss_and_duplication_match_configured_rates() {
-    let settings = Settings {
-        loss_permille: 250,
-        duplicate_permille: 500,
-        ..Settings::default()
-    };
+    let settings = Settings { loss_permille: 250, duplicate_permille: 500, ..Settings::default() };
     let sent = send_messages(&settings, 1_000);
     let is_lost = |sent: &&Sent| matches!(sent, Sent::Lost(_, LossReason::Random));
     let is_doubled = |sent: &&Sent| matches!(sent, Sent::InFlight(_, Some(_)));
@@ -102,19 +80,10 @@ fn partition_drops_only_cross_group_messages() {
     let mut rng = Rng::new(&3_u64);
     let now = VirtualTime::ZERO;
     let mut send = |network: &mut Network, from, to| {
-        network.send(
-            heartbeat_message(from, to),
-            output_id(0),
-            now,
-            &Settings::default(),
-            &mut rng,
-        )
+        network.send(heartbeat_message(from, to), output_id(0), now, &Settings::default(), &mut rng)
     };
     assert!(matches!(send(&mut network, 1, 2), Sent::InFlight(..)));
-    assert!(matches!(
-        send(&mut network, 1, 3),
-        Sent::Lost(_, LossReason::Cut)
-    ));
+    assert!(matches!(send(&mut network, 1, 3), Sent::Lost(_, LossReason::Cut)));
     network.heal();
     assert!(matches!(send(&mut network, 1, 3), Sent::InFlight(..)));
 }
@@ -164,11 +133,8 @@ fn empty_append() -> StoreMessage {
 
 /// Builds a snapshot chunk message with a total size of `bytes`.
 fn chunk_message(bytes: usize) -> StoreMessage {
-    let transfer = types::store::TransferMessage::Chunk {
-        nth: 0,
-        bytes: vec![0; bytes - 64].into(),
-        crc: 0,
-    };
+    let transfer =
+        types::store::TransferMessage::Chunk { nth: 0, bytes: vec![0; bytes - 64].into(), crc: 0 };
     StoreMessage {
         body: PeerMessage::Transfer {
             last: types::raft::LogPosition::default(),
@@ -200,18 +166,13 @@ impl Fixture {
     fn new(plan: LinkPlan) -> Self {
         let mut network = Network::default();
         network.set_plan((StoreId::new(1), StoreId::new(2)), Some(plan));
-        Self {
-            network,
-            rng: Rng::new(&3_u64),
-            sent: 0,
-        }
+        Self { network, rng: Rng::new(&3_u64), sent: 0 }
     }
 
     fn send(&mut self, message: StoreMessage, at_ms: u64) -> Sent {
         self.sent += 1;
         let (now, settings) = (VirtualTime::new(at_ms * 1_000), Settings::default());
-        self.network
-            .send(message, output_id(self.sent), now, &settings, &mut self.rng)
+        self.network.send(message, output_id(self.sent), now, &settings, &mut self.rng)
     }
 
     fn send_and_get_arrival_ms(&mut self, message: StoreMessage, at_ms: u64) -> u64 {
@@ -233,32 +194,19 @@ impl Fixture {
 #[test]
 fn link_override_does_not_affect_other_links() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.latency_ms_min = 10));
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 0),
-        10
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 0), 10);
     let mut lossy = Fixture::new(fixed_latency_plan(|plan| plan.loss_permille = 1_000));
     let lost = lossy.send(heartbeat_message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Random)));
-    assert!(matches!(
-        lossy.send(heartbeat_message(2, 1), 0),
-        Sent::InFlight(..)
-    ));
-    lossy
-        .network
-        .set_plan((StoreId::new(1), StoreId::new(2)), None);
-    assert!(matches!(
-        lossy.send(heartbeat_message(1, 2), 0),
-        Sent::InFlight(..)
-    ));
+    assert!(matches!(lossy.send(heartbeat_message(2, 1), 0), Sent::InFlight(..)));
+    lossy.network.set_plan((StoreId::new(1), StoreId::new(2)), None);
+    assert!(matches!(lossy.send(heartbeat_message(1, 2), 0), Sent::InFlight(..)));
 }
 
 #[test]
 fn link_override_is_counted_only_if_it_changes_outcome() {
-    let settings = Settings {
-        latency_ms_max: Settings::default().latency_ms_max + 50,
-        ..Settings::default()
-    };
+    let settings =
+        Settings { latency_ms_max: Settings::default().latency_ms_max + 50, ..Settings::default() };
     let link_id = (StoreId::new(1), StoreId::new(2));
     let changed = |change: fn(&mut LinkPlan), cut: bool| {
         let (mut network, mut rng) = (Network::default(), Rng::new(&3_u64));
@@ -270,20 +218,8 @@ fn link_override_is_counted_only_if_it_changes_outcome() {
         }
         for nth in 0..100 {
             let now = VirtualTime::ZERO;
-            network.send(
-                heartbeat_message(1, 2),
-                output_id(nth),
-                now,
-                &settings,
-                &mut rng,
-            );
-            network.send(
-                heartbeat_message(2, 1),
-                output_id(nth),
-                now,
-                &settings,
-                &mut rng,
-            );
+            network.send(heartbeat_message(1, 2), output_id(nth), now, &settings, &mut rng);
+            network.send(heartbeat_message(2, 1), output_id(nth), now, &settings, &mut rng);
         }
         network.counts.own_plan
     };
@@ -292,10 +228,7 @@ fn link_override_is_counted_only_if_it_changes_outcome() {
     assert_eq!(changed(|plan| plan.loss_permille = 1_000, false), 100);
     assert_eq!(changed(|plan| plan.loss_permille = 1_000, true), 0);
     let duplicated = changed(|plan| plan.duplicate_permille = 300, false);
-    assert!(
-        (15..45).contains(&duplicated),
-        "{duplicated} of 100 duplicated"
-    );
+    assert!((15..45).contains(&duplicated), "{duplicated} of 100 duplicated");
 }
 
 #[test]
@@ -324,70 +257,38 @@ fn bandwidth_limit_spaces_messages_by_size() {
 fn link_drops_messages_when_backlog_is_full() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 1));
     for _ in 0..2 {
-        assert!(matches!(
-            fixture.send(append_message(1, 2, 5_000), 0),
-            Sent::InFlight(..)
-        ));
+        assert!(matches!(fixture.send(append_message(1, 2, 5_000), 0), Sent::InFlight(..)));
     }
     let lost = fixture.send(empty_append(), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert!(matches!(
-        fixture.send(heartbeat_message(1, 2), 0),
-        Sent::InFlight(..)
-    ));
-    assert!(matches!(
-        fixture.send(empty_append(), 6_000),
-        Sent::InFlight(..)
-    ));
+    assert!(matches!(fixture.send(heartbeat_message(1, 2), 0), Sent::InFlight(..)));
+    assert!(matches!(fixture.send(empty_append(), 6_000), Sent::InFlight(..)));
 }
 
 #[test]
 fn heartbeat_overtakes_long_message() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes 1 ms, or less if it shares a packet.
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(append_message(1, 2, 64_000 - 96), 0),
-        1_010
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100),
-        111
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100),
-        111
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(append_message(1, 2, 64_000 - 96), 0), 1_010);
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100), 111);
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 100), 111);
     // The two heartbeats delay the next append.
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 100), 1_012);
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 1_100),
-        1_111
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 1_100), 1_111);
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
-        110
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 50),
-        61
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(6_400), 0), 110);
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 50), 61);
 }
 
 #[test]
 fn heartbeats_are_throttled_on_busy_link() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 5));
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(20_000), 0),
-        4_010
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(20_000), 0), 4_010);
     let mut arrived = vec![Vec::new(); 12];
     for at in (0..3_000).step_by(100) {
         for (region, arrived) in (1..).zip(&mut arrived) {
-            let heartbeat = StoreMessage {
-                region: RegionId::new(region),
-                ..heartbeat_message(1, 2)
-            };
+            let heartbeat =
+                StoreMessage { region: RegionId::new(region), ..heartbeat_message(1, 2) };
             if let Sent::InFlight(flight, _) = fixture.send(heartbeat, at) {
                 arrived.push(flight.frame.due.get() / 1_000);
             }
@@ -419,25 +320,16 @@ fn bandwidth_increase_reschedules_queued_messages() {
         let new = fixed_latency_plan(|plan| plan.bytes_per_ms = limit);
         fixture.network.set_plan(link_id, Some(new));
         let now = VirtualTime::new(50_000);
-        let faster = fixture
-            .network
-            .links_with_increased_bandwidth(now, &settings);
+        let faster = fixture.network.links_with_increased_bandwidth(now, &settings);
         if limit == 10 {
             assert_eq!(faster, []);
             continue;
         }
         assert_eq!(faster, [link_id]);
-        fixture
-            .network
-            .reschedule(link_id, &mut flights, now, &settings);
+        fixture.network.reschedule(link_id, &mut flights, now, &settings);
         let due = flights.iter().map(|flight| flight.frame.due.get() / 1_000);
         assert_eq!(due.collect::<Vec<_>>(), expected);
-        assert_eq!(
-            fixture
-                .network
-                .links_with_increased_bandwidth(now, &settings),
-            []
-        );
+        assert_eq!(fixture.network.links_with_increased_bandwidth(now, &settings), []);
         let next = fixture.send_and_get_arrival_ms(append_message(1, 2, 104), 50);
         assert_eq!(next, if limit == 0 { 60 } else { 98 });
     }
@@ -447,23 +339,14 @@ fn bandwidth_increase_reschedules_queued_messages() {
 fn clogged_link_releases_messages_in_order() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     for at in [0, 1, 100] {
-        assert!(matches!(
-            fixture.send(heartbeat_message(1, 2), at),
-            Sent::Waiting
-        ));
+        assert!(matches!(fixture.send(heartbeat_message(1, 2), at), Sent::Waiting));
     }
     assert_eq!(fixture.network.held_messages().count(), 3);
     assert_eq!(fixture.release_unclogged(100), [], "link is still clogged");
     fixture.network.heal();
-    assert_eq!(
-        fixture.release_unclogged(105),
-        [(1, 105), (2, 105), (3, 110)]
-    );
+    assert_eq!(fixture.release_unclogged(105), [(1, 105), (2, 105), (3, 110)]);
     assert_eq!(fixture.network.held_messages().count(), 0);
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 106),
-        116
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 106), 116);
 }
 
 #[test]
@@ -473,30 +356,18 @@ fn unclogged_link_respects_bandwidth_limit() {
         plan.bytes_per_ms = 10;
     }));
     for _ in 0..3 {
-        assert!(matches!(
-            fixture.send(append_message(1, 2, 104), 0),
-            Sent::Waiting
-        ));
+        assert!(matches!(fixture.send(append_message(1, 2, 104), 0), Sent::Waiting));
     }
     fixture.network.heal();
-    assert_eq!(
-        fixture.release_unclogged(200),
-        [(1, 200), (2, 220), (3, 240)]
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(append_message(1, 2, 104), 200),
-        266
-    );
+    assert_eq!(fixture.release_unclogged(200), [(1, 200), (2, 220), (3, 240)]);
+    assert_eq!(fixture.send_and_get_arrival_ms(append_message(1, 2, 104), 200), 266);
 }
 
 #[test]
 fn clogged_link_drops_messages_over_limit() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     for _ in 0..MAX_HELD_MESSAGES {
-        assert!(matches!(
-            fixture.send(heartbeat_message(1, 2), 0),
-            Sent::Waiting
-        ));
+        assert!(matches!(fixture.send(heartbeat_message(1, 2), 0), Sent::Waiting));
     }
     let lost = fixture.send(heartbeat_message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
@@ -506,22 +377,14 @@ fn clogged_link_drops_messages_over_limit() {
 #[test]
 fn store_rename_keeps_link_settings_and_releases_held_messages() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
-    assert!(matches!(
-        fixture.send(heartbeat_message(1, 2), 0),
-        Sent::Waiting
-    ));
-    fixture
-        .network
-        .rename_store(StoreId::new(2), StoreId::new(9));
+    assert!(matches!(fixture.send(heartbeat_message(1, 2), 0), Sent::Waiting));
+    fixture.network.rename_store(StoreId::new(2), StoreId::new(9));
     assert_eq!(
         fixture.release_unclogged(50),
         [(1, 50)],
         "messages to the old store ID should be released"
     );
-    assert!(matches!(
-        fixture.send(heartbeat_message(1, 9), 50),
-        Sent::Waiting
-    ));
+    assert!(matches!(fixture.send(heartbeat_message(1, 9), 50), Sent::Waiting));
 }
 
 #[test]
@@ -542,26 +405,14 @@ fn latency_shape_does_not_change_which_messages_are_lost() {
 fn append_overtakes_and_delays_snapshot_chunks() {
     let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms to send, and each empty append takes 1 ms.
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
-        110
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
-        210
-    );
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(6_400), 0),
-        309
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(6_400), 0), 110);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(6_400), 0), 210);
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(6_400), 0), 309);
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 50), 61);
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 60), 71);
     assert_eq!(fixture.send_and_get_arrival_ms(empty_append(), 150), 161);
     // The appends delay the next chunk by 3 ms.
-    assert_eq!(
-        fixture.send_and_get_arrival_ms(chunk_message(6_400), 150),
-        412
-    );
+    assert_eq!(fixture.send_and_get_arrival_ms(chunk_message(6_400), 150), 412);
 }
 
 #[test]
@@ -574,10 +425,5 @@ fn snapshot_chunks_and_other_messages_are_ordered_separately() {
         ordinary.push(fixture.send_and_get_arrival_ms(heartbeat_message(1, 2), 0));
     }
     assert!(ordinary.is_sorted() && chunks.is_sorted());
-    assert!(
-        ordinary
-            .iter()
-            .zip(&chunks)
-            .any(|(ordinary, chunk)| ordinary < chunk)
-    );
+    assert!(ordinary.iter().zip(&chunks).any(|(ordinary, chunk)| ordinary < chunk));
 }

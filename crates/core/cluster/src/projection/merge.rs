@@ -29,11 +29,7 @@ impl Projection {
                 .merge
                 .is_none_or(|it| (it.source_epoch, it.target_epoch) < (message.epoch, epoch))
         {
-            view.merge = Some(Attempt {
-                source_epoch: message.epoch,
-                target,
-                target_epoch: epoch,
-            });
+            view.merge = Some(Attempt { source_epoch: message.epoch, target, target_epoch: epoch });
         }
     }
 
@@ -63,9 +59,7 @@ impl Projection {
     /// The regions that unfinished merges on `store` connect to `region`.
     pub(crate) fn merge_partners(&self, region: RegionId, store: StoreId) -> Vec<Region> {
         let views = self.regions.values();
-        let merges: Vec<_> = views
-            .filter_map(|view| self.unfinished_merge(view, store))
-            .collect();
+        let merges: Vec<_> = views.filter_map(|view| self.unfinished_merge(view, store)).collect();
         let mut partners: Vec<Region> = Vec::new();
         loop {
             let is_known = |it: &Region| it.id == region || partners.iter().any(|p| p.id == it.id);

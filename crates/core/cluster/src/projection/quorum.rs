@@ -43,10 +43,7 @@ impl RegionView {
 
     fn members(&self, counts: StoreFilter<'_>) -> Vec<&PeerProjection> {
         let stores = self.region.peers.iter().map(|peer| peer.store);
-        stores
-            .filter(|store| counts(*store))
-            .filter_map(|store| self.member_on(store))
-            .collect()
+        stores.filter(|store| counts(*store)).filter_map(|store| self.member_on(store)).collect()
     }
 }
 
@@ -116,13 +113,8 @@ impl Projection {
         (region, frame): Replica<'_>,
         counts: StoreFilter<'_>,
     ) -> bool {
-        let members = || {
-            self.regions
-                .get(&region.id)?
-                .peers
-                .get(&frame.id)?
-                .members(&self.store_of)
-        };
+        let members =
+            || self.regions.get(&region.id)?.peers.get(&frame.id)?.members(&self.store_of);
         frame.role == Role::Leader
             && counts(frame.id)
             && members().is_some_and(|members| has_majority(&members, counts))
@@ -131,14 +123,8 @@ impl Projection {
     /// The applied index that all members of the region have persisted.
     pub(crate) fn flushed_everywhere(&self, region: RegionId) -> LogIndex {
         let flushed = self.regions.get(&region).and_then(|view| {
-            let members = view
-                .region
-                .peers
-                .iter()
-                .map(|peer| view.member_on(peer.store));
-            members
-                .map(|peer| peer.map(|peer| peer.frame.flushed))
-                .min()?
+            let members = view.region.peers.iter().map(|peer| view.member_on(peer.store));
+            members.map(|peer| peer.map(|peer| peer.frame.flushed)).min()?
         });
         flushed.unwrap_or_default()
     }

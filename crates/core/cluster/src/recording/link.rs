@@ -20,11 +20,7 @@ impl Recording {
     /// Encodes the recording for a share link. Decode it with [`Recording::decode_any`].
     #[must_use]
     pub fn encode_link(&self) -> Vec<u8> {
-        [
-            &MAGIC[..],
-            &compress_to_vec(&self.encode(), COMPRESSION_LEVEL),
-        ]
-        .concat()
+        [&MAGIC[..], &compress_to_vec(&self.encode(), COMPRESSION_LEVEL)].concat()
     }
 
     /// Encodes the recording as chunks, omitting the output hashes.
@@ -49,11 +45,7 @@ impl Recording {
     #[must_use]
     pub fn append_actions(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
-            let at = Position {
-                seq: segment.end.seq,
-                closed: true,
-                now: segment.end.now,
-            };
+            let at = Position { seq: segment.end.seq, closed: true, now: segment.end.now };
             let inputs = actions.into_iter().map(ExternalInput::Act);
             let inputs = inputs.map(|input| RecordedInput { at, input });
             segment.inputs.extend(inputs);

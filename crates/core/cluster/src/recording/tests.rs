@@ -10,19 +10,12 @@ fn start_record() -> Record {
 }
 
 fn checkpoint_record(seq: u64, now: u64) -> Record {
-    Record::Checkpoint(Checkpoint {
-        seq,
-        now: VirtualTime::new(now),
-        run_hash: 0,
-    })
+    Record::Checkpoint(Checkpoint { seq, now: VirtualTime::new(now), run_hash: 0 })
 }
 
 fn step_record(seq: u64, closed: bool, now: u64) -> Record {
     let now = VirtualTime::new(now);
-    Record::Input(RecordedInput {
-        at: Position { seq, closed, now },
-        input: ExternalInput::Step,
-    })
+    Record::Input(RecordedInput { at: Position { seq, closed, now }, input: ExternalInput::Step })
 }
 
 fn decode_as_chunk(records: &[Record]) -> Result<Recording, RecordingError> {
@@ -36,11 +29,7 @@ fn decode_rejects_inconsistent_records() {
         vec![checkpoint_record(0, 0)],
         vec![start_record()],
         vec![start_record(), start_record(), checkpoint_record(0, 0)],
-        vec![
-            start_record(),
-            checkpoint_record(3, 0),
-            checkpoint_record(2, 0),
-        ],
+        vec![start_record(), checkpoint_record(3, 0), checkpoint_record(2, 0)],
         vec![
             start_record(),
             step_record(2, true, 9),
@@ -53,11 +42,7 @@ fn decode_rejects_inconsistent_records() {
             step_record(1, false, 9),
             checkpoint_record(3, 9),
         ],
-        vec![
-            start_record(),
-            step_record(4, true, 9),
-            checkpoint_record(3, 9),
-        ],
+        vec![start_record(), step_record(4, true, 9), checkpoint_record(3, 9)],
         vec![start_record(), checkpoint_record(3, 1 << 52)],
     ];
     for records in invalid {
@@ -76,15 +61,9 @@ fn decode_rejects_inconsistent_records() {
 fn decode_rejects_invalid_cluster() {
     let mut saved = SavedCluster::fresh(Settings::default(), None);
     saved.settings.tick_ms = 0;
-    let start = Record::Start {
-        engine_version: ENGINE_VERSION,
-        saved: Box::new(saved),
-    };
+    let start = Record::Start { engine_version: ENGINE_VERSION, saved: Box::new(saved) };
     let result = decode_as_chunk(&[start, checkpoint_record(0, 0)]);
-    assert!(matches!(
-        result,
-        Err(RecordingError::Saved { segment: 1, .. })
-    ));
+    assert!(matches!(result, Err(RecordingError::Saved { segment: 1, .. })));
 }
 
 /// Earlier releases of the web app read the engine version at this offset, so the offset must not
@@ -100,9 +79,7 @@ fn engine_version_offset_is_stable() {
     // The bytes are the record count (2), the variant tag (0) and the engine version (300), each
     // encoded as LEB128.
     assert_eq!(file[26..30], [2, 0, 0xac, 0x02]);
-    let link = Recording::decode(&file)
-        .expect("valid recording")
-        .encode_link();
+    let link = Recording::decode(&file).expect("valid recording").encode_link();
     let packed = link.strip_prefix(b"RPln").expect("missing link prefix");
     let unpacked = miniz_oxide::inflate::decompress_to_vec(packed).expect("raw DEFLATE");
     assert_eq!(unpacked, file);
@@ -122,10 +99,7 @@ fn decode_rejects_out_of_order_chunks() {
         second,
     ] {
         let result = Recording::decode(&wrong);
-        assert!(
-            matches!(result, Err(RecordingError::OutOfOrder { .. })),
-            "{result:?}"
-        );
+        assert!(matches!(result, Err(RecordingError::OutOfOrder { .. })), "{result:?}");
     }
 }
 
@@ -133,29 +107,20 @@ fn decode_rejects_out_of_order_chunks() {
 fn decode_rejects_huge_length_before_allocating() {
     let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
     chunk[14..18].copy_from_slice(&u32::MAX.to_le_bytes());
-    assert!(matches!(
-        Recording::decode(&chunk),
-        Err(RecordingError::TooLong { .. })
-    ));
+    assert!(matches!(Recording::decode(&chunk), Err(RecordingError::TooLong { .. })));
     // A payload that claims to have 2^60 records, with a correct hash.
     let payload = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f];
     let mut chunk = encode_chunk(1, 0, &[])[..18].to_vec();
     chunk[14..18].copy_from_slice(&9_u32.to_le_bytes());
     chunk.extend_from_slice(&codec::hash(&payload).to_le_bytes());
     chunk.extend_from_slice(&payload);
-    assert!(matches!(
-        Recording::decode(&chunk),
-        Err(RecordingError::Corrupt { .. })
-    ));
+    assert!(matches!(Recording::decode(&chunk), Err(RecordingError::Corrupt { .. })));
 }
 
 #[test]
 fn unknown_format_error_includes_version() {
     let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
     chunk[4] = 9;
-    let other = RecordingError::UnsupportedFormat {
-        found: 9,
-        known: RECORDING_VERSION,
-    };
+    let other = RecordingError::UnsupportedFormat { found: 9, known: RECORDING_VERSION };
     assert_eq!(Recording::decode(&chunk), Err(other));
 }

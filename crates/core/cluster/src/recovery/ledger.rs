@@ -43,10 +43,7 @@ struct Run {
 impl Run {
     fn positions(&self) -> impl Iterator<Item = LogPosition> {
         let offsets = (0..64).filter(|offset| self.bits >> offset & 1 == 1);
-        offsets.map(|offset| LogPosition {
-            index: self.first.index.plus(offset),
-            ..self.first
-        })
+        offsets.map(|offset| LogPosition { index: self.first.index.plus(offset), ..self.first })
     }
 }
 
@@ -84,13 +81,7 @@ pub(super) fn is_same_operation(a: &Request, b: &Request) -> bool {
 /// Whether the recovery replaces the region that `request` was sent to.
 pub(super) fn is_affected(state: &RecoveredState, request: &Request) -> bool {
     let mut keys = request.command.keys();
-    keys.any(|(_, key)| {
-        state
-            .plan
-            .regions
-            .iter()
-            .any(|it| it.supersedes(request.epoch, key))
-    })
+    keys.any(|(_, key)| state.plan.regions.iter().any(|it| it.supersedes(request.epoch, key)))
 }
 
 /// Whether the survivor had applied the committed write at `at` before the recovery. Overlapping
@@ -107,10 +98,7 @@ pub(super) fn is_kept(state: &RecoveredState, Write { request, at }: &Write) -> 
     let is_executed = |seq| state.sessions.contains(&(request.id.client, seq));
     was_applied(state, request.epoch, *at)
         || request.session.is_some_and(is_executed)
-        || state
-            .forced
-            .iter()
-            .any(|(_, it)| is_same_operation(it, request))
+        || state.forced.iter().any(|(_, it)| is_same_operation(it, request))
 }
 
 fn add_keys(keys: &mut BTreeSet<(ColumnFamily, Bytes)>, command: &Command) {
@@ -232,18 +220,10 @@ impl Ledger {
         forced: &mut Vec<&(LogPosition, Request)>,
     ) -> u64 {
         let mut lost = 0;
-        let is_replaced = |run: &Run| {
-            state
-                .plan
-                .regions
-                .iter()
-                .any(|it| it.supersedes(run.epoch, &run.key))
-        };
+        let is_replaced =
+            |run: &Run| state.plan.regions.iter().any(|it| it.supersedes(run.epoch, &run.key));
         for run in self.runs.extract_if(.., |run| is_replaced(run)) {
-            for at in run
-                .positions()
-                .filter(|at| !was_applied(state, run.epoch, Some(*at)))
-            {
+            for at in run.positions().filter(|at| !was_applied(state, run.epoch, Some(*at))) {
                 let found = forced.iter().position(|(it, _)| *it == at);
                 match found.filter(|_| run.epoch.version == state.plan.source.epoch.version) {
                     Some(found) => drop(forced.remove(found)),
@@ -259,10 +239,8 @@ impl Ledger {
         let source = &state.plan.source;
         let is_recovered = |key: &[u8]| state.plan.regions.iter().any(|it| it.contains(key));
         let mut forced: Vec<_> = state.forced.iter().collect();
-        let mut lost = Writes {
-            count: self.take_lost_runs(state, &mut forced),
-            listed: Vec::new(),
-        };
+        let mut lost =
+            Writes { count: self.take_lost_runs(state, &mut forced), listed: Vec::new() };
         // A run has no keys, so it cannot be divided between the halves of a missed split.
         let is_whole = state
             .plan
@@ -275,9 +253,7 @@ impl Ledger {
         let mut repeatable: Vec<Request> = Vec::new();
         let tracked = self.acknowledged.iter().chain(self.unanswered.values());
         let tracked = tracked.filter(|it| !was_applied(state, it.request.epoch, it.at));
-        let changed = tracked
-            .map(|it| &it.request)
-            .chain(state.forced.iter().map(|(_, it)| it));
+        let changed = tracked.map(|it| &it.request).chain(state.forced.iter().map(|(_, it)| it));
         for request in changed.filter(|it| it.command.is_write() && is_affected(state, it)) {
             add_keys(&mut keys, &request.command);
             let is_later =
@@ -292,32 +268,15 @@ impl Ledger {
         keys.retain(|(_, key)| is_recovered(key));
 
         let is_acknowledged = |request: &Request| {
-            self.acknowledged
-                .iter()
-                .any(|it| is_same_operation(&it.request, request))
+            self.acknowledged.iter().any(|it| is_same_operation(&it.request, request))
         };
         let forced = forced.into_iter().map(|(_, request)| request);
-        let listed: Vec<Request> = forced
-            .filter(|it| is_affected(state, it) && !is_acknowledged(it))
-            .cloned()
-            .collect();
-        let committed = Writes {
-            count: listed.len() as u64,
-            listed,
-        };
+        let listed: Vec<Request> =
+            forced.filter(|it| is_affected(state, it) && !is_acknowledged(it)).cloned().collect();
+        let committed = Writes { count: listed.len() as u64, listed };
         let is_lost = |it: &mut Write| is_affected(state, &it.request) && !is_kept(state, it);
-        lost.listed = self
-            .acknowledged
-            .extract_if(.., is_lost)
-            .map(|it| it.request)
-            .collect();
+        lost.listed = self.acknowledged.extract_if(.., is_lost).map(|it| it.request).collect();
         lost.count += lost.listed.len() as u64;
-        Damage {
-            lost,
-            committed,
-            is_exact,
-            keys,
-            repeatable,
-        }
+        Damage { lost, committed, is_exact, keys, repeatable }
     }
 }

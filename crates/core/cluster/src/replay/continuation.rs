@@ -110,12 +110,7 @@ impl<N: Node> Continuation<N> {
     /// reached the end of the recording.
     #[must_use]
     pub fn finish(self) -> Continued<N> {
-        let Keyframe {
-            mut conductor,
-            machines,
-            late,
-            ..
-        } = self.current;
+        let Keyframe { mut conductor, machines, late, .. } = self.current;
         Continued {
             host: MemoryHost::take_over(self.setup, &mut conductor, machines, late),
             earlier: self.earlier.encode(),

@@ -97,11 +97,7 @@ pub(super) struct Cursor {
 impl Cursor {
     /// The beginning of a segment.
     pub(super) const fn beginning(segment: usize) -> Self {
-        Self {
-            segment,
-            seq: 0,
-            inputs: 0,
-        }
+        Self { segment, seq: 0, inputs: 0 }
     }
 }
 
@@ -129,13 +125,7 @@ impl<N: Node> Playback<N> {
     /// match the recorded run.
     #[must_use]
     pub const fn new(recording: Recording, setup: N::Setup) -> Self {
-        Self {
-            recording,
-            setup,
-            keyframes: BTreeMap::new(),
-            current: None,
-            on_progress: |_| {},
-        }
+        Self { recording, setup, keyframes: BTreeMap::new(), current: None, on_progress: |_| {} }
     }
 
     /// Sets a function that a long seek calls from time to time with the time it has reached.
@@ -212,10 +202,7 @@ impl<N: Node> Playback<N> {
         let actions = inputs.filter_map(|(segment, input)| match &input.input {
             ExternalInput::Act(action) => Some(TimelineItem::Act {
                 at: input.at.now,
-                event: EventId {
-                    segment,
-                    seq: input.at.seq,
-                },
+                event: EventId { segment, seq: input.at.seq },
                 action: action.clone(),
             }),
             _ => None,
@@ -275,10 +262,7 @@ impl<N: Node> Playback<N> {
 
     /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
     fn nearest_keyframe(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
-        let current = self
-            .current
-            .as_ref()
-            .map(|(cursor, keyframe)| (cursor, keyframe));
+        let current = self.current.as_ref().map(|(cursor, keyframe)| (cursor, keyframe));
         let known = self.keyframes.iter().chain(current);
         let earlier = known.filter(|(cursor, keyframe)| {
             cursor.segment == segment
@@ -324,10 +308,7 @@ impl<N: Node> Playback<N> {
             drop(replayer.conductor.take_history());
             if is_due && !replayer.conductor.is_round_open() {
                 (self.on_progress)(now);
-                replayer
-                    .machines
-                    .values_mut()
-                    .for_each(Machine::optimize_for_cloning);
+                replayer.machines.values_mut().for_each(Machine::optimize_for_cloning);
                 let keyframe = Keyframe::capture(&replayer, segment);
                 insert_keyframe(&mut self.keyframes, cursor, keyframe);
                 last_keyframe_at = Some(now);
@@ -354,14 +335,8 @@ impl<N: Node> Playback<N> {
     /// recorded run had at that point.
     #[must_use]
     pub fn hashes(&self) -> Option<SegmentEnd> {
-        let Keyframe {
-            conductor,
-            machines,
-            ..
-        } = self.current_keyframe()?;
-        Some(SegmentEnd::new(conductor, |store| {
-            machines.get(&store)?.node()
-        }))
+        let Keyframe { conductor, machines, .. } = self.current_keyframe()?;
+        Some(SegmentEnd::new(conductor, |store| machines.get(&store)?.node()))
     }
 
     /// The UI state at the current position, showing `region` if it exists at that point.
@@ -474,13 +449,7 @@ impl<N: Node> Playback<N> {
     /// A store's disk image at the current position.
     #[must_use]
     pub fn disk(&self, store: StoreId) -> Option<DiskImage> {
-        Some(
-            self.current_keyframe()?
-                .machines
-                .get(&store)?
-                .disk()
-                .image(),
-        )
+        Some(self.current_keyframe()?.machines.get(&store)?.disk().image())
     }
 }
 
@@ -520,12 +489,8 @@ struct Cost {
 fn pick_keyframe_to_evict(keyframes: &[Cost], current: u64) -> Option<usize> {
     let victim = keyframes.windows(3).enumerate().min_by_key(|(_, window)| {
         let gap = u128::from(window[2].us.saturating_sub(window[0].us));
-        let distance = u128::from(
-            window[1]
-                .us
-                .abs_diff(current)
-                .saturating_add(KEYFRAME_GAP_DOUBLING_US),
-        );
+        let distance =
+            u128::from(window[1].us.abs_diff(current).saturating_add(KEYFRAME_GAP_DOUBLING_US));
         (gap << 32) / (distance * u128::from(window[1].rows + KEYFRAME_OVERHEAD_ROWS))
     });
     victim.map(|(nth, _)| nth + 1)
@@ -578,12 +543,7 @@ impl<N: Node> Keyframe<N> {
 
     /// Creates a keyframe with no machines.
     pub(super) const fn new(conductor: Conductor) -> Self {
-        Self {
-            conductor,
-            machines: SortedMap::new(),
-            late: SortedMap::new(),
-            outputs: 0,
-        }
+        Self { conductor, machines: SortedMap::new(), late: SortedMap::new(), outputs: 0 }
     }
 
     /// Copies the replayer's current state. No round may be open.
@@ -733,9 +693,7 @@ mod tests {
         }
         let max_gap = |from: u64| {
             let gaps = times.windows(2).filter(|pair| pair[0] >= from);
-            gaps.map(|pair| pair[1] - pair[0])
-                .max()
-                .expect("no gaps in range")
+            gaps.map(|pair| pair[1] - pair[0]).max().expect("no gaps in range")
         };
         assert!(max_gap(0) <= 80 * SECOND, "{times:?}");
         assert!(max_gap(end - 10 * SECOND) <= 3 * SECOND, "{times:?}");

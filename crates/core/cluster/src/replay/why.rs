@@ -52,10 +52,7 @@ pub(super) struct Causes {
 
 impl Causes {
     pub(super) const fn new(region: RegionId) -> Self {
-        Self {
-            region,
-            happenings: Vec::new(),
-        }
+        Self { region, happenings: Vec::new() }
     }
 
     pub(super) fn on_fact(&mut self, fact: FactFrame) {
@@ -63,10 +60,7 @@ impl Causes {
             fact.fact.body,
             FactBody::PeerRemoved { .. }
                 | FactBody::Crashed(_)
-                | FactBody::RegionChanged {
-                    by: RegionChange::Membership,
-                    ..
-                }
+                | FactBody::RegionChanged { by: RegionChange::Membership, .. }
                 | FactBody::Raft(
                     RaftFact::RoleChanged { .. }
                         | RaftFact::VoteCounted { .. }
@@ -74,19 +68,13 @@ impl Causes {
                         | RaftFact::AppendRefused { .. }
                 )
         );
-        if is_reason
-            && fact
-                .fact
-                .affected_region()
-                .is_none_or(|target| target == self.region)
-        {
+        if is_reason && fact.fact.affected_region().is_none_or(|target| target == self.region) {
             self.happenings.push(TimelineItem::Fact(Box::new(fact)));
         }
     }
 
     pub(super) fn on_action(&mut self, at: VirtualTime, event: EventId, action: Action) {
-        self.happenings
-            .push(TimelineItem::Act { at, event, action });
+        self.happenings.push(TimelineItem::Act { at, event, action });
     }
 
     /// Builds the causal chain as of `frame`, oldest first. If the question is about an event, the
@@ -112,16 +100,13 @@ impl Causes {
                 }
             }
             WhyTopic::Vote(store) => {
-                let term = find_store(store)
-                    .map(|store| store.term)
-                    .unwrap_or_default();
+                let term = find_store(store).map(|store| store.term).unwrap_or_default();
                 self.explain_vote(store, term, &frame.region, &mut links);
             }
             WhyTopic::Report(store, event) => {
                 let all = &self.happenings;
-                if let Some(nth) = all
-                    .iter()
-                    .rposition(|item| is_explainable_fact(item, store, event))
+                if let Some(nth) =
+                    all.iter().rposition(|item| is_explainable_fact(item, store, event))
                 {
                     self.happenings.truncate(nth + 1);
                     self.explain_fact(nth, &frame.region, &mut links);
@@ -142,10 +127,8 @@ impl Causes {
         links.sort_unstable();
         links.dedup();
         let links = links.split_off(links.len().saturating_sub(MAX_CHAIN_LENGTH));
-        let mut chain: Vec<TimelineItem> = links
-            .into_iter()
-            .map(|nth| self.happenings[nth].clone())
-            .collect();
+        let mut chain: Vec<TimelineItem> =
+            links.into_iter().map(|nth| self.happenings[nth].clone()).collect();
         chain.sort_by_key(timestamp);
         chain
     }
@@ -154,12 +137,9 @@ impl Causes {
         let all = self.happenings.iter().enumerate();
         all.filter_map(|(nth, happening)| match happening {
             TimelineItem::Fact(fact) => match fact.fact.body {
-                FactBody::Raft(RaftFact::RoleChanged { role, term, .. }) => Some(RoleChange {
-                    nth,
-                    store: fact.store,
-                    role,
-                    term,
-                }),
+                FactBody::Raft(RaftFact::RoleChanged { role, term, .. }) => {
+                    Some(RoleChange { nth, store: fact.store, role, term })
+                }
                 _ => None,
             },
             TimelineItem::Act { .. } => None,
@@ -178,8 +158,7 @@ impl Causes {
             TimelineItem::Act { action, .. } => predicate(action),
             TimelineItem::Fact(_) => false,
         };
-        part.rfind(|(_, happening)| predicate(happening))
-            .map(|(nth, _)| nth)
+        part.rfind(|(_, happening)| predicate(happening)).map(|(nth, _)| nth)
     }
 
     /// Finds the action that stopped or paused a store, if the store is still not running.
@@ -324,11 +303,7 @@ impl Causes {
                 |change: &RoleChange| change.nth > from && change.store == leader.store;
             links.push(from);
             links.extend(self.find_disruption(leader, self.happenings.len()));
-            links.extend(
-                self.role_changes()
-                    .find(steps_down)
-                    .map(|change| change.nth),
-            );
+            links.extend(self.role_changes().find(steps_down).map(|change| change.nth));
         }
         let campaigns = |change: &RoleChange| change.nth > from && change.is_campaign();
         if let Some(campaign) = self.role_changes().rfind(campaigns) {
@@ -344,11 +319,7 @@ impl Causes {
             return self.explain_fact(vote, region, links);
         }
         let enters_term = |change: &RoleChange| change.store == store && change.term == term;
-        links.extend(
-            self.role_changes()
-                .find(enters_term)
-                .map(|change| change.nth),
-        );
+        links.extend(self.role_changes().find(enters_term).map(|change| change.nth));
         self.add_leader_of_term(term, links);
         self.add_rejections(0, term, Some(store), links);
     }
@@ -367,11 +338,7 @@ impl Causes {
                         pre_vote: false,
                         ..
                     }
-                    | RaftFact::RoleChanged {
-                        role: Role::Candidate,
-                        term,
-                        ..
-                    },
+                    | RaftFact::RoleChanged { role: Role::Candidate, term, .. },
                 ) => Some(term),
                 _ => None,
             };
@@ -399,12 +366,8 @@ impl Causes {
                 AppendRefusal::StaleTerm { .. } => own(),
                 AppendRefusal::Mismatch { .. } => leader(),
             },
-            FactBody::Raft(RaftFact::VoteDecided {
-                candidate,
-                term,
-                verdict,
-                ..
-            }) => match verdict {
+            FactBody::Raft(RaftFact::VoteDecided { candidate, term, verdict, .. }) => match verdict
+            {
                 VoteVerdict::AlreadyVoted { .. } => {
                     return links.extend(self.find_vote(fact.store, *term));
                 }
@@ -512,19 +475,13 @@ fn is_membership_change_for(
 ) -> bool {
     match action {
         Action::Operator { request } => match request {
-            OperatorRequest::AddPeer {
-                region: target,
-                store: peer_store,
+            OperatorRequest::AddPeer { region: target, store: peer_store }
+            | OperatorRequest::RemovePeer { region: target, store: peer_store } => {
+                (*target, *peer_store) == (region, store)
             }
-            | OperatorRequest::RemovePeer {
-                region: target,
-                store: peer_store,
-            } => (*target, *peer_store) == (region, store),
-            OperatorRequest::MovePeer {
-                region: target,
-                from,
-                to,
-            } => *target == region && [from, to].contains(&&store),
+            OperatorRequest::MovePeer { region: target, from, to } => {
+                *target == region && [from, to].contains(&&store)
+            }
             OperatorRequest::TakeOffline { store: peer_store } => *peer_store == store,
             _ => false,
         },

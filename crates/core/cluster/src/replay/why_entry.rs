@@ -39,9 +39,7 @@ impl EntryHistory {
             WhyTopic::Entry(target, index) => {
                 let store = frame.stores.iter().find(|store| store.id == target);
                 let mut entries = store.iter().flat_map(|store| &store.entries);
-                entries
-                    .find(|entry| entry.index == index)
-                    .map(entry_position)
+                entries.find(|entry| entry.index == index).map(entry_position)
             }
             _ => None,
         };
@@ -60,8 +58,7 @@ impl EntryHistory {
     pub(super) fn on_action(&mut self, at: VirtualTime, event: EventId, action: &Action) {
         if let Action::Submit { .. } = action {
             let action = action.clone();
-            self.submissions
-                .push(TimelineItem::Act { at, event, action });
+            self.submissions.push(TimelineItem::Act { at, event, action });
         }
     }
 
@@ -83,9 +80,7 @@ impl EntryHistory {
                 }
                 is_match
             }
-            FactBody::Raft(RaftFact::RoleChanged {
-                role: Role::Leader, ..
-            }) => {
+            FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, .. }) => {
                 self.election_win = Some(Box::new(fact));
                 return;
             }
@@ -170,10 +165,7 @@ impl EntryHistory {
 }
 
 const fn entry_position(entry: &EntryBrief) -> LogPosition {
-    LogPosition {
-        index: entry.index,
-        term: entry.term,
-    }
+    LogPosition { index: entry.index, term: entry.term }
 }
 
 fn is_commit(link: &TimelineItem) -> bool {
@@ -188,10 +180,7 @@ fn is_commit(link: &TimelineItem) -> bool {
 /// Whether any store has committed this entry.
 fn is_committed(frame: &Frame, entry: LogPosition) -> bool {
     frame.stores.iter().any(|store| {
-        let has_entry = store
-            .entries
-            .iter()
-            .any(|item| entry_position(item) == entry);
+        let has_entry = store.entries.iter().any(|item| entry_position(item) == entry);
         store.commit >= entry.index && (has_entry || store.truncated.index >= entry.index)
     })
 }

@@ -30,12 +30,7 @@ impl EventLog {
         make: impl FnOnce() -> HostEvent,
     ) {
         if let Some(events) = &mut self.0 {
-            events.push(Observed {
-                store,
-                at: moment.at,
-                event: moment.event,
-                host_event: make(),
-            });
+            events.push(Observed { store, at: moment.at, event: moment.event, host_event: make() });
         }
     }
 

@@ -49,10 +49,7 @@ impl HostConfig {
     /// Returns a configuration with no delays or random crashes.
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        Self {
-            seed,
-            ..Self::default()
-        }
+        Self { seed, ..Self::default() }
     }
 
     /// Returns a configuration with late outputs, slow disks and random crashes.
@@ -138,10 +135,7 @@ const MAX_DELAY_STEPS: u64 = 40;
 
 /// Whether the round notifies the store that a write is durable.
 fn reports_durable_write(round: &Round, store: StoreId) -> bool {
-    let delivery = round
-        .deliveries
-        .iter()
-        .find(|delivery| delivery.store == store);
+    let delivery = round.deliveries.iter().find(|delivery| delivery.store == store);
     match delivery.map(|delivery| &delivery.request) {
         Some(StoreRequest::Handle(envelope)) => {
             let mut inputs = envelope.inputs.iter();
@@ -368,8 +362,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn crash(&mut self, conductor: &Conductor, store: StoreId) {
         self.loading.remove(&store);
-        self.late
-            .retain(|late| late.store != store || matches!(late.kind, LateKind::Start));
+        self.late.retain(|late| late.store != store || matches!(late.kind, LateKind::Start));
         let (log, moment) = (&mut self.event_log, conductor.moment());
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
@@ -432,10 +425,7 @@ impl<N: Node> SimulatedHost<N> {
         for (store, output) in late {
             // The round no longer waits for a crashed store, but it does wait for one that failed
             // to boot, even though that store has no node.
-            if conductor
-                .pending_outputs()
-                .contains(&PendingIo::Output { store })
-            {
+            if conductor.pending_outputs().contains(&PendingIo::Output { store }) {
                 conductor.on_store_late(store);
                 self.counts.late_outputs += 1;
                 self.delay_event(store, LateKind::Output(output));
@@ -533,10 +523,8 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call_store(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let (buffer, crashes_at_vote) = (
-            conductor.take_output_buffer(),
-            conductor.crashes_at_vote(store),
-        );
+        let (buffer, crashes_at_vote) =
+            (conductor.take_output_buffer(), conductor.crashes_at_vote(store));
         let (log, moment) = (&mut self.event_log, conductor.moment());
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
@@ -614,10 +602,7 @@ impl<N: Node> SimulatedHost<N> {
                     }
                 }
                 PendingIo::Output { .. } => {
-                    assert!(
-                        !self.late.is_empty(),
-                        "round is waiting, but no output is delayed"
-                    );
+                    assert!(!self.late.is_empty(), "round is waiting, but no output is delayed");
                     self.deliver_late_events(conductor, true);
                 }
             }
@@ -655,11 +640,7 @@ impl<N: Node> SimulatedHost<N> {
 
     fn delay_event(&mut self, store: StoreId, kind: LateKind) {
         let due_step = self.steps + self.rng.between(1, MAX_DELAY_STEPS);
-        self.late.push(LateEvent {
-            due_step,
-            store,
-            kind,
-        });
+        self.late.push(LateEvent { due_step, store, kind });
     }
 
     /// Delivers the late events that are due, or all of them if `all` is set. Returns whether there

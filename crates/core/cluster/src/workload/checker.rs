@@ -63,18 +63,12 @@ impl HistoryChecker {
     /// Processes the next history event.
     pub fn observe(&mut self, event: &HistoryEvent) {
         match event {
-            HistoryEvent::Invoked {
-                client,
-                operation,
-                command,
-                ..
-            } => self.on_invoke(*client, *operation, command),
-            HistoryEvent::Returned {
-                client,
-                operation,
-                state,
-                ..
-            } => self.on_return((*client, *operation), state),
+            HistoryEvent::Invoked { client, operation, command, .. } => {
+                self.on_invoke(*client, *operation, command)
+            }
+            HistoryEvent::Returned { client, operation, state, .. } => {
+                self.on_return((*client, *operation), state)
+            }
         }
     }
 
@@ -89,16 +83,8 @@ impl HistoryChecker {
             return;
         }
         self.evict_abandoned_operations(client, operation);
-        let placed = HistoryOp {
-            client,
-            operation,
-            command: command.clone(),
-            result: None,
-        };
-        let open = OpenOperation {
-            numbers: first..self.next,
-            placed,
-        };
+        let placed = HistoryOp { client, operation, command: command.clone(), result: None };
+        let open = OpenOperation { numbers: first..self.next, placed };
         self.open.insert((client, operation), open);
     }
 
@@ -140,9 +126,7 @@ impl HistoryChecker {
         if let (Some(Consistency::Stale), CommandResult::Get { value }) =
             (placed.command.consistency(), result)
         {
-            stale = self
-                .live
-                .complete_stale_read(numbers.start, value.as_deref());
+            stale = self.live.complete_stale_read(numbers.start, value.as_deref());
         } else {
             let actions = convert::key_actions(&placed.command, Some(result)).unwrap_or_default();
             for (number, (_, completed)) in numbers.clone().zip(actions) {
@@ -196,11 +180,7 @@ impl HistoryChecker {
             let found = all.find(|(numbers, _)| numbers.contains(number));
             found.map(|(_, placed)| placed.clone())
         };
-        let prefix: Vec<HistoryOp> = unexplained
-            .order
-            .iter()
-            .filter_map(find_operation)
-            .collect();
+        let prefix: Vec<HistoryOp> = unexplained.order.iter().filter_map(find_operation).collect();
         let evicted = unexplained.order.len() - prefix.len();
         let (cf, key) = convert::decode_key(&unexplained.key);
         match find_operation(&unexplained.operation) {

@@ -23,22 +23,13 @@ pub enum InvalidHistory {
     Incomplete { events: u64 },
     /// An operation was invoked twice.
     #[error("{operation} of {client} was invoked twice")]
-    InvokedTwice {
-        client: ClientId,
-        operation: OperationId,
-    },
+    InvokedTwice { client: ClientId, operation: OperationId },
     /// An operation returned, but was never invoked.
     #[error("{operation} of {client} returned but was never invoked")]
-    NeverInvoked {
-        client: ClientId,
-        operation: OperationId,
-    },
+    NeverInvoked { client: ClientId, operation: OperationId },
     /// The result type does not match the command.
     #[error("{operation} of {client} got the wrong type of result")]
-    Mismatch {
-        client: ClientId,
-        operation: OperationId,
-    },
+    Mismatch { client: ClientId, operation: OperationId },
 }
 
 /// An operation and its last known state.
@@ -109,12 +100,7 @@ impl History {
         let mut all: Vec<KnownOperation<'_>> = Vec::new();
         for event in &self.events {
             match event {
-                HistoryEvent::Invoked {
-                    client,
-                    operation,
-                    at,
-                    command,
-                } => {
+                HistoryEvent::Invoked { client, operation, at, command } => {
                     let (client, operation) = (*client, *operation);
                     if positions.insert((client, operation), all.len()).is_some() {
                         return Err(InvalidHistory::InvokedTwice { client, operation });
@@ -127,12 +113,7 @@ impl History {
                         state: None,
                     });
                 }
-                HistoryEvent::Returned {
-                    client,
-                    operation,
-                    state,
-                    ..
-                } => {
+                HistoryEvent::Returned { client, operation, state, .. } => {
                     let (client, operation) = (*client, *operation);
                     let stray = InvalidHistory::NeverInvoked { client, operation };
                     let position = positions.get(&(client, operation)).ok_or(stray)?;
@@ -213,41 +194,30 @@ fn single_key_action(
 ) -> Result<Action, Mismatch> {
     let bytes = |value: &Option<Bytes>| value.as_ref().map(|value| value.to_vec());
     Ok(match (command, response) {
-        (Command::Put { value, .. }, None | Some(CommandResult::Put)) => Action::Put {
-            value: value.to_vec(),
-        },
-        (Command::Append { value, .. }, None | Some(CommandResult::Append)) => Action::Append {
-            value: value.to_vec(),
-        },
+        (Command::Put { value, .. }, None | Some(CommandResult::Put)) => {
+            Action::Put { value: value.to_vec() }
+        }
+        (Command::Append { value, .. }, None | Some(CommandResult::Append)) => {
+            Action::Append { value: value.to_vec() }
+        }
         (Command::Delete { .. }, None | Some(CommandResult::Delete)) => Action::Delete,
         (Command::Get { .. }, None) => Action::Get { value: None },
-        (Command::Get { .. }, Some(CommandResult::Get { value })) => Action::Get {
-            value: bytes(value),
-        },
+        (Command::Get { .. }, Some(CommandResult::Get { value })) => {
+            Action::Get { value: bytes(value) }
+        }
         // A failed compare-and-set returns the value that it found. Treating it as a get lets the
         // checker verify that value, too.
         (
             Command::CompareAndSet { expected, .. },
-            Some(CommandResult::CompareAndSet {
-                swapped: false,
-                found,
-            }),
-        ) if found != expected => Action::Get {
-            value: bytes(found),
-        },
-        (Command::CompareAndSet { expected, new, .. }, None) => Action::CompareAndSet {
-            expected: bytes(expected),
-            value: new.to_vec(),
-            ok: true,
-        },
+            Some(CommandResult::CompareAndSet { swapped: false, found }),
+        ) if found != expected => Action::Get { value: bytes(found) },
+        (Command::CompareAndSet { expected, new, .. }, None) => {
+            Action::CompareAndSet { expected: bytes(expected), value: new.to_vec(), ok: true }
+        }
         (
             Command::CompareAndSet { expected, new, .. },
             Some(CommandResult::CompareAndSet { swapped, .. }),
-        ) => Action::CompareAndSet {
-            expected: bytes(expected),
-            value: new.to_vec(),
-            ok: *swapped,
-        },
+        ) => Action::CompareAndSet { expected: bytes(expected), value: new.to_vec(), ok: *swapped },
         _ => return Err(Mismatch),
     })
 }

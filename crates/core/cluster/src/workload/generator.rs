@@ -123,9 +123,7 @@ impl OperationGenerator {
         let plan = WorkloadPlan {
             clients: workload.clients,
             keys: workload.keys,
-            client_loop: ClientLoop::Open {
-                open_max: MAX_OPEN_PER_STREAM * concurrent_streams,
-            },
+            client_loop: ClientLoop::Open { open_max: MAX_OPEN_PER_STREAM * concurrent_streams },
             // Think times are uniformly distributed between 1 ms and this maximum, so that all
             // streams together average `per_second` operations per second.
             think_ms_max: 2_000 * workload.clients * streams / workload.per_second - 1,

@@ -11,20 +11,10 @@ pub const MAX_HISTORY_LENGTH: usize = 1 << 18;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HistoryEvent {
     /// The client sent the operation for the first time.
-    Invoked {
-        client: ClientId,
-        operation: OperationId,
-        at: VirtualTime,
-        command: Command,
-    },
+    Invoked { client: ClientId, operation: OperationId, at: VirtualTime, command: Command },
     /// The operation returned to the client. If `state` is `Unknown`, a second event may follow
     /// with the actual result.
-    Returned {
-        client: ClientId,
-        operation: OperationId,
-        at: VirtualTime,
-        state: OperationState,
-    },
+    Returned { client: ClientId, operation: OperationId, at: VirtualTime, state: OperationState },
 }
 
 /// Client operation events, ordered by virtual time.

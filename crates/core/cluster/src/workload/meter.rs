@@ -68,10 +68,7 @@ impl LoadMeter {
             self.samples.push_back(sample);
             self.open.number = sample.number + 1;
         }
-        self.open = LoadSample {
-            number: current,
-            ..LoadSample::default()
-        };
+        self.open = LoadSample { number: current, ..LoadSample::default() };
     }
 }
 

@@ -56,11 +56,8 @@ fn command_mix_matches_plan() {
 
 #[test]
 fn column_family_mix_matches_plan() {
-    let plan = WorkloadPlan {
-        batch_permille: 300,
-        family_permille: 400,
-        ..WorkloadPlan::default()
-    };
+    let plan =
+        WorkloadPlan { batch_permille: 300, family_permille: 400, ..WorkloadPlan::default() };
     let mut counts: BTreeMap<ColumnFamily, usize> = BTreeMap::new();
     let commands = generate_commands(plan);
     for (cf, _) in commands.iter().flat_map(Command::keys) {
@@ -69,10 +66,7 @@ fn column_family_mix_matches_plan() {
     let all: usize = counts.values().sum();
     for (cf, share) in ColumnFamily::ALL.into_iter().zip([600, 200, 200]) {
         let permille = counts[&cf] * 1_000 / all;
-        assert!(
-            permille.abs_diff(share) < 40,
-            "{permille} of {share}: {cf:?}"
-        );
+        assert!(permille.abs_diff(share) < 40, "{permille} of {share}: {cf:?}");
     }
 }
 
@@ -94,10 +88,7 @@ fn written_values_are_unique() {
         }
         _ => Vec::new(),
     };
-    let values: Vec<Bytes> = generate_commands(plan)
-        .into_iter()
-        .flat_map(values)
-        .collect();
+    let values: Vec<Bytes> = generate_commands(plan).into_iter().flat_map(values).collect();
     let distinct: BTreeSet<&Bytes> = values.iter().collect();
     assert!(values.len() > 800 && distinct.len() == values.len());
 }
@@ -105,11 +96,7 @@ fn written_values_are_unique() {
 #[test]
 fn key_frequencies_match_distribution() {
     let counts_of = |key_choice| {
-        let plan = WorkloadPlan {
-            keys: 50,
-            key_choice,
-            ..WorkloadPlan::default()
-        };
+        let plan = WorkloadPlan { keys: 50, key_choice, ..WorkloadPlan::default() };
         let mut counts: BTreeMap<Bytes, u32> = BTreeMap::new();
         for command in generate_commands(plan) {
             *counts.entry(command.key().clone()).or_default() += 1;
@@ -247,10 +234,7 @@ impl CheckedClients {
 #[test]
 fn reply_long_after_timeout_is_still_checked() {
     let key = || Bytes::from_static(b"k");
-    let mut clients = CheckedClients {
-        checker: HistoryChecker::new(true),
-        last: 0,
-    };
+    let mut clients = CheckedClients { checker: HistoryChecker::new(true), last: 0 };
     for round in 0..20 {
         let get = clients.record_invocation(1, Command::get(key()));
         if round % 2 == 1 {
@@ -263,10 +247,7 @@ fn reply_long_after_timeout_is_still_checked() {
         clients.checker =
             codec::decode(&codec::encode(&clients.checker)).expect("checker should round-trip");
         clients.record_success(get, CommandResult::Get { value: None });
-        assert_eq!(
-            clients.checker.check().verdict,
-            HistoryVerdict::Linearizable
-        );
+        assert_eq!(clients.checker.check().verdict, HistoryVerdict::Linearizable);
     }
     let get = clients.record_invocation(1, Command::get(key()));
     clients.record_puts_to_other_key();
@@ -275,10 +256,7 @@ fn reply_long_after_timeout_is_still_checked() {
     let HistoryVerdict::Broken(unplaced) = clients.checker.check().verdict else {
         panic!("the checker accepted a value that was never written");
     };
-    assert_eq!(
-        (unplaced.operation.client, unplaced.operation.operation),
-        get
-    );
+    assert_eq!((unplaced.operation.client, unplaced.operation.operation), get);
 }
 
 impl CheckedClients {
@@ -313,10 +291,7 @@ fn violation_after_stale_read_is_still_reported() {
     let check = clients.checker.check();
     let (witness, cause) = check.witness().expect("the read is stale");
     assert_eq!(cause, Some(types::verdict::Cause::StaleRead));
-    assert_eq!(
-        (witness.operation.operation, witness.prefix.len()),
-        (stale, 2)
-    );
+    assert_eq!((witness.operation.operation, witness.prefix.len()), (stale, 2));
     assert_eq!(check.verdict, HistoryVerdict::Linearizable);
 
     let consistency = types::replica_read::Consistency::Linearizable;
@@ -336,8 +311,5 @@ fn stale_read_does_not_order_concurrent_writes() {
     clients.record_success(second, CommandResult::Put);
     clients.record_get(stale_get(), "a");
     clients.record_get(Command::get("k"), "b");
-    assert_eq!(
-        clients.checker.check().verdict,
-        HistoryVerdict::Linearizable
-    );
+    assert_eq!(clients.checker.check().verdict, HistoryVerdict::Linearizable);
 }

@@ -16,14 +16,8 @@ fn entry(index: u64, term: u64) -> Entry {
 
 /// Creates a log truncated at index 5, term 2, followed by entries with the given terms.
 fn log_with_terms(terms: &[u64]) -> Log {
-    let truncated = LogPosition {
-        index: LogIndex::new(5),
-        term: Term::new(2),
-    };
-    let entries = (6..)
-        .zip(terms)
-        .map(|(at, &term)| entry(at, term))
-        .collect();
+    let truncated = LogPosition { index: LogIndex::new(5), term: Term::new(2) };
+    let entries = (6..).zip(terms).map(|(at, &term)| entry(at, term)).collect();
     Log::new(truncated, 77, entries, Instrumented::TRACED)
 }
 
@@ -39,9 +33,7 @@ fn log_index(index: u64) -> LogIndex {
 #[test]
 fn term_lookup_covers_truncated_through_last_index() {
     let log = log_with_terms(&[2, 3]);
-    let terms: Vec<Option<u64>> = (4..=8)
-        .map(|i| log.term(log_index(i)).map(Term::get))
-        .collect();
+    let terms: Vec<Option<u64>> = (4..=8).map(|i| log.term(log_index(i)).map(Term::get)).collect();
     assert_eq!(terms, [None, Some(2), Some(2), Some(3), None]);
     assert_eq!(log.term(log_index(types::id::MAX_SAFE)), None);
 }
@@ -50,9 +42,7 @@ fn term_lookup_covers_truncated_through_last_index() {
 fn ranges_are_clamped_to_log_bounds() {
     let log = log_with_terms(&[2, 3, 3]);
     let indexes = |from, to| -> Vec<u64> {
-        log.entries(log_index(from), log_index(to))
-            .map(|e| e.index.get())
-            .collect()
+        log.entries(log_index(from), log_index(to)).map(|e| e.index.get()).collect()
     };
     assert_eq!(indexes(0, 100), [6, 7, 8]);
     assert_eq!(indexes(7, 7), [7]);
@@ -66,10 +56,7 @@ fn truncation_removes_prefix_hashes() {
     let mut log = log_with_terms(&[2, 3]);
     let before = log.prefix_hash(log_index(6));
     log.truncate_from(log_index(7));
-    assert_eq!(
-        (log.prefix_hash(log_index(6)), log.prefix_hash(log_index(7))),
-        (before, None)
-    );
+    assert_eq!((log.prefix_hash(log_index(6)), log.prefix_hash(log_index(7))), (before, None));
     push_entry(&mut log, entry(7, 4));
     let other = log.prefix_hash(log_index(7));
     log.truncate_from(log_index(7));
@@ -105,21 +92,11 @@ fn prefix_hash_covers_every_entry_field() {
     let others = [
         entry(2, 1),
         entry(1, 2),
-        Entry {
-            kind: EntryKind::NoOp,
-            ..base.clone()
-        },
-        Entry {
-            data: Bytes::from_static(b"x"),
-            ..base.clone()
-        },
+        Entry { kind: EntryKind::NoOp, ..base.clone() },
+        Entry { data: Bytes::from_static(b"x"), ..base.clone() },
     ];
     let hash = extend_prefix_hash(0, &base);
-    assert!(
-        others
-            .iter()
-            .all(|other| extend_prefix_hash(0, other) != hash)
-    );
+    assert!(others.iter().all(|other| extend_prefix_hash(0, other) != hash));
     assert_ne!(extend_prefix_hash(1, &base), hash);
 }
 

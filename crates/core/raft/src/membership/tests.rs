@@ -11,11 +11,7 @@ fn membership(voters: &[u64]) -> Membership {
 }
 
 fn conf_change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
-    ConfChange {
-        transition,
-        changes: changes.to_vec(),
-        ..ConfChange::default()
-    }
+    ConfChange { transition, changes: changes.to_vec(), ..ConfChange::default() }
 }
 
 fn add_voter(peer: u64) -> SingleChange {
@@ -35,28 +31,19 @@ fn single_change_skips_joint_consensus() {
     let next = membership(&[1, 2, 3])
         .with_change(&ConfChange::single(add_voter(4)))
         .expect("change failed");
-    assert_eq!(
-        next.state(),
-        &ConfState::from_voters(peer_ids(&[1, 2, 3, 4]))
-    );
-    let next = next
-        .with_change(&ConfChange::single(remove_peer(1)))
-        .expect("change failed");
+    assert_eq!(next.state(), &ConfState::from_voters(peer_ids(&[1, 2, 3, 4])));
+    let next = next.with_change(&ConfChange::single(remove_peer(1))).expect("change failed");
     assert_eq!(next.state(), &ConfState::from_voters(peer_ids(&[2, 3, 4])));
 }
 
 #[test]
 fn multiple_changes_enter_joint_with_auto_leave() {
     let changes = conf_change(Transition::Auto, &[add_voter(4), remove_peer(1)]);
-    let joint = membership(&[1, 2, 3])
-        .with_change(&changes)
-        .expect("change failed");
+    let joint = membership(&[1, 2, 3]).with_change(&changes).expect("change failed");
     assert_eq!(joint.state().voters, peer_ids(&[2, 3, 4]));
     assert_eq!(joint.state().outgoing, peer_ids(&[1, 2, 3]));
     assert!(joint.state().auto_leave);
-    let left = joint
-        .with_change(&ConfChange::leave_joint())
-        .expect("change failed");
+    let left = joint.with_change(&ConfChange::leave_joint()).expect("change failed");
     assert_eq!(left.state(), &ConfState::from_voters(peer_ids(&[2, 3, 4])));
 }
 
@@ -73,22 +60,12 @@ fn explicit_transition_disables_auto_leave() {
 #[test]
 fn demoted_voter_keeps_vote_until_leaving_joint() {
     let demoted = conf_change(Transition::Auto, &[add_learner(1), add_voter(4)]);
-    let joint = membership(&[1, 2, 3])
-        .with_change(&demoted)
-        .expect("change failed");
+    let joint = membership(&[1, 2, 3]).with_change(&demoted).expect("change failed");
     let one = PeerId::new(1);
     assert_eq!(joint.state().learners_next, [one]);
     assert!(joint.state().learners.is_empty());
-    assert_eq!(
-        joint.voter_sets(one),
-        VoterSets {
-            incoming: false,
-            outgoing: true
-        }
-    );
-    let left = joint
-        .with_change(&ConfChange::leave_joint())
-        .expect("change failed");
+    assert_eq!(joint.voter_sets(one), VoterSets { incoming: false, outgoing: true });
+    let left = joint.with_change(&ConfChange::leave_joint()).expect("change failed");
     assert_eq!(left.state().learners, [one]);
     assert!(!left.is_voter(one) && left.contains(one));
 }
@@ -100,45 +77,27 @@ fn promotion_and_demotion_are_single_changes() {
         .expect("change failed");
     assert_eq!(learner.voters(), peer_ids(&[1, 2]));
     assert_eq!(learner.members(), peer_ids(&[1, 2, 3]));
-    let voter = learner
-        .with_change(&ConfChange::single(add_voter(3)))
-        .expect("change failed");
+    let voter = learner.with_change(&ConfChange::single(add_voter(3))).expect("change failed");
     assert_eq!(voter.state(), &ConfState::from_voters(peer_ids(&[1, 2, 3])));
-    let back = voter
-        .with_change(&ConfChange::single(add_learner(2)))
-        .expect("change failed");
-    assert_eq!(
-        (back.voters(), back.state().learners.clone()),
-        (peer_ids(&[1, 3]), peer_ids(&[2]))
-    );
+    let back = voter.with_change(&ConfChange::single(add_learner(2))).expect("change failed");
+    assert_eq!((back.voters(), back.state().learners.clone()), (peer_ids(&[1, 3]), peer_ids(&[2])));
 }
 
 #[test]
 fn no_op_change_keeps_membership() {
     let group = membership(&[1, 2]);
-    for same in [
-        add_voter(1),
-        remove_peer(9),
-        SingleChange::AddVoter(PeerId::ZERO),
-    ] {
-        assert_eq!(
-            group.with_change(&ConfChange::single(same)).as_ref(),
-            Ok(&group)
-        );
+    for same in [add_voter(1), remove_peer(9), SingleChange::AddVoter(PeerId::ZERO)] {
+        assert_eq!(group.with_change(&ConfChange::single(same)).as_ref(), Ok(&group));
     }
 }
 
 #[test]
 fn only_simple_change_can_remove_last_voter() {
-    let empty = membership(&[1])
-        .with_change(&ConfChange::single(remove_peer(1)))
-        .expect("change failed");
+    let empty =
+        membership(&[1]).with_change(&ConfChange::single(remove_peer(1))).expect("change failed");
     assert!(empty.members().is_empty());
     let joint = conf_change(Transition::JointImplicit, &[remove_peer(1)]);
-    assert_eq!(
-        membership(&[1]).with_change(&joint),
-        Err(ConfChangeError::NoVoters)
-    );
+    assert_eq!(membership(&[1]).with_change(&joint), Err(ConfChangeError::NoVoters));
 }
 
 #[test]
@@ -147,9 +106,8 @@ fn change_that_leaves_only_learners_is_rejected() {
     let demoted = membership(&[1]).with_change(&ConfChange::single(add_learner(1)));
     assert_eq!(demoted, expected);
     let with_learner = membership(&[1]).with_change(&ConfChange::single(add_learner(2)));
-    let stranded = with_learner
-        .expect("change failed")
-        .with_change(&ConfChange::single(remove_peer(1)));
+    let stranded =
+        with_learner.expect("change failed").with_change(&ConfChange::single(remove_peer(1)));
     assert_eq!(stranded, expected);
 }
 
@@ -161,25 +119,13 @@ fn leave_joint_fails_when_not_joint() {
 
 #[test]
 fn inconsistent_membership_is_rejected() {
-    let learner_votes = ConfState {
-        learners: peer_ids(&[1]),
-        ..ConfState::from_voters(peer_ids(&[1, 2]))
-    };
+    let learner_votes =
+        ConfState { learners: peer_ids(&[1]), ..ConfState::from_voters(peer_ids(&[1, 2])) };
     let result = Membership::new(learner_votes);
-    assert_eq!(
-        result,
-        Err(ConfigError::VotingLearner {
-            peer: PeerId::new(1)
-        })
-    );
-    let auto_leave_without_joint = ConfState {
-        auto_leave: true,
-        ..ConfState::from_voters(peer_ids(&[1, 2]))
-    };
-    assert_eq!(
-        Membership::new(auto_leave_without_joint),
-        Err(ConfigError::AutoLeaveWithoutJoint)
-    );
+    assert_eq!(result, Err(ConfigError::VotingLearner { peer: PeerId::new(1) }));
+    let auto_leave_without_joint =
+        ConfState { auto_leave: true, ..ConfState::from_voters(peer_ids(&[1, 2])) };
+    assert_eq!(Membership::new(auto_leave_without_joint), Err(ConfigError::AutoLeaveWithoutJoint));
     let zero = Membership::new(ConfState::from_voters(peer_ids(&[0, 1])));
     assert_eq!(zero, Err(ConfigError::ZeroPeer));
 }

@@ -48,9 +48,7 @@ fn joint_quorum_index_naive(
         .map(|mask| {
             let is_selected = |nth: usize| mask & (1 << nth) != 0;
             let all = peers.iter().enumerate();
-            all.filter(|&(nth, _)| is_selected(nth))
-                .map(|(_, &peer)| peer)
-                .collect::<Vec<_>>()
+            all.filter(|&(nth, _)| is_selected(nth)).map(|(_, &peer)| peer).collect::<Vec<_>>()
         })
         .filter(|subset| is_quorum_naive(conf_state, subset))
         .filter_map(|subset| subset.iter().map(|peer| matched[peer]).min())
@@ -59,19 +57,11 @@ fn joint_quorum_index_naive(
 }
 
 fn voter_set_quorum_index(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
-    quorum_index(
-        &mut voters
-            .iter()
-            .map(|voter| matched[voter])
-            .collect::<Vec<_>>(),
-    )
+    quorum_index(&mut voters.iter().map(|voter| matched[voter]).collect::<Vec<_>>())
 }
 
 fn peers_from_mask(mask: u8) -> Vec<PeerId> {
-    (0..7)
-        .filter(|nth| mask & (1 << nth) != 0)
-        .map(|nth| PeerId::new(nth + 1))
-        .collect()
+    (0..7).filter(|nth| mask & (1 << nth) != 0).map(|nth| PeerId::new(nth + 1)).collect()
 }
 
 proptest! {
@@ -159,16 +149,10 @@ fn empty_group_cannot_elect_or_commit() {
 #[test]
 fn entry_quorum_lists_voters_with_and_without_entry() {
     let [one, two, three] = [1, 2, 3].map(PeerId::new);
-    let conf_state = ConfState {
-        voters: vec![one, two, three],
-        outgoing: vec![one],
-        ..ConfState::default()
-    };
+    let conf_state =
+        ConfState { voters: vec![one, two, three], outgoing: vec![one], ..ConfState::default() };
     let matched = |peer| LogIndex::new(if peer == three { 9 } else { 4 });
     let quorum = EntryQuorum::new(&conf_state, LogIndex::new(5), matched);
-    assert_eq!(
-        (quorum.incoming.have, quorum.incoming.lack),
-        (vec![three], vec![one, two])
-    );
+    assert_eq!((quorum.incoming.have, quorum.incoming.lack), (vec![three], vec![one, two]));
     assert_eq!(quorum.outgoing.expect("not joint").lack, [one]);
 }

@@ -94,11 +94,7 @@ pub struct PreVoteRequest {
 #[must_use]
 pub fn decide_pre_vote(request: &PreVoteRequest) -> VoteVerdict {
     if request.term > request.own_term {
-        decide_vote(&VoteRequest {
-            vote: None,
-            leader: None,
-            ..request.vote
-        })
+        decide_vote(&VoteRequest { vote: None, leader: None, ..request.vote })
     } else {
         decide_vote(&request.vote)
     }

@@ -72,9 +72,9 @@ pub enum Splice {
 pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
     match check.conflict {
         Some(from) => Splice::Replace { from },
-        None if check.end > check.own_last => Splice::Append {
-            from: check.first.max(check.own_last.next()),
-        },
+        None if check.end > check.own_last => {
+            Splice::Append { from: check.first.max(check.own_last.next()) }
+        }
         None => Splice::Keep,
     }
 }

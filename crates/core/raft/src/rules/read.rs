@@ -33,8 +33,5 @@ pub struct LeaseCheck {
 /// Whether the leader may serve reads without a heartbeat round (thesis, section 6.4.1).
 #[must_use]
 pub fn holds_lease(check: &LeaseCheck) -> bool {
-    !check.is_given_up
-        && check
-            .until_us
-            .is_some_and(|until_us| check.now_us < until_us)
+    !check.is_given_up && check.until_us.is_some_and(|until_us| check.now_us < until_us)
 }

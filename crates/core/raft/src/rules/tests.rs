@@ -7,18 +7,11 @@ fn log_index(index: u64) -> LogIndex {
 }
 
 fn hard_state(term: u64, vote: u64, commit: u64) -> HardState {
-    HardState {
-        term: Term::new(term),
-        vote: Some(PeerId::new(vote)),
-        commit: log_index(commit),
-    }
+    HardState { term: Term::new(term), vote: Some(PeerId::new(vote)), commit: log_index(commit) }
 }
 
 fn position(index: u64, term: u64) -> LogPosition {
-    LogPosition {
-        index: log_index(index),
-        term: Term::new(term),
-    }
+    LogPosition { index: log_index(index), term: Term::new(term) }
 }
 
 #[test]
@@ -32,10 +25,7 @@ fn higher_last_term_beats_longer_log() {
 #[test]
 fn vote_is_cleared_only_by_a_new_term() {
     let own = hard_state(4, 2, 0);
-    assert_eq!(
-        vote_after_entering_term(own, Term::new(4)),
-        Some(PeerId::new(2))
-    );
+    assert_eq!(vote_after_entering_term(own, Term::new(4)), Some(PeerId::new(2)));
     assert_eq!(vote_after_entering_term(own, Term::new(5)), None);
 }
 
@@ -128,22 +118,9 @@ fn messages_that_depend_on_disk_state_are_delayed() {
         (AppendResponse, false, false, false),
     ] {
         let current = hard_state(4, 1, 0);
-        let durable = if is_durable {
-            current
-        } else {
-            hard_state(3, 1, 0)
-        };
-        let verdict = decide_message_release(&PersistCheck {
-            kind,
-            accepts,
-            current,
-            durable,
-        });
-        assert_eq!(
-            verdict == Release::Immediate,
-            at_once,
-            "{kind:?} {accepts} {is_durable}"
-        );
+        let durable = if is_durable { current } else { hard_state(3, 1, 0) };
+        let verdict = decide_message_release(&PersistCheck { kind, accepts, current, durable });
+        assert_eq!(verdict == Release::Immediate, at_once, "{kind:?} {accepts} {is_durable}");
     }
 }
 

@@ -33,11 +33,7 @@ fn entry_commits_only_with_majority() {
         }
         group.propose(1, "word");
         let commit = group.node(1).commit();
-        assert_eq!(
-            commit == last.next(),
-            expected,
-            "{acknowledging:?} of {peers}"
-        );
+        assert_eq!(commit == last.next(), expected, "{acknowledging:?} of {peers}");
         assert_eq!(group.applied_commands(1).len(), usize::from(expected));
     }
 }
@@ -47,8 +43,7 @@ fn new_commit_index_is_broadcast_immediately() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, append_matched(1)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, append_matched(1))).expect("step failed");
     let commits: Vec<_> = drain_messages(&mut node)
         .into_iter()
         .map(|message| match message.body {
@@ -59,8 +54,7 @@ fn new_commit_index_is_broadcast_immediately() {
     // Peer 3 has not responded to its probe yet, so the leader does not send it the new commit
     // index.
     assert_eq!(commits, [(2, index(1))]);
-    node.step(message(3, 1, 1, append_matched(1)))
-        .expect("step failed");
+    node.step(message(3, 1, 1, append_matched(1))).expect("step failed");
     let sent = drain_messages(&mut node);
     assert!(
         matches!(sent[0].body, MessageBody::Append { commit, .. } if commit == index(1)),
@@ -71,19 +65,15 @@ fn new_commit_index_is_broadcast_immediately() {
 #[test]
 fn old_term_entries_commit_with_current_term_entry() {
     for log in [&[][..], &[2], &[1, 2], &[1]] {
-        let restored = Restored {
-            hard_state: super::group::hard_state(2, 0, 0),
-            ..restored_log(log)
-        };
+        let restored =
+            Restored { hard_state: super::group::hard_state(2, 0, 0), ..restored_log(log) };
         let mut node = new_node(1, 3, restored);
         elect_leader(&mut node);
         drain_messages(&mut node);
-        node.propose(Bytes::from_static(b"word"))
-            .expect("propose failed");
+        node.propose(Bytes::from_static(b"word")).expect("propose failed");
         drain_messages(&mut node);
         let last = node.log().last_index();
-        node.step(message(2, 1, 3, append_matched(last.get())))
-            .expect("step failed");
+        node.step(message(2, 1, 3, append_matched(last.get()))).expect("step failed");
         let (_, applied, _) = drain_outputs(&mut node);
         let terms: Vec<u64> = applied.iter().map(|entry| entry.term.get()).collect();
         assert_eq!(terms, [log, &[3, 3]].concat());
@@ -97,13 +87,8 @@ fn only_current_term_entries_commit_by_replica_count() {
         elect_leader(&mut node);
         drain_messages(&mut node);
         assert_eq!(node.term(), term(3));
-        node.step(message(2, 1, 3, append_matched(acknowledged)))
-            .expect("step failed");
-        assert_eq!(
-            node.commit(),
-            index(expected),
-            "acknowledged {acknowledged}"
-        );
+        node.step(message(2, 1, 3, append_matched(acknowledged))).expect("step failed");
+        assert_eq!(node.commit(), index(expected), "acknowledged {acknowledged}");
     }
 }
 
@@ -132,9 +117,7 @@ fn figure_8_old_term_entry_can_be_overwritten() {
         }
         group.deliver(message);
     }
-    let holders = (1..=5)
-        .filter(|&id| group.log_terms(id).starts_with(&[1, 2]))
-        .count();
+    let holders = (1..=5).filter(|&id| group.log_terms(id).starts_with(&[1, 2])).count();
     assert!(holders >= 3, "a majority has the old entry");
     assert_eq!(group.commit_indexes(), [0; 5]);
     group.heal();
@@ -207,11 +190,7 @@ fn proposal_commits_only_if_majority_responds() {
             group.remove_peer(peers - id);
         }
         group.propose(1, "word");
-        assert_eq!(
-            group.node(1).commit() == index(2),
-            commits,
-            "{silent} of {peers} silent"
-        );
+        assert_eq!(group.node(1).commit() == index(2), commits, "{silent} of {peers} silent");
     }
 }
 
@@ -220,7 +199,6 @@ fn votes_do_not_count_as_append_acks() {
     let mut node = new_node(1, 3, Restored::default());
     elect_leader(&mut node);
     drain_messages(&mut node);
-    node.step(message(3, 1, 1, request_vote_response(true)))
-        .expect("step failed");
+    node.step(message(3, 1, 1, request_vote_response(true))).expect("step failed");
     assert_eq!(node.commit(), index(0));
 }

@@ -10,18 +10,8 @@ use super::group::{
 };
 
 fn follower_in_term(term_num: u64) -> RawNode {
-    let hard_state = HardState {
-        term: term(term_num),
-        ..HardState::default()
-    };
-    new_node(
-        1,
-        3,
-        Restored {
-            hard_state,
-            ..Restored::default()
-        },
-    )
+    let hard_state = HardState { term: term(term_num), ..HardState::default() };
+    new_node(1, 3, Restored { hard_state, ..Restored::default() })
 }
 
 #[test]
@@ -58,10 +48,7 @@ fn any_role_becomes_follower_on_higher_term_vote_request() {
         node.step(request).expect("step failed");
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
         assert_eq!(node.hard_state().vote, Some(peer(2)));
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(1, 2, 3, request_vote_response(true))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 3, request_vote_response(true))]);
     }
 }
 
@@ -72,13 +59,7 @@ fn leader_sends_heartbeats_each_interval() {
     drain_messages(&mut node);
     node.advance_ticks(1);
     let sent = drain_messages(&mut node);
-    assert_eq!(
-        sent,
-        [
-            message(1, 2, 1, heartbeat(0)),
-            message(1, 3, 1, heartbeat(0))
-        ]
-    );
+    assert_eq!(sent, [message(1, 2, 1, heartbeat(0)), message(1, 3, 1, heartbeat(0))]);
 }
 
 #[test]
@@ -112,10 +93,7 @@ fn election_timeout_starts_campaign_in_new_term() {
         assert_eq!(node.hard_state().vote, Some(peer(1)));
         let request = || request_vote(position(0, 0));
         let sent = drain_messages(&mut node);
-        assert_eq!(
-            sent,
-            [message(1, 2, 2, request()), message(1, 3, 2, request())]
-        );
+        assert_eq!(sent, [message(1, 2, 2, request()), message(1, 3, 2, request())]);
     }
 }
 
@@ -178,8 +156,7 @@ fn leader_messages_reset_election_timer() {
     let refused = append(position(9, 1), vec![], 0);
     for body in [accepted, refused, heartbeat(0)] {
         let mut node = follower_in_term(1);
-        node.step(message(2, 1, 1, heartbeat(0)))
-            .expect("step failed");
+        node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
         node.advance_ticks(7);
         assert_eq!(node.timer().elapsed(), 7);
         node.step(message(2, 1, 1, body)).expect("step failed");
@@ -189,9 +166,7 @@ fn leader_messages_reset_election_timer() {
 
 #[test]
 fn peers_rarely_time_out_simultaneously() {
-    let mut nodes: Vec<_> = (1..=5)
-        .map(|id| new_node(id, 5, Restored::default()))
-        .collect();
+    let mut nodes: Vec<_> = (1..=5).map(|id| new_node(id, 5, Restored::default())).collect();
     let mut collisions = 0;
     for _ in 0..1_000 {
         let mut deadlines: Vec<u32> = nodes.iter().map(RawNode::ticks_to_deadline).collect();
@@ -246,12 +221,8 @@ fn candidate_yields_to_current_or_newer_leader() {
         let mut node = follower_in_term(0);
         node.campaign();
         drain_messages(&mut node);
-        node.step(message(2, 1, term_num, body))
-            .expect("step failed");
-        assert_eq!(
-            (node.role(), node.leader()),
-            (Role::Follower, Some(peer(2)))
-        );
+        node.step(message(2, 1, term_num, body)).expect("step failed");
+        assert_eq!((node.role(), node.leader()), (Role::Follower, Some(peer(2))));
         assert_eq!(node.term(), term(term_num));
     }
 }
@@ -261,8 +232,7 @@ fn stepping_down_in_same_term_keeps_vote() {
     let mut node = follower_in_term(0);
     node.campaign();
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
     assert_eq!(node.hard_state().vote, Some(peer(1)));
     let request = message(3, 1, 1, request_vote(position(9, 1)));
     node.step(request).expect("step failed");
@@ -296,9 +266,8 @@ fn each_peer_can_become_leader() {
     let mut group = Group::traced(3);
     for id in 1..=3 {
         group.campaign(id);
-        let leaders: Vec<u64> = (1..=3)
-            .filter(|&other| group.node(other).role() == Role::Leader)
-            .collect();
+        let leaders: Vec<u64> =
+            (1..=3).filter(|&other| group.node(other).role() == Role::Leader).collect();
         assert_eq!(leaders, [id]);
     }
     assert_eq!(group.terms(), [3, 3, 3]);
@@ -309,10 +278,7 @@ fn campaign_has_no_effect_on_leader() {
     let mut group = Group::traced(1);
     group.campaign(1);
     group.campaign(1);
-    assert_eq!(
-        (group.roles(), group.terms()),
-        (vec![Role::Leader], vec![1])
-    );
+    assert_eq!((group.roles(), group.terms()), (vec![Role::Leader], vec![1]));
 }
 
 #[test]
@@ -327,17 +293,13 @@ fn campaign_on_leader_does_not_delay_heartbeats() {
 
 #[test]
 fn non_member_responds_but_never_campaigns() {
-    let outside = raft::Config {
-        voters: vec![peer(2), peer(3)],
-        ..config(1, 3)
-    };
+    let outside = raft::Config { voters: vec![peer(2), peer(3)], ..config(1, 3) };
     let mut node = start(outside, Restored::default());
     node.campaign();
     node.advance_ticks(100);
     assert_eq!((node.role(), node.term()), (Role::Follower, term(0)));
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
     assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
@@ -370,20 +332,10 @@ fn response_to_stale_heartbeat_deposes_old_leader() {
     group.member(3).node.advance_ticks(19);
     group.process_readys(3);
     group.in_transit.clear();
-    assert_eq!(
-        (group.node(3).role(), group.node(3).term()),
-        (Role::Candidate, term(2))
-    );
-    group
-        .member(3)
-        .node
-        .step(message(1, 3, 1, heartbeat(0)))
-        .expect("step failed");
+    assert_eq!((group.node(3).role(), group.node(3).term()), (Role::Candidate, term(2)));
+    group.member(3).node.step(message(1, 3, 1, heartbeat(0))).expect("step failed");
     group.settle();
-    assert_eq!(
-        (group.node(1).role(), group.node(1).term()),
-        (Role::Follower, term(2))
-    );
+    assert_eq!((group.node(1).role(), group.node(1).term()), (Role::Follower, term(2)));
 }
 
 #[test]
@@ -394,11 +346,7 @@ fn stale_requests_are_answered_but_stale_responses_are_not() {
         request_vote(position(7, 1)),
         request_vote_response(true),
         append_matched(0),
-        MessageBody::HeartbeatResponse {
-            commit: index(0),
-            last: index(0),
-            round: 0,
-        },
+        MessageBody::HeartbeatResponse { commit: index(0), last: index(0), round: 0 },
     ];
     for body in stale_bodies {
         let kind = body.kind();
@@ -440,10 +388,7 @@ fn dueling_candidates_end_as_followers() {
     group.member(1).node.campaign();
     group.member(3).node.campaign();
     group.settle();
-    assert_eq!(
-        group.roles(),
-        [Role::Leader, Role::Follower, Role::Candidate]
-    );
+    assert_eq!(group.roles(), [Role::Leader, Role::Follower, Role::Candidate]);
     group.heal();
     group.campaign(3);
     assert_eq!(group.roles(), [Role::Follower; 3]);
@@ -462,10 +407,7 @@ fn isolated_candidate_concedes_and_catches_up() {
     group.send_heartbeats(3);
     group.propose(3, "word");
     group.send_heartbeats(3);
-    assert_eq!(
-        group.roles(),
-        [Role::Follower, Role::Follower, Role::Leader]
-    );
+    assert_eq!(group.roles(), [Role::Follower, Role::Follower, Role::Leader]);
     assert_eq!(group.terms(), [1, 1, 1]);
     assert_eq!(group.commit_indexes(), [2, 2, 2]);
 }
@@ -477,22 +419,14 @@ fn new_leader_overwrites_uncommitted_higher_term_entry() {
     let mut group = Group::with_logs(&[&[1], &[1], &[2], &[], &[]]);
     for id in [4, 5] {
         let member = group.member(id);
-        let voted = Restored {
-            hard_state: super::group::hard_state(2, 3, 0),
-            ..Restored::default()
-        };
+        let voted =
+            Restored { hard_state: super::group::hard_state(2, 3, 0), ..Restored::default() };
         member.node = start(member.config.clone(), voted);
     }
     group.campaign(1);
-    assert_eq!(
-        (group.node(1).role(), group.node(1).term()),
-        (Role::Follower, term(2))
-    );
+    assert_eq!((group.node(1).role(), group.node(1).term()), (Role::Follower, term(2)));
     group.campaign(1);
-    assert_eq!(
-        (group.node(1).role(), group.node(1).term()),
-        (Role::Leader, term(3))
-    );
+    assert_eq!((group.node(1).role(), group.node(1).term()), (Role::Leader, term(3)));
     for id in 1..=5 {
         assert_eq!(group.log_terms(id), [1, 3]);
     }
@@ -509,26 +443,16 @@ fn progress_is_reset_after_each_election() {
         }
         drain_messages(&mut node);
         let term_num = node.term().get();
-        node.step(message(2, 1, term_num, append_matched(end.get())))
-            .expect("step failed");
-        assert_eq!(
-            node.progress()
-                .next()
-                .map(raft::progress::Progress::matched),
-            Some(end)
-        );
-        node.step(message(3, 1, term_num + 1, heartbeat(0)))
-            .expect("step failed");
+        node.step(message(2, 1, term_num, append_matched(end.get()))).expect("step failed");
+        assert_eq!(node.progress().next().map(raft::progress::Progress::matched), Some(end));
+        node.step(message(3, 1, term_num + 1, heartbeat(0))).expect("step failed");
         assert_eq!(node.progress().len(), 0, "round {round}");
     }
 }
 
 /// Returns one peer of three, configured as in MIT 6.824: a new leader appends no no-op entry.
 fn node_without_no_op() -> RawNode {
-    let config = raft::Config {
-        no_op_on_election: false,
-        ..config(1, 3)
-    };
+    let config = raft::Config { no_op_on_election: false, ..config(1, 3) };
     start(config, Restored::default())
 }
 
@@ -540,10 +464,7 @@ fn leader_without_no_op_sends_empty_appends() {
     let empty = || append(position(0, 0), vec![], 0);
     let sent = drain_messages(&mut node);
     assert_eq!(sent, [message(1, 2, 1, empty()), message(1, 3, 1, empty())]);
-    assert!(
-        sent.iter()
-            .all(|message| message.body.kind() == MessageKind::Append)
-    );
+    assert!(sent.iter().all(|message| message.body.kind() == MessageKind::Append));
 }
 
 #[test]
@@ -556,11 +477,7 @@ fn propose_no_op_appends_at_most_once_per_term() {
         assert_eq!(node.log().last(), position(1, 1));
     }
     let entries = node.log().entries(index(1), index(1));
-    assert!(
-        entries
-            .into_iter()
-            .all(|entry| entry.kind == EntryKind::NoOp)
-    );
+    assert!(entries.into_iter().all(|entry| entry.kind == EntryKind::NoOp));
 }
 
 #[test]

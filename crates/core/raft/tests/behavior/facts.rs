@@ -15,11 +15,7 @@ use super::group::{
 use crate::harness::{acknowledge_log, elect};
 
 fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
-    EntryBrief {
-        index: index(at),
-        term: term(term_num),
-        kind,
-    }
+    EntryBrief { index: index(at), term: term(term_num), kind }
 }
 
 fn drain_facts(node: &mut RawNode) -> Vec<RaftFact> {
@@ -32,10 +28,7 @@ fn prefix_hash_at(node: &RawNode, at: u64) -> u64 {
 
 #[test]
 fn startup_reports_persisted_state() {
-    let state = Restored {
-        hard_state: hard_state(1, 0, 1),
-        ..restored_log(&[1, 1])
-    };
+    let state = Restored { hard_state: hard_state(1, 0, 1), ..restored_log(&[1, 1]) };
     let mut node = new_node(1, 3, state);
     let prefix_hash = prefix_hash_at(&node, 1);
     assert_eq!(
@@ -51,11 +44,7 @@ fn startup_reports_persisted_state() {
                 conf_state: ConfState::from_voters([1, 2, 3].map(peer).to_vec()),
             },
             RaftFact::Durable { to: index(2) },
-            RaftFact::Committed {
-                to: index(1),
-                prefix_hash,
-                evidence: CommitEvidence::Restart,
-            },
+            RaftFact::Committed { to: index(1), prefix_hash, evidence: CommitEvidence::Restart },
         ]
     );
 }
@@ -76,10 +65,7 @@ fn candidate_reports_each_received_vote() {
     assert_eq!(
         campaign,
         [
-            RaftFact::TermChanged {
-                from: term(0),
-                to: term(1),
-            },
+            RaftFact::TermChanged { from: term(0), to: term(1) },
             RaftFact::RoleChanged {
                 role: Role::Candidate,
                 leader: None,
@@ -97,8 +83,7 @@ fn candidate_reports_each_received_vote() {
             },
         ]
     );
-    node.step(message(2, 1, 1, request_vote_response(true)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, request_vote_response(true))).expect("step failed");
     let won = drain_facts(&mut node);
     let prefix_hash = prefix_hash_at(&node, 1);
     assert_eq!(
@@ -119,10 +104,7 @@ fn candidate_reports_each_received_vote() {
                 term: term(1),
                 reason: RoleReason::Won,
             },
-            RaftFact::Appended {
-                entries: vec![entry_brief(1, 1, EntryKind::NoOp)],
-                prefix_hash,
-            },
+            RaftFact::Appended { entries: vec![entry_brief(1, 1, EntryKind::NoOp)], prefix_hash },
             RaftFact::Durable { to: index(1) },
         ]
     );
@@ -142,8 +124,7 @@ fn joint_candidate_reports_granted_votes_per_voter_set() {
     node.campaign();
     drain_facts(&mut node);
     for (from, granted, expected) in [(2, false, [(1, 3), (1, 3)]), (4, true, [(1, 3), (2, 3)])] {
-        node.step(message(from, 1, 1, request_vote_response(granted)))
-            .expect("step failed");
+        node.step(message(from, 1, 1, request_vote_response(granted))).expect("step failed");
         let counts = match drain_facts(&mut node).pop() {
             Some(RaftFact::VoteCounted { joint, .. }) => joint.map(|count| [count.old, count.new]),
             other => panic!("{other:?}"),
@@ -158,8 +139,7 @@ fn commit_reports_match_index_of_each_voter() {
     elect_leader(&mut node);
     drain_facts(&mut node);
     let prefix_hash = prefix_hash_at(&node, 1);
-    node.step(message(3, 1, 1, append_matched(1)))
-        .expect("step failed");
+    node.step(message(3, 1, 1, append_matched(1))).expect("step failed");
     assert_eq!(
         drain_facts(&mut node),
         [
@@ -173,11 +153,7 @@ fn commit_reports_match_index_of_each_voter() {
                 to: index(1),
                 prefix_hash,
                 evidence: CommitEvidence::Quorum {
-                    matched: vec![
-                        (peer(1), index(1)),
-                        (peer(2), index(0)),
-                        (peer(3), index(1))
-                    ],
+                    matched: vec![(peer(1), index(1)), (peer(2), index(0)), (peer(3), index(1))],
                     term: term(1),
                     joint: None,
                 },
@@ -201,10 +177,9 @@ fn joint_commit_reports_replica_count_per_voter_set() {
     drain_facts(&mut node);
     acknowledge_log(&mut node, &[2, 3, 4]);
     let counts = match drain_facts(&mut node).pop() {
-        Some(RaftFact::Committed {
-            evidence: CommitEvidence::Quorum { joint, .. },
-            ..
-        }) => joint.map(|count| [count.old, count.new]),
+        Some(RaftFact::Committed { evidence: CommitEvidence::Quorum { joint, .. }, .. }) => {
+            joint.map(|count| [count.old, count.new])
+        }
         other => panic!("{other:?}"),
     };
     assert_eq!(counts, Some([(3, 3), (2, 3)]));
@@ -215,8 +190,7 @@ fn refused_append_reports_conflicting_or_last_entry() {
     for (at, own) in [(2, position(2, 1)), (5, position(3, 1))] {
         let mut node = new_node(1, 3, restored_log(&[1, 1, 1]));
         let (leader, prev) = (peer(2), position(at, 2));
-        node.step(message(2, 1, 2, append(prev, vec![], 0)))
-            .expect("step failed");
+        node.step(message(2, 1, 2, append(prev, vec![], 0))).expect("step failed");
         let reason = AppendRefusal::Mismatch { prev, own };
         let expected = RaftFact::AppendRefused { leader, reason };
         assert_eq!(drain_facts(&mut node).pop(), Some(expected));
@@ -227,8 +201,7 @@ fn refused_append_reports_conflicting_or_last_entry() {
 fn repeated_commit_and_compaction_report_no_facts() {
     let mut node = new_node(1, 3, restored_log(&[1, 1]));
     for is_repeated in [false, true] {
-        node.step(message(2, 1, 1, heartbeat(1)))
-            .expect("step failed");
+        node.step(message(2, 1, 1, heartbeat(1))).expect("step failed");
         assert_eq!(drain_facts(&mut node).is_empty(), is_repeated);
         node.compact(index(1)).expect("compact failed");
         assert_eq!(drain_facts(&mut node).is_empty(), is_repeated);
@@ -246,10 +219,7 @@ fn follower_reports_truncation_append_and_commit_facts() {
     assert_eq!(
         reported,
         [
-            RaftFact::TermChanged {
-                from: term(2),
-                to: term(3),
-            },
+            RaftFact::TermChanged { from: term(2), to: term(3) },
             RaftFact::RoleChanged {
                 role: Role::Follower,
                 leader: Some(peer(2)),
@@ -257,17 +227,11 @@ fn follower_reports_truncation_append_and_commit_facts() {
                 reason: RoleReason::HigherTerm,
             },
             RaftFact::ConflictsDeleted { from: index(2) },
-            RaftFact::Appended {
-                entries: vec![entry_brief(2, 3, EntryKind::Normal)],
-                prefix_hash,
-            },
+            RaftFact::Appended { entries: vec![entry_brief(2, 3, EntryKind::Normal)], prefix_hash },
             RaftFact::Committed {
                 to: index(2),
                 prefix_hash,
-                evidence: CommitEvidence::Leader {
-                    leader_commit: index(2),
-                    matched: index(2),
-                },
+                evidence: CommitEvidence::Leader { leader_commit: index(2), matched: index(2) },
             },
             RaftFact::Durable { to: index(2) },
         ]
@@ -279,8 +243,7 @@ fn vote_decisions_are_reported_with_reason() {
     let mut node = new_node(1, 3, restored_log(&[1, 2]));
     let mut request_verdict = |from, term_num, last| {
         drain_facts(&mut node);
-        node.step(message(from, 1, term_num, request_vote(last)))
-            .expect("step failed");
+        node.step(message(from, 1, term_num, request_vote(last))).expect("step failed");
         match drain_facts(&mut node).pop() {
             Some(RaftFact::VoteDecided { verdict, .. }) => verdict,
             other => panic!("{other:?}"),
@@ -290,19 +253,11 @@ fn vote_decisions_are_reported_with_reason() {
     assert_eq!(request_verdict(2, 3, candidate), VoteVerdict::LogBehind);
     assert_eq!(request_verdict(2, 3, own), VoteVerdict::Granted);
     let vote = peer(2);
-    assert_eq!(
-        request_verdict(3, 3, own),
-        VoteVerdict::AlreadyVoted { vote }
-    );
-    assert_eq!(
-        request_verdict(3, 2, own),
-        VoteVerdict::StaleTerm { own: term(3) }
-    );
+    assert_eq!(request_verdict(3, 3, own), VoteVerdict::AlreadyVoted { vote });
+    assert_eq!(request_verdict(3, 2, own), VoteVerdict::StaleTerm { own: term(3) });
     let mut node = new_node(1, 3, restored_log(&[1]));
-    node.step(message(2, 1, 1, heartbeat(0)))
-        .expect("step failed");
-    node.step(message(3, 1, 1, request_vote(own)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
+    node.step(message(3, 1, 1, request_vote(own))).expect("step failed");
     let verdict = VoteVerdict::HasLeader { leader: peer(2) };
     assert_eq!(
         drain_facts(&mut node).pop(),
@@ -333,15 +288,12 @@ fn role_changes_are_reported_with_reason() {
     node.campaign();
     assert_eq!(reasons(&mut node), [RoleReason::Requested]);
     for from in [2, 3] {
-        node.step(message(from, 1, 1, request_vote_response(false)))
-            .expect("step failed");
+        node.step(message(from, 1, 1, request_vote_response(false))).expect("step failed");
     }
     assert_eq!(reasons(&mut node), [RoleReason::Lost]);
-    node.step(message(3, 1, 1, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(3, 1, 1, heartbeat(0))).expect("step failed");
     assert_eq!(reasons(&mut node), [RoleReason::LeaderContact]);
-    node.step(message(3, 1, 1, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(3, 1, 1, heartbeat(0))).expect("step failed");
     assert_eq!(reasons(&mut node), [], "nothing changed");
 }
 
@@ -360,9 +312,7 @@ fn equal_logs_have_equal_prefix_hashes() {
     let mut group = Group::with_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
     group.campaign(1);
     group.propose(1, "word");
-    let hashes: Vec<u64> = (1..=3)
-        .map(|id| prefix_hash_at(group.node(id), 4))
-        .collect();
+    let hashes: Vec<u64> = (1..=3).map(|id| prefix_hash_at(group.node(id), 4)).collect();
     assert_eq!(hashes, [hashes[0]; 3]);
     assert_ne!(prefix_hash_at(group.node(1), 3), hashes[0]);
 }
@@ -386,8 +336,7 @@ fn prefix_hash_is_unchanged_by_compaction() {
 fn uninstrumented_peer_reports_no_facts() {
     let mut node = start_instrumented(config(1, 1), Restored::default(), Uninstrumented);
     node.campaign();
-    node.propose(Bytes::new())
-        .expect_err("a candidate accepted a proposal");
+    node.propose(Bytes::new()).expect_err("a candidate accepted a proposal");
     let (_, applied, facts) = drain_outputs(&mut node);
     assert_eq!((applied.len(), facts.len()), (1, 0));
     assert_eq!(node.log().prefix_hash(index(1)), None);

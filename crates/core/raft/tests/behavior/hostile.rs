@@ -18,10 +18,7 @@ use crate::harness::{heartbeat_response, heartbeat_with_round, snapshot_body};
 
 /// A follower in term 3 with entries of terms 1, 1 and 3. The first two are committed.
 fn follower_in_term_3() -> RawNode {
-    let state = Restored {
-        hard_state: hard_state(3, 0, 2),
-        ..restored_log(&[1, 1, 3])
-    };
+    let state = Restored { hard_state: hard_state(3, 0, 2), ..restored_log(&[1, 1, 3]) };
     let mut node = new_node(1, 3, state);
     drain_messages(&mut node);
     node
@@ -37,14 +34,8 @@ fn elected_leader() -> RawNode {
 /// Delivers a message that must be rejected, and checks that the peer is unchanged.
 fn expect_step_error(node: &mut RawNode, message: Message) -> StepError {
     let before = codec::encode(node);
-    let error = node
-        .step(message)
-        .expect_err("invalid message was accepted");
-    assert_eq!(
-        codec::encode(node),
-        before,
-        "a rejected message changed the state"
-    );
+    let error = node.step(message).expect_err("invalid message was accepted");
+    assert_eq!(codec::encode(node), before, "a rejected message changed the state");
     assert!(!node.has_ready());
     error
 }
@@ -54,17 +45,10 @@ fn append_conflicting_with_commit_is_rejected() {
     for body in [
         append(position(1, 1), vec![entry(2, 2)], 0),
         append(position(2, 2), vec![], 0),
-        append(
-            position(0, 0),
-            vec![entry(1, 2), entry(2, 2), entry(3, 3)],
-            0,
-        ),
+        append(position(0, 0), vec![entry(1, 2), entry(2, 2), entry(3, 3)], 0),
     ] {
         let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
-        assert!(
-            matches!(error, StepError::CommittedOverwritten { .. }),
-            "{error}"
-        );
+        assert!(matches!(error, StepError::CommittedOverwritten { .. }), "{error}");
     }
 }
 
@@ -74,19 +58,12 @@ fn vote_or_snapshot_conflicting_with_commit_is_rejected() {
     for body in [
         MessageBody::PreVote { last, commit },
         MessageBody::PreVoteResponse { granted, commit },
-        MessageBody::RequestVote {
-            last,
-            transfer: false,
-            commit,
-        },
+        MessageBody::RequestVote { last, transfer: false, commit },
         MessageBody::RequestVoteResponse { granted, commit },
         snapshot_body(commit, &[1, 2, 3]),
     ] {
         let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
-        assert!(
-            matches!(error, StepError::CommittedOverwritten { .. }),
-            "{error}"
-        );
+        assert!(matches!(error, StepError::CommittedOverwritten { .. }), "{error}");
     }
 }
 
@@ -95,10 +72,7 @@ fn snapshot_at_impossible_position_is_rejected() {
     for last in [position(9, 5), position(9, 0), position(0, 1)] {
         let body = snapshot_body(last, &[1, 2, 3]);
         let error = expect_step_error(&mut follower_in_term_3(), message(2, 1, 4, body));
-        assert!(
-            matches!(error, StepError::ImpossibleSnapshot { .. }),
-            "{error}"
-        );
+        assert!(matches!(error, StepError::ImpossibleSnapshot { .. }), "{error}");
     }
 }
 
@@ -170,32 +144,26 @@ fn out_of_range_terms_and_indexes_are_rejected() {
 #[test]
 fn misaddressed_messages_are_rejected() {
     for (from, to) in [(2, 3), (1, 1), (0, 1)] {
-        let error = expect_step_error(
-            &mut follower_in_term_3(),
-            message(from, to, 4, heartbeat(0)),
-        );
+        let error =
+            expect_step_error(&mut follower_in_term_3(), message(from, to, 4, heartbeat(0)));
         assert!(matches!(error, StepError::Misaddressed { .. }));
     }
 }
 
 #[test]
 fn non_member_can_send_requests_but_not_responses() {
-    let error = expect_step_error(
-        &mut follower_in_term_3(),
-        message(9, 1, 4, request_vote_response(true)),
-    );
+    let error =
+        expect_step_error(&mut follower_in_term_3(), message(9, 1, 4, request_vote_response(true)));
     assert!(matches!(error, StepError::UnknownPeer { .. }));
     let mut node = follower_in_term_3();
-    node.step(message(9, 1, 4, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(9, 1, 4, heartbeat(0))).expect("step failed");
     assert_eq!(drain_messages(&mut node).len(), 1);
 }
 
 #[test]
 fn campaign_at_max_accepted_term_does_not_overflow() {
     let mut node = follower_in_term_3();
-    node.step(message(2, 1, MAX_TERM_OR_INDEX, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(2, 1, MAX_TERM_OR_INDEX, heartbeat(0))).expect("step failed");
     for _ in 0..3 {
         node.campaign();
     }
@@ -215,20 +183,14 @@ fn any_position() -> impl Strategy<Value = LogPosition> {
 fn any_entries() -> impl Strategy<Value = Vec<Entry>> {
     let arbitrary =
         prop::collection::vec((any_number(), any_number()), 0..4).prop_map(|positions| {
-            positions
-                .into_iter()
-                .map(|(at, term_num)| empty_entry(at, term_num))
-                .collect()
+            positions.into_iter().map(|(at, term_num)| empty_entry(at, term_num)).collect()
         });
     let valid = (1_u64..8, prop::collection::vec(0_u64..2, 0..5)).prop_map(|(first, steps)| {
         let terms = steps.iter().scan(1, |term_num, step| {
             *term_num += step;
             Some(*term_num)
         });
-        (first..)
-            .zip(terms)
-            .map(|(at, term_num)| empty_entry(at, term_num))
-            .collect()
+        (first..).zip(terms).map(|(at, term_num)| empty_entry(at, term_num)).collect()
     });
     prop_oneof![1 => arbitrary, 3 => valid]
 }
@@ -245,15 +207,9 @@ fn empty_entry(at: u64, term_num: u64) -> Entry {
 fn any_append() -> impl Strategy<Value = MessageBody> {
     (any_entries(), any_position(), any_number(), any::<bool>()).prop_map(
         |(entries, arbitrary, commit, is_valid)| {
-            let before = entries
-                .first()
-                .map_or(0, |first| first.index.get().saturating_sub(1));
+            let before = entries.first().map_or(0, |first| first.index.get().saturating_sub(1));
             let term_num = entries.first().map_or(0, |first| first.term.get().min(1));
-            let prev = if is_valid {
-                position(before, term_num)
-            } else {
-                arbitrary
-            };
+            let prev = if is_valid { position(before, term_num) } else { arbitrary };
             append(prev, entries, commit)
         },
     )
@@ -262,10 +218,8 @@ fn any_append() -> impl Strategy<Value = MessageBody> {
 fn any_message_body() -> impl Strategy<Value = MessageBody> {
     let result = prop_oneof![
         any_number().prop_map(|at| AppendResult::Matched { index: index(at) }),
-        (any_number(), any_position()).prop_map(|(refused, hint)| AppendResult::Rejected {
-            refused: index(refused),
-            hint,
-        }),
+        (any_number(), any_position())
+            .prop_map(|(refused, hint)| AppendResult::Rejected { refused: index(refused), hint }),
         Just(AppendResult::Stale),
     ];
     prop_oneof![
@@ -275,16 +229,10 @@ fn any_message_body() -> impl Strategy<Value = MessageBody> {
         any_append(),
         result.prop_map(|result| MessageBody::AppendResponse { result }),
         any_number().prop_map(heartbeat),
-        (any_number(), any_number()).prop_map(|(commit, round)| MessageBody::Heartbeat {
-            commit: index(commit),
-            round,
-        }),
+        (any_number(), any_number())
+            .prop_map(|(commit, round)| MessageBody::Heartbeat { commit: index(commit), round }),
         (any_number(), any_number(), any_number()).prop_map(|(commit, last, round)| {
-            MessageBody::HeartbeatResponse {
-                commit: index(commit),
-                last: index(last),
-                round,
-            }
+            MessageBody::HeartbeatResponse { commit: index(commit), last: index(last), round }
         }),
         (any_position(), any_position())
             .prop_map(|(last, commit)| MessageBody::PreVote { last, commit }),
@@ -296,16 +244,10 @@ fn any_message_body() -> impl Strategy<Value = MessageBody> {
             commit,
         }),
         (any_position(), any_conf_state()).prop_map(|(last, conf_state)| MessageBody::Snapshot {
-            snapshot: Box::new(Snapshot {
-                last,
-                conf_state,
-                ..Snapshot::default()
-            }),
+            snapshot: Box::new(Snapshot { last, conf_state, ..Snapshot::default() }),
         }),
         Just(MessageBody::TimeoutNow),
-        (0_u64..6).prop_map(|to| MessageBody::TransferLeader {
-            transferee: PeerId::new(to),
-        }),
+        (0_u64..6).prop_map(|to| MessageBody::TransferLeader { transferee: PeerId::new(to) }),
         any::<u64>().prop_map(|id| MessageBody::ReadIndex { id: ReadId(id) }),
         (any::<u64>(), any_number()).prop_map(|(id, at)| MessageBody::ReadIndexResponse {
             id: ReadId(id),
@@ -320,22 +262,15 @@ fn any_peers() -> impl Strategy<Value = Vec<PeerId>> {
 
 fn any_conf_state() -> impl Strategy<Value = ConfState> {
     let valid = Just(ConfState::from_voters([1, 2, 3].map(PeerId::new).to_vec()));
-    let arbitrary = (
-        any_peers(),
-        any_peers(),
-        any_peers(),
-        any_peers(),
-        any::<bool>(),
-    )
-        .prop_map(
-            |(voters, learners, outgoing, learners_next, auto_leave)| ConfState {
-                voters,
-                learners,
-                outgoing,
-                learners_next,
-                auto_leave,
-            },
-        );
+    let arbitrary = (any_peers(), any_peers(), any_peers(), any_peers(), any::<bool>()).prop_map(
+        |(voters, learners, outgoing, learners_next, auto_leave)| ConfState {
+            voters,
+            learners,
+            outgoing,
+            learners_next,
+            auto_leave,
+        },
+    );
     prop_oneof![valid, arbitrary]
 }
 
@@ -375,9 +310,7 @@ fn has_ordered_indexes(node: &RawNode) -> bool {
         && node.applied_index() <= node.commit()
         && node.applied_index() <= log.persisted()
         && node.commit() <= log.last_index()
-        && node
-            .progress()
-            .all(|p| p.matched() < p.next() && p.next() <= log.last_index().next())
+        && node.progress().all(|p| p.matched() < p.next() && p.next() <= log.last_index().next())
 }
 
 proptest! {

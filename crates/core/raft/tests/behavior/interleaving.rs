@@ -71,16 +71,9 @@ impl History {
                     check_persisted_on_quorum(group, entry.index, entry.term)?;
                 }
             }
-            let durable = member
-                .disk
-                .entries
-                .last()
-                .map_or(LogIndex::ZERO, |last| last.index);
+            let durable = member.disk.entries.last().map_or(LogIndex::ZERO, |last| last.index);
             if node.log().persisted() > durable {
-                return Err(format!(
-                    "{} reports a persisted index above {durable}",
-                    node.id()
-                ));
+                return Err(format!("{} reports a persisted index above {durable}", node.id()));
             }
         }
         Ok(())
@@ -92,18 +85,12 @@ impl History {
 fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks
-        .filter(|disk| {
-            disk.entries
-                .iter()
-                .any(|e| e.index == at && e.term == term_num)
-        })
+        .filter(|disk| disk.entries.iter().any(|e| e.index == at && e.term == term_num))
         .count();
     if 2 * holders > group.members.len() {
         Ok(())
     } else {
-        Err(format!(
-            "{at}@{term_num} is committed and on {holders} disks"
-        ))
+        Err(format!("{at}@{term_num} is committed and on {holders} disks"))
     }
 }
 
@@ -154,10 +141,7 @@ fn crash_peer(group: &mut Group, id: u64) {
 fn deliver_message(group: &mut Group, message: Message) -> Result<(), String> {
     let to = message.to.get();
     let member = group.member(to);
-    member
-        .node
-        .step(message)
-        .map_err(|error| error.to_string())?;
+    member.node.step(message).map_err(|error| error.to_string())?;
     group.process_readys(to);
     Ok(())
 }
@@ -204,18 +188,9 @@ fn count_runs_until_failure(rules: &'static Rules) -> Option<usize> {
 
 #[test]
 fn safety_checks_detect_injected_durability_bugs() {
-    static LEADER_MATCH: Rules = Rules {
-        leader_match_index: |_, last| last,
-        ..CORRECT
-    };
-    static RELEASE: Rules = Rules {
-        decide_message_release: |_| Release::Immediate,
-        ..CORRECT
-    };
-    static LATE_WRITE: Rules = Rules {
-        durable_index: |written, _| written,
-        ..CORRECT
-    };
+    static LEADER_MATCH: Rules = Rules { leader_match_index: |_, last| last, ..CORRECT };
+    static RELEASE: Rules = Rules { decide_message_release: |_| Release::Immediate, ..CORRECT };
+    static LATE_WRITE: Rules = Rules { durable_index: |written, _| written, ..CORRECT };
     for (name, rules) in [
         ("leader_match_index", &LEADER_MATCH),
         ("decide_message_release", &RELEASE),

@@ -17,8 +17,7 @@ fn take_ready(node: &mut RawNode) -> Ready {
 
 fn step(node: &mut RawNode, from: u64, term_num: u64, body: MessageBody) {
     let to = node.id().get();
-    node.step(message(from, to, term_num, body))
-        .expect("step failed");
+    node.step(message(from, to, term_num, body)).expect("step failed");
 }
 
 fn new_follower() -> RawNode {
@@ -35,11 +34,7 @@ fn vote_request_waits_for_persistence() {
     assert_eq!(ready.hard_state, Some(hard_state(1, 1, 0)));
     assert!(ready.must_persist());
     assert_eq!(ready.messages, []);
-    let kinds: Vec<_> = ready
-        .messages_after_persist
-        .iter()
-        .map(|m| m.body.kind())
-        .collect();
+    let kinds: Vec<_> = ready.messages_after_persist.iter().map(|m| m.body.kind()).collect();
     assert_eq!(kinds, [MessageKind::RequestVote; 2]);
 }
 
@@ -93,10 +88,7 @@ fn granted_vote_waits_for_persistence() {
     let ready = take_ready(&mut node);
     assert_eq!(ready.hard_state, Some(hard_state(1, 2, 0)));
     assert_eq!(ready.messages, []);
-    assert_eq!(
-        ready.messages_after_persist,
-        [message(1, 2, 1, request_vote_response(true))]
-    );
+    assert_eq!(ready.messages_after_persist, [message(1, 2, 1, request_vote_response(true))]);
 }
 
 #[test]
@@ -107,44 +99,25 @@ fn vote_rejection_waits_only_for_pending_hard_state() {
     step(&mut node, 3, 1, request_vote(position(0, 0)));
     let early = take_ready(&mut node);
     assert_eq!(early.messages, [], "the earlier vote is not persisted yet");
-    assert_eq!(
-        early.messages_after_persist,
-        [message(1, 3, 1, request_vote_response(false))]
-    );
+    assert_eq!(early.messages_after_persist, [message(1, 3, 1, request_vote_response(false))]);
     node.persisted(first.number);
     step(&mut node, 3, 1, request_vote(position(0, 0)));
-    assert_eq!(
-        take_ready(&mut node).messages,
-        [message(1, 3, 1, request_vote_response(false))]
-    );
+    assert_eq!(take_ready(&mut node).messages, [message(1, 3, 1, request_vote_response(false))]);
 }
 
 #[test]
 fn append_ack_waits_for_disk_but_rejection_does_not() {
     let mut node = new_node(1, 3, restored_log(&[1]));
     drain_messages(&mut node);
-    step(
-        &mut node,
-        2,
-        1,
-        append(position(1, 1), vec![entry(2, 1)], 0),
-    );
+    step(&mut node, 2, 1, append(position(1, 1), vec![entry(2, 1)], 0));
     let ready = take_ready(&mut node);
-    assert_eq!(
-        (ready.messages, ready.entries),
-        (vec![], vec![entry(2, 1)].into())
-    );
-    assert_eq!(
-        ready.messages_after_persist,
-        [message(1, 2, 1, append_matched(2))]
-    );
+    assert_eq!((ready.messages, ready.entries), (vec![], vec![entry(2, 1)].into()));
+    assert_eq!(ready.messages_after_persist, [message(1, 2, 1, append_matched(2))]);
     step(&mut node, 2, 1, append(position(9, 1), vec![], 0));
     let rejection = take_ready(&mut node).messages;
     assert!(matches!(
         rejection[0].body,
-        MessageBody::AppendResponse {
-            result: AppendResult::Rejected { .. }
-        }
+        MessageBody::AppendResponse { result: AppendResult::Rejected { .. } }
     ));
 }
 
@@ -152,39 +125,17 @@ fn append_ack_waits_for_disk_but_rejection_does_not() {
 fn duplicate_append_ack_waits_for_earlier_writes() {
     let mut node = new_node(1, 3, restored_log(&[1]));
     drain_messages(&mut node);
-    step(
-        &mut node,
-        2,
-        1,
-        append(position(1, 1), vec![entry(2, 1)], 0),
-    );
+    step(&mut node, 2, 1, append(position(1, 1), vec![entry(2, 1)], 0));
     let first = take_ready(&mut node);
-    step(
-        &mut node,
-        2,
-        1,
-        append(position(1, 1), vec![entry(2, 1)], 0),
-    );
+    step(&mut node, 2, 1, append(position(1, 1), vec![entry(2, 1)], 0));
     let again = take_ready(&mut node);
     assert!(!again.must_persist());
     assert_eq!(again.messages, []);
-    assert_eq!(
-        again.messages_after_persist,
-        [message(1, 2, 1, append_matched(2))]
-    );
+    assert_eq!(again.messages_after_persist, [message(1, 2, 1, append_matched(2))]);
     node.persisted(first.number);
-    step(
-        &mut node,
-        2,
-        1,
-        append(position(1, 1), vec![entry(2, 1)], 0),
-    );
+    step(&mut node, 2, 1, append(position(1, 1), vec![entry(2, 1)], 0));
     let third = take_ready(&mut node);
-    assert_eq!(
-        third.messages,
-        [message(1, 2, 1, append_matched(2))],
-        "all entries are persisted"
-    );
+    assert_eq!(third.messages, [message(1, 2, 1, append_matched(2))], "all entries are persisted");
     assert_eq!(third.messages_after_persist, []);
 }
 
@@ -201,10 +152,7 @@ fn heartbeats_and_appends_do_not_wait_for_disk() {
     step(&mut node, 2, 2, heartbeat(0));
     let ready = take_ready(&mut node);
     assert!(ready.must_persist(), "the term changed");
-    assert_eq!(
-        ready.messages[0].body.kind(),
-        MessageKind::HeartbeatResponse
-    );
+    assert_eq!(ready.messages[0].body.kind(), MessageKind::HeartbeatResponse);
 }
 
 #[test]
@@ -213,11 +161,7 @@ fn leader_counts_itself_only_after_persisting() {
     elect_leader(&mut node);
     let ready = take_ready(&mut node);
     step(&mut node, 2, 1, append_matched(1));
-    assert_eq!(
-        node.commit(),
-        index(0),
-        "only one of three voters has persisted the entry"
-    );
+    assert_eq!(node.commit(), index(0), "only one of three voters has persisted the entry");
     node.persisted(ready.number);
     assert_eq!(node.commit(), index(1));
 }
@@ -277,19 +221,9 @@ fn marking_entry_applied_before_its_ready_panics() {
 fn stale_write_does_not_mark_replacement_entries_durable() {
     let mut node = new_node(1, 3, restored_log(&[1]));
     drain_messages(&mut node);
-    step(
-        &mut node,
-        2,
-        2,
-        append(position(1, 1), vec![entry(2, 2), entry(3, 2)], 0),
-    );
+    step(&mut node, 2, 2, append(position(1, 1), vec![entry(2, 2), entry(3, 2)], 0));
     let old = take_ready(&mut node);
-    step(
-        &mut node,
-        3,
-        3,
-        append(position(1, 1), vec![entry(2, 3), entry(3, 3)], 0),
-    );
+    step(&mut node, 3, 3, append(position(1, 1), vec![entry(2, 3), entry(3, 3)], 0));
     let new = take_ready(&mut node);
     node.persisted(old.number);
     assert_eq!(node.log().persisted(), index(1));
@@ -303,26 +237,11 @@ fn rewritten_entry_is_durable_only_after_last_write() {
     // 4 restores it. The entry is on disk after the first write, but not after the second.
     let mut node = new_node(1, 3, restored_log(&[1]));
     drain_messages(&mut node);
-    step(
-        &mut node,
-        2,
-        2,
-        append(position(1, 1), vec![entry(2, 2)], 0),
-    );
+    step(&mut node, 2, 2, append(position(1, 1), vec![entry(2, 2)], 0));
     let first = take_ready(&mut node);
-    step(
-        &mut node,
-        3,
-        3,
-        append(position(1, 1), vec![entry(2, 3)], 0),
-    );
+    step(&mut node, 3, 3, append(position(1, 1), vec![entry(2, 3)], 0));
     let second = take_ready(&mut node);
-    step(
-        &mut node,
-        2,
-        4,
-        append(position(1, 1), vec![entry(2, 2)], 0),
-    );
+    step(&mut node, 2, 4, append(position(1, 1), vec![entry(2, 2)], 0));
     let third = take_ready(&mut node);
     node.persisted(first.number);
     assert_eq!(node.log().persisted(), index(1));
@@ -337,20 +256,12 @@ fn log_truncation_lowers_persisted_index() {
     let mut node = new_node(1, 3, restored_log(&[1, 1, 1]));
     drain_messages(&mut node);
     assert_eq!(node.log().persisted(), index(3));
-    step(
-        &mut node,
-        2,
-        2,
-        append(position(1, 1), vec![entry(2, 2)], 0),
-    );
+    step(&mut node, 2, 2, append(position(1, 1), vec![entry(2, 2)], 0));
     assert_eq!(node.log().persisted(), index(1));
     let ready = take_ready(&mut node);
     assert_eq!(ready.entries, [entry(2, 2)]);
     node.persisted(ready.number);
-    assert_eq!(
-        (node.log().persisted(), log_terms(&node)),
-        (index(2), vec![1, 2])
-    );
+    assert_eq!((node.log().persisted(), log_terms(&node)), (index(2), vec![1, 2]));
 }
 
 #[test]
@@ -360,10 +271,7 @@ fn unsent_vote_from_earlier_term_is_dropped() {
     step(&mut node, 3, 2, request_vote(position(0, 0)));
     let ready = take_ready(&mut node);
     assert_eq!(ready.hard_state, Some(hard_state(2, 3, 0)));
-    assert_eq!(
-        ready.messages_after_persist,
-        [message(1, 3, 2, request_vote_response(true))]
-    );
+    assert_eq!(ready.messages_after_persist, [message(1, 3, 2, request_vote_response(true))]);
 }
 
 #[test]
@@ -383,13 +291,7 @@ fn followers_commit_despite_stalled_leader_disk() {
     group.member(1).is_slow = true;
     group.propose(1, "word");
     assert_eq!(group.commit_indexes(), [2, 2, 2]);
-    assert_eq!(
-        (
-            group.applied_commands(1).len(),
-            group.applied_commands(2).len()
-        ),
-        (0, 1)
-    );
+    assert_eq!((group.applied_commands(1).len(), group.applied_commands(2).len()), (0, 1));
     group.finish_write(1);
     group.settle();
     assert_eq!(group.applied_commands(1), ["word"]);
@@ -417,10 +319,7 @@ fn candidate_sends_nothing_before_vote_is_durable() {
     let mut group = Group::traced(3);
     group.member(1).is_slow = true;
     group.campaign(1);
-    assert_eq!(
-        group.roles(),
-        [Role::Candidate, Role::Follower, Role::Follower]
-    );
+    assert_eq!(group.roles(), [Role::Candidate, Role::Follower, Role::Follower]);
     assert_eq!(group.terms(), [1, 0, 0], "no request was sent");
     group.crash_and_restart(1);
     assert_eq!(group.node(1).term(), term(0));
@@ -431,12 +330,7 @@ fn durable_fact_is_emitted_after_persisting() {
     let mut node = new_follower();
     elect_leader(&mut node);
     let ready = take_ready(&mut node);
-    assert!(
-        !ready
-            .facts
-            .iter()
-            .any(|fact| matches!(fact, RaftFact::Durable { .. }))
-    );
+    assert!(!ready.facts.iter().any(|fact| matches!(fact, RaftFact::Durable { .. })));
     node.persisted(ready.number);
     let facts = take_ready(&mut node).facts;
     assert_eq!(facts, [RaftFact::Durable { to: index(1) }]);

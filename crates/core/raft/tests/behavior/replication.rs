@@ -18,8 +18,7 @@ fn idle_leader() -> RawNode {
     elect_leader(&mut node);
     drain_messages(&mut node);
     for from in [2, 3] {
-        node.step(message(from, 1, 1, append_matched(1)))
-            .expect("step failed");
+        node.step(message(from, 1, 1, append_matched(1))).expect("step failed");
         drain_messages(&mut node);
     }
     assert_eq!(node.commit(), index(1));
@@ -40,8 +39,7 @@ fn follower_with_log(log: &[u64], commit: u64) -> RawNode {
 }
 
 fn deliver_append(node: &mut RawNode, term_num: u64, body: MessageBody) -> AppendResult {
-    node.step(message(2, 1, term_num, body))
-        .expect("step failed");
+    node.step(message(2, 1, term_num, body)).expect("step failed");
     match drain_messages(node).pop().map(|message| message.body) {
         Some(MessageBody::AppendResponse { result }) => result,
         other => panic!("expected an append response: {other:?}"),
@@ -55,11 +53,8 @@ fn non_leader_rejects_proposal_with_leader_hint() {
     assert_eq!(node.propose(Bytes::new()), no_leader);
     node.campaign();
     assert_eq!(node.propose(Bytes::new()), no_leader);
-    node.step(message(2, 1, 1, heartbeat(0)))
-        .expect("step failed");
-    let other = Err(ProposeError::NotLeader {
-        leader: Some(peer(2)),
-    });
+    node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
+    let other = Err(ProposeError::NotLeader { leader: Some(peer(2)) });
     assert_eq!(node.propose(Bytes::new()), other);
     assert_eq!(node.log().last_index(), index(0));
 }
@@ -76,18 +71,13 @@ fn leader_starts_term_with_no_op() {
 #[test]
 fn proposal_is_sent_to_every_follower() {
     let mut node = idle_leader();
-    let at = node
-        .propose(Bytes::from_static(b"word"))
-        .expect("propose failed");
+    let at = node.propose(Bytes::from_static(b"word")).expect("propose failed");
     assert_eq!((at, node.commit()), (position(2, 1), index(1)));
     let new = node.log().entry(index(2)).expect("no entry").clone();
     let body = || append(position(1, 1), vec![new.clone()], 1);
     let ready = node.ready().expect("no Ready");
     assert_eq!(ready.entries, std::slice::from_ref(&new));
-    assert_eq!(
-        ready.messages,
-        [message(1, 2, 1, body()), message(1, 3, 1, body())]
-    );
+    assert_eq!(ready.messages, [message(1, 2, 1, body()), message(1, 3, 1, body())]);
 }
 
 #[test]
@@ -130,10 +120,7 @@ fn appends_are_pipelined() {
                 if prev.index == index(at - 1) && entries.len() == 1
         )));
     }
-    assert_eq!(
-        node.progress().next().map(raft::progress::Progress::next),
-        Some(index(5))
-    );
+    assert_eq!(node.progress().next().map(raft::progress::Progress::next), Some(index(5)));
 }
 
 #[test]
@@ -146,8 +133,7 @@ fn in_flight_appends_are_limited_by_window() {
         sent += drain_messages(&mut node).len();
     }
     assert_eq!(sent, 2 * window);
-    node.step(message(2, 1, 1, append_matched(5)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, append_matched(5))).expect("step failed");
     let rest = drain_messages(&mut node);
     let to_two = rest.iter().filter(|message| message.to == peer(2));
     let carried: usize = to_two
@@ -165,10 +151,7 @@ fn long_log_is_split_into_bounded_appends() {
     elect_leader(&mut node);
     drain_messages(&mut node);
     let rejection = MessageBody::AppendResponse {
-        result: AppendResult::Rejected {
-            refused: index(1_000),
-            hint: position(0, 0),
-        },
+        result: AppendResult::Rejected { refused: index(1_000), hint: position(0, 0) },
     };
     node.step(message(2, 1, 2, rejection)).expect("step failed");
     let sizes = |messages: Vec<types::raft::Message>| -> Vec<usize> {
@@ -178,13 +161,8 @@ fn long_log_is_split_into_bounded_appends() {
         });
         sizes.collect()
     };
-    assert_eq!(
-        sizes(drain_messages(&mut node)),
-        [256],
-        "a probe is a single append"
-    );
-    node.step(message(2, 1, 2, append_matched(256)))
-        .expect("step failed");
+    assert_eq!(sizes(drain_messages(&mut node)), [256], "a probe is a single append");
+    node.step(message(2, 1, 2, append_matched(256))).expect("step failed");
     assert_eq!(sizes(drain_messages(&mut node)), [256, 256, 233]);
 }
 
@@ -192,8 +170,7 @@ fn long_log_is_split_into_bounded_appends() {
 fn large_entries_are_sent_in_separate_appends() {
     let mut node = idle_leader();
     for size in [600_000, 600_000, 3_000_000, 10] {
-        node.propose(Bytes::from(vec![0; size]))
-            .expect("propose failed");
+        node.propose(Bytes::from(vec![0; size])).expect("propose failed");
     }
     let counts: Vec<usize> = drain_messages(&mut node)
         .into_iter()
@@ -212,13 +189,9 @@ fn leader_tracks_match_index_per_follower() {
     for at in 2..=6 {
         node.propose(Bytes::new()).expect("propose failed");
         drain_messages(&mut node);
-        node.step(message(2, 1, 1, append_matched(at)))
-            .expect("step failed");
+        node.step(message(2, 1, 1, append_matched(at))).expect("step failed");
         let progress = node.progress().next().expect("no progress");
-        assert_eq!(
-            (progress.matched(), progress.next()),
-            (index(at), index(at + 1))
-        );
+        assert_eq!((progress.matched(), progress.next()), (index(at), index(at + 1)));
         assert_eq!(node.log().persisted(), index(at), "leader's match index");
     }
 }
@@ -236,11 +209,7 @@ fn follower_accepts_append_only_if_prev_matches() {
         let result = deliver_append(&mut node, 3, append(prev, vec![], 0));
         let expected = AppendResult::Matched { index: prev.index };
         assert_eq!(result == expected, fits, "{prev}");
-        assert_eq!(
-            matches!(result, AppendResult::Rejected { .. }),
-            !fits,
-            "{prev}"
-        );
+        assert_eq!(matches!(result, AppendResult::Rejected { .. }), !fits, "{prev}");
     }
 }
 
@@ -257,10 +226,8 @@ fn follower_persists_only_new_entries() {
     ];
     for (prev, term_num, terms, expected, written) in rows {
         let mut node = follower_with_log(&[1, 2], 0);
-        let new: Vec<_> = (prev + 1..)
-            .zip(terms)
-            .map(|(at, &term_num)| entry(at, term_num))
-            .collect();
+        let new: Vec<_> =
+            (prev + 1..).zip(terms).map(|(at, &term_num)| entry(at, term_num)).collect();
         let body = append(position(prev, term_num), new, 0);
         node.step(message(2, 1, 4, body)).expect("step failed");
         assert_eq!(log_terms(&node), expected);
@@ -298,20 +265,10 @@ fn follower_commit_is_capped_at_end_of_append() {
     ];
     for (prev, term_num, terms, leader_commit, expected) in rows {
         let mut node = follower_with_log(&[1, 2, 2], 0);
-        let new: Vec<_> = (prev + 1..)
-            .zip(&terms)
-            .map(|(at, &term_num)| entry(at, term_num))
-            .collect();
-        deliver_append(
-            &mut node,
-            3,
-            append(position(prev, term_num), new, leader_commit),
-        );
-        assert_eq!(
-            node.commit(),
-            index(expected),
-            "prev {prev}, {terms:?}, {leader_commit}"
-        );
+        let new: Vec<_> =
+            (prev + 1..).zip(&terms).map(|(at, &term_num)| entry(at, term_num)).collect();
+        deliver_append(&mut node, 3, append(position(prev, term_num), new, leader_commit));
+        assert_eq!(node.commit(), index(expected), "prev {prev}, {terms:?}, {leader_commit}");
     }
 }
 
@@ -349,9 +306,7 @@ fn count_rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
     while let Some(message) = group.in_transit.pop_front() {
         rejections += usize::from(matches!(
             message.body,
-            MessageBody::AppendResponse {
-                result: AppendResult::Rejected { .. }
-            }
+            MessageBody::AppendResponse { result: AppendResult::Rejected { .. } }
         ));
         group.deliver(message);
     }
@@ -363,28 +318,13 @@ fn count_rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
 fn conflict_resolution_skips_whole_terms() {
     let long_tail = [vec![1; 5], vec![2; 100]].concat();
     let other_tail = [vec![1; 5], vec![3; 100]].concat();
-    assert_eq!(
-        count_rejections_until_synced(&other_tail, &long_tail),
-        1,
-        "the follower's hint"
-    );
-    assert_eq!(
-        count_rejections_until_synced(&[1; 100], &[1; 5]),
-        1,
-        "one term, short log"
-    );
+    assert_eq!(count_rejections_until_synced(&other_tail, &long_tail), 1, "the follower's hint");
+    assert_eq!(count_rejections_until_synced(&[1; 100], &[1; 5]), 1, "one term, short log");
     let short = vec![1; 5];
-    assert_eq!(
-        count_rejections_until_synced(&other_tail, &short),
-        1,
-        "a short log"
-    );
+    assert_eq!(count_rejections_until_synced(&other_tail, &short), 1, "a short log");
     let ours = [vec![1; 5], vec![4; 100]].concat();
     let theirs = [vec![1; 5], vec![2; 30], vec![3; 30]].concat();
-    assert!(
-        count_rejections_until_synced(&ours, &theirs) <= 2,
-        "two terms"
-    );
+    assert!(count_rejections_until_synced(&ours, &theirs) <= 2, "two terms");
 }
 
 #[test]
@@ -426,15 +366,11 @@ fn stale_rejection_is_ignored() {
     let mut node = idle_leader();
     node.propose(Bytes::new()).expect("propose failed");
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, append_matched(2)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, append_matched(2))).expect("step failed");
     drain_messages(&mut node);
     let before = node.progress().next().cloned();
     let late = MessageBody::AppendResponse {
-        result: AppendResult::Rejected {
-            refused: index(1),
-            hint: position(0, 0),
-        },
+        result: AppendResult::Rejected { refused: index(1), hint: position(0, 0) },
     };
     node.step(message(2, 1, 1, late)).expect("step failed");
     assert_eq!(node.progress().next().cloned(), before);
@@ -449,41 +385,26 @@ fn rejection_switches_follower_to_probe() {
     }
     drain_messages(&mut node);
     let rejection = MessageBody::AppendResponse {
-        result: AppendResult::Rejected {
-            refused: index(4),
-            hint: position(1, 1),
-        },
+        result: AppendResult::Rejected { refused: index(4), hint: position(1, 1) },
     };
     node.step(message(2, 1, 1, rejection)).expect("step failed");
     assert_eq!(drain_messages(&mut node).len(), 1);
     node.propose(Bytes::new()).expect("propose failed");
     let to_two = |messages: &[types::raft::Message]| {
-        messages
-            .iter()
-            .filter(|message| message.to == peer(2))
-            .count()
+        messages.iter().filter(|message| message.to == peer(2)).count()
     };
     assert_eq!(to_two(&drain_messages(&mut node)), 0);
     let progress = node.progress().next().expect("no progress");
     assert_eq!(progress.state(), ProgressState::Probe { waiting: true });
-    let response = MessageBody::HeartbeatResponse {
-        commit: index(1),
-        last: index(1),
-        round: 0,
-    };
+    let response = MessageBody::HeartbeatResponse { commit: index(1), last: index(1), round: 0 };
     node.step(message(2, 1, 1, response)).expect("step failed");
-    assert_eq!(
-        to_two(&drain_messages(&mut node)),
-        1,
-        "a heartbeat response repeats the probe"
-    );
+    assert_eq!(to_two(&drain_messages(&mut node)), 1, "a heartbeat response repeats the probe");
 }
 
 #[test]
 fn duplicate_ack_is_ignored() {
     let mut node = idle_leader();
-    node.step(message(2, 1, 1, append_matched(1)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, append_matched(1))).expect("step failed");
     assert!(!node.has_ready());
 }
 
@@ -534,11 +455,7 @@ fn heartbeat_triggers_catch_up_after_partition() {
 fn group_with_lost_commit(rules: &'static Rules) -> Group {
     let mut group = Group::with_rules(3, rules);
     group.campaign(1);
-    group
-        .member(1)
-        .node
-        .propose(Bytes::from_static(b"word"))
-        .expect("propose failed");
+    group.member(1).node.propose(Bytes::from_static(b"word")).expect("propose failed");
     group.process_readys(1);
     while let Some(message) = group.in_transit.pop_front() {
         let is_commit_update =
@@ -561,10 +478,8 @@ fn heartbeat_delivers_missed_commit_index() {
 #[test]
 fn heartbeat_response_triggers_commit_index_resend() {
     // In TinyKV, a heartbeat is allowed to omit the commit index.
-    static HEARTBEATS_WITHOUT_COMMIT: Rules = Rules {
-        heartbeat_commit_index: |_, _| LogIndex::ZERO,
-        ..CORRECT
-    };
+    static HEARTBEATS_WITHOUT_COMMIT: Rules =
+        Rules { heartbeat_commit_index: |_, _| LogIndex::ZERO, ..CORRECT };
     let mut group = group_with_lost_commit(&HEARTBEATS_WITHOUT_COMMIT);
     group.send_heartbeats(1);
     assert_eq!(group.commit_indexes(), [2, 2, 2]);
@@ -630,28 +545,20 @@ fn follower_behind_compacted_log_gets_no_appends() {
     elect_leader(&mut node);
     drain_messages(&mut node);
     let rejection = || MessageBody::AppendResponse {
-        result: AppendResult::Rejected {
-            refused: index(5),
-            hint: position(0, 0),
-        },
+        result: AppendResult::Rejected { refused: index(5), hint: position(0, 0) },
     };
     for _ in 0..3 {
-        node.step(message(2, 1, 6, rejection()))
-            .expect("step failed");
+        node.step(message(2, 1, 6, rejection())).expect("step failed");
         assert!(drain_messages(&mut node).is_empty());
     }
 }
 
 #[test]
 fn injected_rule_makes_deposed_leader_send_entries() {
-    static ANY_TERM: Rules = Rules {
-        may_send_entries: |_, _| true,
-        ..CORRECT
-    };
+    static ANY_TERM: Rules = Rules { may_send_entries: |_, _| true, ..CORRECT };
     let mut node = idle_leader();
     node.set_rules(&ANY_TERM);
-    node.step(message(3, 1, 2, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(3, 1, 2, heartbeat(0))).expect("step failed");
     assert_eq!(node.role(), Role::Follower);
     let expected = message(1, 2, 2, append(position(1, 1), vec![], 1));
     assert!(drain_messages(&mut node).contains(&expected));
@@ -659,19 +566,13 @@ fn injected_rule_makes_deposed_leader_send_entries() {
 
 #[test]
 fn deposed_leader_sends_appends_only_with_injected_rule() {
-    static KEEPS_SENDING: Rules = Rules {
-        may_send_entries: |_, _| true,
-        ..CORRECT
-    };
+    static KEEPS_SENDING: Rules = Rules { may_send_entries: |_, _| true, ..CORRECT };
     for (rules, appends) in [(&CORRECT, 0), (&KEEPS_SENDING, 2)] {
         let mut group = Group::with_rules(3, rules);
         group.campaign(1);
         group.isolate(1);
         group.sent.clear();
-        group
-            .node_mut(1)
-            .step(message(2, 1, 2, heartbeat(0)))
-            .expect("step failed");
+        group.node_mut(1).step(message(2, 1, 2, heartbeat(0))).expect("step failed");
         group.settle();
         assert_eq!(group.count_sent_messages(MessageKind::Append), appends);
     }

@@ -14,10 +14,7 @@ use crate::harness::restored_snapshot;
 
 #[test]
 fn restart_restores_term_vote_and_log() {
-    let state = Restored {
-        hard_state: hard_state(3, 2, 1),
-        ..restored_log(&[1, 3])
-    };
+    let state = Restored { hard_state: hard_state(3, 2, 1), ..restored_log(&[1, 3]) };
     let node = new_node(1, 3, state);
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.hard_state(), hard_state(3, 2, 1));
@@ -46,18 +43,12 @@ fn first_ready_returns_unapplied_committed_entries() {
 
 #[test]
 fn restarted_peer_does_not_vote_twice() {
-    let state = Restored {
-        hard_state: hard_state(2, 3, 0),
-        ..Restored::default()
-    };
+    let state = Restored { hard_state: hard_state(2, 3, 0), ..Restored::default() };
     let mut node = new_node(1, 3, state);
     drain_outputs(&mut node);
     let request = message(2, 1, 2, request_vote(position(9, 2)));
     node.step(request).expect("step failed");
-    assert_eq!(
-        drain_outputs(&mut node).0,
-        [message(1, 2, 2, request_vote_response(false))]
-    );
+    assert_eq!(drain_outputs(&mut node).0, [message(1, 2, 2, request_vote_response(false))]);
 }
 
 #[test]
@@ -66,18 +57,11 @@ fn restarted_candidate_ignores_earlier_votes() {
     group.member(1).node.campaign();
     group.process_readys(1);
     while let Some(request) = group.in_transit.pop_front() {
-        group
-            .member(2)
-            .node
-            .step(message(1, 2, 1, request.body))
-            .expect("step failed");
+        group.member(2).node.step(message(1, 2, 1, request.body)).expect("step failed");
     }
     group.crash_and_restart(1);
     group.settle();
-    assert_eq!(
-        (group.node(1).role(), group.node(1).term()),
-        (Role::Follower, term(1))
-    );
+    assert_eq!((group.node(1).role(), group.node(1).term()), (Role::Follower, term(1)));
 }
 
 #[test]
@@ -144,8 +128,7 @@ fn same_seed_and_inputs_give_same_state() {
 fn run_as_leader<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, Vec<Entry>) {
     let mut node = start_instrumented(config(1, 3), restored_log(&[1]), instrumentation);
     elect_leader(&mut node);
-    node.propose(Bytes::from_static(b"word"))
-        .expect("propose failed");
+    node.propose(Bytes::from_static(b"word")).expect("propose failed");
     let (messages, applied, facts) = drain_outputs(&mut node);
     assert_eq!(facts.is_empty(), !instrumentation.is_tracing());
     (node, messages, applied)
@@ -160,11 +143,7 @@ fn tracing_does_not_change_behavior() {
     assert_eq!((untraced_sent, untraced_applied), (sent, plain_applied));
     assert_eq!(encode(traced.log()), encode(plain.log()));
     assert_eq!(traced.hard_state(), plain.hard_state());
-    assert_eq!(
-        encode(&untraced),
-        encode(&plain),
-        "serialized states differ"
-    );
+    assert_eq!(encode(&untraced), encode(&plain), "serialized states differ");
 }
 
 #[test]
@@ -173,29 +152,13 @@ fn invalid_config_is_rejected() {
     let start_error = |config| {
         RawNode::new(config, Restored::default()).expect_err("invalid config was accepted")
     };
-    let zero = Config {
-        id: peer(0),
-        ..good()
-    };
+    let zero = Config { id: peer(0), ..good() };
     assert_eq!(start_error(zero), ConfigError::ZeroPeer);
-    let twice = Config {
-        voters: vec![peer(2), peer(1), peer(2)],
-        ..good()
-    };
-    assert_eq!(
-        start_error(twice),
-        ConfigError::RepeatedVoter { voter: peer(2) }
-    );
+    let twice = Config { voters: vec![peer(2), peer(1), peer(2)], ..good() };
+    assert_eq!(start_error(twice), ConfigError::RepeatedVoter { voter: peer(2) });
     for (election_ticks, heartbeat_ticks) in [(10, 0), (1, 1), (5, 6), (u32::MAX, 1)] {
-        let config = Config {
-            election_ticks,
-            heartbeat_ticks,
-            ..good()
-        };
-        let expected = ConfigError::Ticks {
-            election_ticks,
-            heartbeat_ticks,
-        };
+        let config = Config { election_ticks, heartbeat_ticks, ..good() };
+        let expected = ConfigError::Ticks { election_ticks, heartbeat_ticks };
         assert_eq!(start_error(config), expected);
     }
 }
@@ -204,47 +167,17 @@ fn invalid_config_is_rejected() {
 fn inconsistent_restored_state_is_rejected() {
     let start_error =
         |restored| RawNode::new(config(1, 3), restored).expect_err("invalid state was accepted");
-    let gap = Restored {
-        entries: vec![entry(1, 1), entry(3, 1)],
-        ..restored_log(&[1])
-    };
+    let gap = Restored { entries: vec![entry(1, 1), entry(3, 1)], ..restored_log(&[1]) };
     assert!(matches!(start_error(gap), ConfigError::BrokenLog { .. }));
-    let decreasing = Restored {
-        entries: vec![entry(1, 2), entry(2, 1)],
-        ..restored_log(&[2])
-    };
-    assert!(matches!(
-        start_error(decreasing),
-        ConfigError::BrokenLog { .. }
-    ));
-    let lost_tail = Restored {
-        hard_state: hard_state(1, 0, 3),
-        ..restored_log(&[1, 1])
-    };
-    assert!(matches!(
-        start_error(lost_tail),
-        ConfigError::IndexesOutOfOrder { .. }
-    ));
-    let applied_too_far = Restored {
-        applied: index(1),
-        ..restored_log(&[1])
-    };
-    assert!(matches!(
-        start_error(applied_too_far),
-        ConfigError::IndexesOutOfOrder { .. }
-    ));
-    let lost_term = Restored {
-        hard_state: HardState::default(),
-        ..restored_log(&[4])
-    };
-    assert!(matches!(
-        start_error(lost_term),
-        ConfigError::TermBehindLog { .. }
-    ));
-    let huge = Restored {
-        hard_state: hard_state((1 << 52) + 1, 0, 0),
-        ..Restored::default()
-    };
+    let decreasing = Restored { entries: vec![entry(1, 2), entry(2, 1)], ..restored_log(&[2]) };
+    assert!(matches!(start_error(decreasing), ConfigError::BrokenLog { .. }));
+    let lost_tail = Restored { hard_state: hard_state(1, 0, 3), ..restored_log(&[1, 1]) };
+    assert!(matches!(start_error(lost_tail), ConfigError::IndexesOutOfOrder { .. }));
+    let applied_too_far = Restored { applied: index(1), ..restored_log(&[1]) };
+    assert!(matches!(start_error(applied_too_far), ConfigError::IndexesOutOfOrder { .. }));
+    let lost_term = Restored { hard_state: HardState::default(), ..restored_log(&[4]) };
+    assert!(matches!(start_error(lost_term), ConfigError::TermBehindLog { .. }));
+    let huge = Restored { hard_state: hard_state((1 << 52) + 1, 0, 0), ..Restored::default() };
     assert!(matches!(start_error(huge), ConfigError::TooLarge { .. }));
 }
 
@@ -262,7 +195,6 @@ fn restored_term_and_index_may_reach_but_not_exceed_limit() {
 #[test]
 fn restarted_follower_learns_leader_from_heartbeat() {
     let mut node = new_node(1, 3, restored_log(&[1]));
-    node.step(message(2, 1, 1, heartbeat(1)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, heartbeat(1))).expect("step failed");
     assert_eq!((node.leader(), node.commit()), (Some(peer(2)), index(1)));
 }

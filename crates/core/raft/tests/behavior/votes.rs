@@ -25,14 +25,7 @@ fn is_vote_granted(node: &mut RawNode, candidate: u64, term_num: u64, last: LogP
     let sent = drain_messages(node);
     let is_granted = sent == [message(1, candidate, term_num, request_vote_response(true))];
     assert!(
-        is_granted
-            || sent
-                == [message(
-                    1,
-                    candidate,
-                    term_num,
-                    request_vote_response(false)
-                )],
+        is_granted || sent == [message(1, candidate, term_num, request_vote_response(false))],
         "{sent:?}"
     );
     is_granted
@@ -40,20 +33,12 @@ fn is_vote_granted(node: &mut RawNode, candidate: u64, term_num: u64, last: LogP
 
 #[test]
 fn peer_votes_for_one_candidate_per_term() {
-    for (voted, candidate, expected) in [
-        (0, 2, true),
-        (0, 3, true),
-        (2, 2, true),
-        (3, 3, true),
-        (2, 3, false),
-        (3, 2, false),
-    ] {
+    for (voted, candidate, expected) in
+        [(0, 2, true), (0, 3, true), (2, 2, true), (3, 3, true), (2, 3, false), (3, 2, false)]
+    {
         let mut node = voter_with_state(1, voted, &[]);
         let granted = is_vote_granted(&mut node, candidate, 1, position(0, 0));
-        assert_eq!(
-            granted, expected,
-            "voted for {voted}, candidate {candidate}"
-        );
+        assert_eq!(granted, expected, "voted for {voted}, candidate {candidate}");
     }
 }
 
@@ -104,8 +89,7 @@ fn candidate_and_leader_reject_same_term_vote_requests() {
 #[test]
 fn vote_request_is_rejected_if_term_has_leader() {
     let mut node = voter_with_state(1, 0, &[]);
-    node.step(message(2, 1, 1, heartbeat(0)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, heartbeat(0))).expect("step failed");
     drain_messages(&mut node);
     assert!(!is_vote_granted(&mut node, 3, 1, position(9, 1)));
 }
@@ -116,11 +100,7 @@ fn only_granted_vote_resets_election_timer() {
         let mut node = voter_with_state(1, 0, &[1]);
         node.advance_ticks(7);
         is_vote_granted(&mut node, 2, 2, last);
-        assert_eq!(
-            node.timer().elapsed(),
-            expected,
-            "candidate's log ends at {last}"
-        );
+        assert_eq!(node.timer().elapsed(), expected, "candidate's log ends at {last}");
     }
 }
 
@@ -130,8 +110,7 @@ fn duplicate_votes_count_once() {
     node.campaign();
     drain_messages(&mut node);
     for _ in 0..5 {
-        node.step(message(2, 1, 1, request_vote_response(true)))
-            .expect("step failed");
+        node.step(message(2, 1, 1, request_vote_response(true))).expect("step failed");
     }
     assert_eq!(node.role(), Role::Candidate);
     let votes: Vec<_> = node.votes().collect();
@@ -144,8 +123,7 @@ fn only_first_response_from_voter_counts() {
     node.campaign();
     drain_messages(&mut node);
     for granted in [false, true, true] {
-        node.step(message(2, 1, 1, request_vote_response(granted)))
-            .expect("step failed");
+        node.step(message(2, 1, 1, request_vote_response(granted))).expect("step failed");
     }
     assert_eq!(node.role(), Role::Candidate);
     let counted = drain_outputs(&mut node).2;
@@ -159,8 +137,7 @@ fn candidate_discards_votes_when_stepping_down() {
         node.campaign();
         drain_messages(&mut node);
         assert_eq!(node.votes().len(), 1);
-        node.step(message(2, 1, leader_term, heartbeat(0)))
-            .expect("step failed");
+        node.step(message(2, 1, leader_term, heartbeat(0))).expect("step failed");
         assert_eq!(node.votes().len(), 0, "leader of term {leader_term}");
     }
 }
@@ -177,56 +154,38 @@ fn unsent_vote_survives_leader_contact_in_same_term() {
 
 #[test]
 fn injected_rule_replaces_correct_rule() {
-    static NO_WAIT: Rules = Rules {
-        is_own_vote_durable: |_, _| true,
-        ..CORRECT
-    };
-    let instrumentation = Instrumented {
-        rules: &NO_WAIT,
-        trace: false,
-    };
+    static NO_WAIT: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
+    let instrumentation = Instrumented { rules: &NO_WAIT, trace: false };
     let at_startup = start_instrumented(config(1, 1), Restored::default(), instrumentation);
     let mut while_running = new_node(1, 1, Restored::default());
     while_running.set_rules(&NO_WAIT);
     for mut node in [at_startup, while_running] {
         node.campaign();
-        assert_eq!(
-            node.role(),
-            Role::Leader,
-            "the vote should count before it is persisted"
-        );
+        assert_eq!(node.role(), Role::Leader, "the vote should count before it is persisted");
     }
 }
 
 #[test]
 fn injected_rule_counts_vote_from_earlier_campaign() {
-    static ANY_TERM: Rules = Rules {
-        is_vote_current: |_, _| true,
-        ..CORRECT
-    };
+    static ANY_TERM: Rules = Rules { is_vote_current: |_, _| true, ..CORRECT };
     let mut node = new_node(1, 3, Restored::default());
     node.set_rules(&ANY_TERM);
     node.campaign();
     node.campaign();
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, request_vote_response(true)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, request_vote_response(true))).expect("step failed");
     assert_eq!(node.role(), Role::Leader);
 }
 
 #[test]
 fn injected_rule_keeps_votes_while_following_later_leader() {
-    static ANY_TERM: Rules = Rules {
-        is_vote_current: |_, _| true,
-        ..CORRECT
-    };
+    static ANY_TERM: Rules = Rules { is_vote_current: |_, _| true, ..CORRECT };
     let mut node = new_node(1, 3, Restored::default());
     node.set_rules(&ANY_TERM);
     node.campaign();
     drain_messages(&mut node);
     for _ in 0..2 {
-        node.step(message(2, 1, 2, heartbeat(0)))
-            .expect("step failed");
+        node.step(message(2, 1, 2, heartbeat(0))).expect("step failed");
         assert_eq!((node.role(), node.votes().len()), (Role::Follower, 1));
     }
 }
@@ -238,10 +197,8 @@ fn vote_from_earlier_campaign_does_not_count() {
     drain_messages(&mut node);
     node.campaign();
     drain_messages(&mut node);
-    node.step(message(2, 1, 1, request_vote_response(true)))
-        .expect("step failed");
+    node.step(message(2, 1, 1, request_vote_response(true))).expect("step failed");
     assert_eq!(node.role(), Role::Candidate);
-    node.step(message(2, 1, 2, request_vote_response(true)))
-        .expect("step failed");
+    node.step(message(2, 1, 2, request_vote_response(true))).expect("step failed");
     assert_eq!(node.role(), Role::Leader);
 }

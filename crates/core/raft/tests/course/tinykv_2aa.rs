@@ -21,10 +21,7 @@ fn candidate_in_term(term_num: u64) -> RawNode {
     let mut node = follower_in_term(term_num - 1);
     node.campaign();
     drain_messages(&mut node);
-    assert_eq!(
-        (node.role(), node.term()),
-        (Role::Candidate, term(term_num))
-    );
+    assert_eq!((node.role(), node.term()), (Role::Candidate, term(term_num)));
     node
 }
 
@@ -72,10 +69,7 @@ fn leader_bcast_beat_once_per_follower() {
     node.advance_ticks(1);
     assert_eq!(
         drain_messages(&mut node),
-        [
-            message(1, 2, 1, heartbeat(0)),
-            message(1, 3, 1, heartbeat(0)),
-        ],
+        [message(1, 2, 1, heartbeat(0)), message(1, 3, 1, heartbeat(0)),],
     );
 }
 
@@ -90,10 +84,7 @@ fn assert_campaigns_in_term_2(mut node: RawNode) {
     assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
     assert_eq!(node.votes().collect::<Vec<_>>(), [(peer(1), true)]);
     let request = request_vote(position(0, 0));
-    assert_eq!(
-        sent,
-        [message(1, 2, 2, request.clone()), message(1, 3, 2, request),],
-    );
+    assert_eq!(sent, [message(1, 2, 2, request.clone()), message(1, 3, 2, request),],);
 }
 
 #[test]
@@ -132,11 +123,7 @@ fn leader_election_in_one_round_rpc_wins_with_majority() {
     for responses in [&[yes, yes], &[yes, none], &[none, yes]] {
         assert_eq!(role_after_votes(3, responses), Role::Leader);
     }
-    for responses in [
-        &[yes, yes, yes, yes],
-        &[yes, yes, yes, none],
-        &[yes, yes, none, none],
-    ] {
+    for responses in [&[yes, yes, yes, yes], &[yes, yes, yes, none], &[yes, yes, none, none]] {
         assert_eq!(role_after_votes(5, responses), Role::Leader);
     }
 }
@@ -152,14 +139,9 @@ fn leader_election_in_one_round_rpc_without_majority() {
 
 #[test]
 fn follower_vote_once_per_term() {
-    for (voted, candidate, granted) in [
-        (0, 1, true),
-        (0, 2, true),
-        (1, 1, true),
-        (2, 2, true),
-        (1, 2, false),
-        (2, 1, false),
-    ] {
+    for (voted, candidate, granted) in
+        [(0, 1, true), (0, 2, true), (1, 1, true), (2, 2, true), (1, 2, false), (2, 1, false)]
+    {
         // Use peer 3 as the voter, because peers 1 and 2 are the candidates.
         let mut node = new_node(3, 3, restored_with(hard_state(1, voted, 0), &[]));
         step(&mut node, candidate, 1, request_vote(position(0, 0)));
@@ -232,9 +214,8 @@ fn candidate_election_timeout_randomized_covers_range() {
 
 /// Counts the trials in which two or more of five peers tie for the earliest election timeout.
 fn count_timeout_collisions(make: impl Fn(&mut RawNode)) -> u64 {
-    let mut nodes: Vec<RawNode> = (1..=5)
-        .map(|id| start(config(id, 5), Restored::default()))
-        .collect();
+    let mut nodes: Vec<RawNode> =
+        (1..=5).map(|id| start(config(id, 5), Restored::default())).collect();
     let mut conflicts = 0;
     for _ in 0..TIMEOUT_SAMPLES {
         for node in &mut nodes {
@@ -263,19 +244,13 @@ fn make_follower_of_non_member(node: &mut RawNode) {
 #[test]
 fn followers_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = count_timeout_collisions(make_follower_of_non_member);
-    assert!(
-        conflicts * 10 <= TIMEOUT_SAMPLES * 3,
-        "{conflicts} of {TIMEOUT_SAMPLES}"
-    );
+    assert!(conflicts * 10 <= TIMEOUT_SAMPLES * 3, "{conflicts} of {TIMEOUT_SAMPLES}");
 }
 
 #[test]
 fn candidates_election_timeout_nonconflict_in_most_rounds() {
     let conflicts = count_timeout_collisions(make_candidate);
-    assert!(
-        conflicts * 10 <= TIMEOUT_SAMPLES * 3,
-        "{conflicts} of {TIMEOUT_SAMPLES}"
-    );
+    assert!(conflicts * 10 <= TIMEOUT_SAMPLES * 3, "{conflicts} of {TIMEOUT_SAMPLES}");
 }
 
 #[test]
@@ -316,10 +291,7 @@ fn vote_from_any_state_in_higher_term() {
         step(&mut node, 2, 2, request_vote(position(42, 2)));
         assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
         assert_eq!(node.hard_state().vote, Some(peer(2)));
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(1, 2, 2, request_vote_response(true))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, request_vote_response(true))]);
     }
 }
 
@@ -379,16 +351,10 @@ fn disruptive_follower_deposes_leader() {
     network.drop_messages_of_kind(MessageKind::RequestVote);
     network.tick_until_election(3);
     network.settle();
-    assert_eq!(
-        network.roles(),
-        [Role::Leader, Role::Follower, Role::Candidate]
-    );
+    assert_eq!(network.roles(), [Role::Leader, Role::Follower, Role::Candidate]);
     assert_eq!(network.terms(), [2, 2, 3]);
     network.inject_message(1, 3, 2, heartbeat(0));
-    assert_eq!(
-        network.roles(),
-        [Role::Follower, Role::Follower, Role::Candidate]
-    );
+    assert_eq!(network.roles(), [Role::Follower, Role::Follower, Role::Candidate]);
     assert_eq!(network.terms(), [3, 2, 3]);
 }
 

@@ -38,10 +38,7 @@ fn leader_start_replication_sends_appends() {
     assert_eq!(node.commit(), index(li));
     let proposed = crate::harness::command(li + 1, 1, "some data");
     let body = append(position(li, 1), vec![proposed.clone()], li);
-    assert_eq!(
-        taken.messages,
-        [message(1, 2, 1, body.clone()), message(1, 3, 1, body)],
-    );
+    assert_eq!(taken.messages, [message(1, 2, 1, body.clone()), message(1, 3, 1, body)],);
     assert_eq!(taken.entries, [proposed]);
 }
 
@@ -57,10 +54,7 @@ fn leader_commit_entry_applies_and_broadcasts() {
     let proposed = crate::harness::command(li + 1, 1, "some data");
     assert_eq!(taken.committed, [proposed]);
     let body = append(position(li + 1, 1), vec![], li + 1);
-    assert_eq!(
-        taken.messages,
-        [message(1, 2, 1, body.clone()), message(1, 3, 1, body)],
-    );
+    assert_eq!(taken.messages, [message(1, 2, 1, body.clone()), message(1, 3, 1, body)],);
 }
 
 #[test]
@@ -82,11 +76,7 @@ fn leader_acknowledge_commit_requires_majority() {
         // The leader counts toward the quorum only after it has persisted the entry.
         drain_messages(&mut node);
         acknowledge_log(&mut node, acknowledging);
-        assert_eq!(
-            node.commit() > li,
-            is_committed,
-            "{acknowledging:?} of {count}"
-        );
+        assert_eq!(node.commit() > li, is_committed, "{acknowledging:?} of {count}");
     }
 }
 
@@ -111,10 +101,8 @@ fn leader_commit_preceding_entries_with_own_entry() {
 #[test]
 fn follower_commit_entry_up_to_leader_commit() {
     let (first, second) = (entry(1, 1), entry(2, 1));
-    let (first_b, second_b) = (
-        crate::harness::command(1, 1, "other"),
-        crate::harness::command(2, 1, "order"),
-    );
+    let (first_b, second_b) =
+        (crate::harness::command(1, 1, "other"), crate::harness::command(2, 1, "order"));
     for (entries, commit) in [
         (vec![first.clone()], 1),
         (vec![first.clone(), second], 2),
@@ -176,12 +164,7 @@ fn vote_request_carries_last_log_position() {
     for (terms, term_num) in [(&[1][..], 2), (&[1, 2], 3)] {
         let mut node = new_node(1, 3, Restored::default());
         let entries = crate::harness::entries(terms);
-        step(
-            &mut node,
-            2,
-            term_num - 1,
-            append(position(0, 0), entries, 0),
-        );
+        step(&mut node, 2, term_num - 1, append(position(0, 0), entries, 0));
         drain_messages(&mut node);
         let mut sent = Vec::new();
         for _ in 0..19 {
@@ -255,10 +238,7 @@ fn progress_leader_matches_persisted_index() {
 
 #[test]
 fn handle_msg_append_rejects_mismatch() {
-    for (prev, hint) in [
-        (position(2, 3), position(2, 2)),
-        (position(3, 3), position(2, 2)),
-    ] {
+    for (prev, hint) in [(position(2, 3), position(2, 2)), (position(3, 3), position(2, 2))] {
         let mut node = follower_with_log(2, 0, &[1, 2]);
         step(&mut node, 2, 3, append(prev, vec![], 3));
         let response = append_rejected(prev.index.get(), hint);
@@ -274,13 +254,7 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
         // An append without entries, like a heartbeat, deletes nothing.
         (position(1, 1), vec![], 1, &[1, 2][..], 1),
         (position(0, 0), vec![entry(1, 2)], 1, &[2], 1),
-        (
-            position(2, 2),
-            vec![entry(3, 2), entry(4, 2)],
-            3,
-            &[1, 2, 2, 2],
-            3,
-        ),
+        (position(2, 2), vec![entry(3, 2), entry(4, 2)], 3, &[1, 2, 2, 2], 3),
         (position(2, 2), vec![entry(3, 2)], 4, &[1, 2, 2], 3),
         (position(1, 1), vec![entry(2, 2)], 4, &[1, 2], 2),
         // The follower never commits past the last index that the append covers.
@@ -292,10 +266,7 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
         let mut node = follower_with_log(2, 0, &[1, 2]);
         let end = prev.index.get() + sent.len() as u64;
         step(&mut node, 2, 2, append(prev, sent, commit));
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(1, 2, 2, append_matched(end))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, append_matched(end))]);
         assert_eq!(log_terms(&node), terms);
         assert_eq!(node.commit(), index(committed));
     }
@@ -377,15 +348,9 @@ fn leader_increase_next_after_ack() {
     drain_messages(&mut node);
     // The log has the three old entries, the leader's no-op and the proposal.
     let kinds: Vec<_> = log_entries(&node).iter().map(summarize_entry).collect();
-    assert_eq!(
-        kinds[3..],
-        [(4, 2, EntryKind::NoOp), (5, 2, EntryKind::Normal)]
-    );
+    assert_eq!(kinds[3..], [(4, 2, EntryKind::NoOp), (5, 2, EntryKind::Normal)]);
     acknowledge_log(&mut node, &[2]);
-    let next: Vec<_> = node
-        .progress()
-        .map(raft::progress::Progress::next)
-        .collect();
+    let next: Vec<_> = node.progress().map(raft::progress::Progress::next).collect();
     assert_eq!(next, [index(6)]);
     node.advance_ticks(1);
     let beat = message(1, 2, 2, heartbeat(5));

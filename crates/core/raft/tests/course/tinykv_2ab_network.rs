@@ -150,10 +150,7 @@ fn candidate_concede_to_same_term_leader() {
     network.propose(3, "force follower");
     network.send_heartbeats(3);
     let conceded = network.node(1);
-    assert_eq!(
-        (conceded.role(), conceded.term()),
-        (Role::Follower, term(1))
-    );
+    assert_eq!((conceded.role(), conceded.term()), (Role::Follower, term(1)));
     assert_eq!(conceded.leader(), Some(peer(3)));
     for id in 1..=3 {
         assert_eq!(network.log_terms(id), [1, 1]);
@@ -179,13 +176,9 @@ fn old_messages_are_ignored() {
 
 #[test]
 fn proposal_requires_majority() {
-    for (count, black_holes, commits) in [
-        (3, 0, true),
-        (3, 1, true),
-        (3, 2, false),
-        (4, 2, false),
-        (5, 2, true),
-    ] {
+    for (count, black_holes, commits) in
+        [(3, 0, true), (3, 1, true), (3, 2, false), (4, 2, false), (5, 2, true)]
+    {
         let mut network = Network::new(count);
         for id in 2..2 + black_holes {
             network.remove_peer(id);

@@ -14,12 +14,7 @@ use crate::harness::{
 #[test]
 fn restore_snapshot_replaces_log_and_membership() {
     let mut node = new_node(1, 2, Restored::default());
-    step(
-        &mut node,
-        2,
-        11,
-        snapshot_body(position(11, 11), &[1, 2, 3]),
-    );
+    step(&mut node, 2, 11, snapshot_body(position(11, 11), &[1, 2, 3]));
     assert_eq!(node.log().last_index(), index(11));
     assert_eq!(node.log().term(index(11)), Some(term(11)));
     assert_eq!(node.voters(), peers(&[1, 2, 3]));
@@ -65,8 +60,7 @@ fn provide_snap_sends_one_snapshot() {
     assert_eq!(taken.messages, []);
     assert_eq!(taken.snapshots_wanted, [peer(2)]);
     let at_11 = snapshot(position(11, 11), &[1, 2]);
-    node.send_snapshot(peer(2), at_11.clone())
-        .expect("send failed");
+    node.send_snapshot(peer(2), at_11.clone()).expect("send failed");
     let body = snapshot_body(position(11, 11), &[1, 2]);
     assert_eq!(drain_messages(&mut node), [message(1, 2, 12, body)]);
     node.propose("more data".into()).expect("propose failed");
@@ -90,10 +84,7 @@ fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
     // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
     let mut node = new_node(3, 3, Restored::default());
     step(&mut node, 2, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
-    assert_eq!(
-        *node.conf_state(),
-        ConfState::from_voters(peers(&[2, 3, 4]))
-    );
+    assert_eq!(*node.conf_state(), ConfState::from_voters(peers(&[2, 3, 4])));
     let mut outside = new_node(1, 3, Restored::default());
     let for_others = message(2, 1, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
     assert!(outside.step(for_others).is_err());
@@ -139,15 +130,11 @@ fn provide_snap_resumes_appends_after_ack() {
     elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 12, append_rejected(11, position(0, 0)));
     drain_messages(&mut node);
-    node.send_snapshot(peer(2), snapshot(position(11, 11), &[1, 2, 3]))
-        .expect("send failed");
+    node.send_snapshot(peer(2), snapshot(position(11, 11), &[1, 2, 3])).expect("send failed");
     drain_messages(&mut node);
     step(&mut node, 2, 12, append_matched(11));
     let sent = drain_messages(&mut node);
     let behind = crate::harness::append(position(11, 11), vec![crate::harness::no_op(12, 12)], 12);
     assert_eq!(sent, [message(1, 2, 12, behind)]);
-    assert!(
-        node.step(message(2, 1, 12, request_vote_response(true)))
-            .is_ok()
-    );
+    assert!(node.step(message(2, 1, 12, request_vote_response(true))).is_ok());
 }

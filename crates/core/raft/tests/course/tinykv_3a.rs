@@ -28,20 +28,13 @@ fn raw_node_propose_and_conf_change_appends_both() {
     let ready = node.ready().expect("no Ready");
     node.persisted(ready.number);
     assert_eq!(node.leader(), Some(peer(1)));
-    let with_context = ConfChange {
-        context: "its store".into(),
-        ..add_voter(1)
-    };
+    let with_context = ConfChange { context: "its store".into(), ..add_voter(1) };
     node.propose("some data".into()).expect("propose failed");
-    node.propose_conf_change(&with_context)
-        .expect("propose failed");
+    node.propose_conf_change(&with_context).expect("propose failed");
     let log = log_entries(&node);
     assert_eq!(
         log[log.len() - 2..],
-        [
-            crate::harness::command(2, 1, "some data"),
-            conf_change_entry(3, 1, &with_context)
-        ],
+        [crate::harness::command(2, 1, "some data"), conf_change_entry(3, 1, &with_context)],
     );
     assert_eq!(raft::decode_conf_change(&log[2]), Some(with_context));
 }
@@ -60,10 +53,8 @@ fn raw_node_propose_add_duplicate_node_appends_each_change() {
         drain_readys(&mut node);
     }
     let log = log_entries(&node);
-    let expected: Vec<_> = (2..)
-        .zip(&changes)
-        .map(|(at, change)| conf_change_entry(at, 1, change))
-        .collect();
+    let expected: Vec<_> =
+        (2..).zip(&changes).map(|(at, change)| conf_change_entry(at, 1, change)).collect();
     assert_eq!(log[1..], expected);
     assert_eq!(node.voters(), peers(&[1, 2]));
 }
@@ -78,11 +69,9 @@ fn add_node_adds_voter() {
 #[test]
 fn remove_node_including_last_voter() {
     let mut node = new_node(1, 2, Restored::default());
-    node.apply_conf_change(&remove_member(2))
-        .expect("apply failed");
+    node.apply_conf_change(&remove_member(2)).expect("apply failed");
     assert_eq!(node.voters(), peers(&[1]));
-    node.apply_conf_change(&remove_member(1))
-        .expect("apply failed");
+    node.apply_conf_change(&remove_member(1)).expect("apply failed");
     assert_eq!(node.voters(), []);
     node.campaign();
     assert_eq!(node.role(), Role::Follower);
@@ -93,8 +82,7 @@ fn commit_after_remove_node_uses_smaller_quorum() {
     let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     drain_messages(&mut node);
-    node.propose_conf_change(&remove_member(2))
-        .expect("propose failed");
+    node.propose_conf_change(&remove_member(2)).expect("propose failed");
     drain_messages(&mut node);
     let ready = node.ready();
     assert_eq!(ready, None, "commit needs peer 2");
@@ -104,8 +92,7 @@ fn commit_after_remove_node_uses_smaller_quorum() {
     node.persisted(ready.number);
     let kinds: Vec<_> = ready.committed.iter().map(|entry| entry.kind).collect();
     assert_eq!(kinds, [EntryKind::NoOp, EntryKind::ConfChange]);
-    node.apply_conf_change(&remove_member(2))
-        .expect("apply failed");
+    node.apply_conf_change(&remove_member(2)).expect("apply failed");
     node.applied(index(2));
     let committed = drain_readys(&mut node).committed;
     assert_eq!(committed, [crate::harness::command(3, 1, "hello")]);
@@ -159,10 +146,7 @@ fn leader_transfer_to_slow_follower_waits_for_catch_up() {
     network.propose(1, "some data");
     network.heal();
     let progress = network.node(1).progress().last();
-    assert_eq!(
-        progress.map(raft::progress::Progress::matched),
-        Some(index(1))
-    );
+    assert_eq!(progress.map(raft::progress::Progress::matched), Some(index(1)));
     network.transfer_leader(1, 3);
     assert_leader(&network, 3);
     assert_eq!(network.applied_commands(3), ["some data"]);
@@ -231,10 +215,7 @@ fn leader_transfer_remove_node_aborts_transfer() {
     network.transfer_leader(1, 3);
     // The leader rejects new membership changes during a transfer, but it can still apply one that
     // was proposed earlier.
-    network
-        .node_mut(1)
-        .apply_conf_change(&remove_member(3))
-        .expect("apply failed");
+    network.node_mut(1).apply_conf_change(&remove_member(3)).expect("apply failed");
     assert_eq!(network.node(1).transferee(), None);
     network.propose(1, "some data");
     assert_eq!(network.node(2).commit(), index(2));
@@ -285,10 +266,7 @@ fn transfer_non_member_still_accepts_appends() {
     let mut node = non_member_node();
     let body = crate::harness::append(position(0, 0), vec![entry(1, 1)], 0);
     step(&mut node, 2, 1, body);
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(1, 2, 1, append_matched(1))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, append_matched(1))]);
     assert_acks_ignored(&mut node);
 }
 

@@ -13,10 +13,7 @@ use crate::harness::{
 const ELECTION_TICKS: u32 = 10;
 
 fn with_check_quorum(config: Config) -> Config {
-    Config {
-        check_quorum: true,
-        ..config
-    }
+    Config { check_quorum: true, ..config }
 }
 
 fn node_with_check_quorum(id: u64, restored: Restored) -> RawNode {
@@ -89,18 +86,10 @@ fn any_response_marks_follower_active() {
 
 #[test]
 fn learner_does_not_count_for_check_quorum() {
-    let conf_state = ConfState {
-        voters: peers(&[1, 2, 3]),
-        learners: peers(&[4]),
-        ..ConfState::default()
-    };
-    let mut node = node_with_check_quorum(
-        1,
-        Restored {
-            conf_state: Some(conf_state),
-            ..Restored::default()
-        },
-    );
+    let conf_state =
+        ConfState { voters: peers(&[1, 2, 3]), learners: peers(&[4]), ..ConfState::default() };
+    let mut node =
+        node_with_check_quorum(1, Restored { conf_state: Some(conf_state), ..Restored::default() });
     elect_and_commit(&mut node, &[2, 3]);
     node.advance_ticks(ELECTION_TICKS);
     step(&mut node, 4, 1, heartbeat_response(0, 0, 0));
@@ -115,17 +104,12 @@ fn joint_config_needs_both_majorities_active() {
         outgoing: peers(&[1, 4, 5]),
         ..ConfState::default()
     };
-    for (active, role) in [
-        (&[2, 3][..], Role::Follower),
-        (&[4, 5], Role::Follower),
-        (&[2, 5], Role::Leader),
-    ] {
+    for (active, role) in
+        [(&[2, 3][..], Role::Follower), (&[4, 5], Role::Follower), (&[2, 5], Role::Leader)]
+    {
         let mut node = node_with_check_quorum(
             1,
-            Restored {
-                conf_state: Some(conf_state.clone()),
-                ..Restored::default()
-            },
+            Restored { conf_state: Some(conf_state.clone()), ..Restored::default() },
         );
         elect(&mut node, &[2, 4]);
         node.advance_ticks(ELECTION_TICKS);
@@ -153,10 +137,7 @@ fn partitioned_leader_steps_down_and_rejects_proposals() {
 #[test]
 fn vote_request_is_ignored_while_leader_is_active() {
     let mut node = follower_with_active_leader();
-    assert!(
-        node.timer().timeout() > ELECTION_TICKS,
-        "timeout must exceed the minimum"
-    );
+    assert!(node.timer().timeout() > ELECTION_TICKS, "timeout must exceed the minimum");
     for waited in 0..ELECTION_TICKS {
         step(&mut node, 3, 7, request_vote(position(9, 6)));
         assert_eq!(drain_messages(&mut node), [], "after {waited} ticks");
@@ -164,20 +145,14 @@ fn vote_request_is_ignored_while_leader_is_active() {
         node.advance_ticks(1);
     }
     step(&mut node, 3, 7, request_vote(position(9, 6)));
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(2, 3, 7, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(2, 3, 7, request_vote_response(true))]);
 }
 
 #[test]
 fn same_term_vote_request_is_rejected_while_leader_is_active() {
     for body in [
         request_vote(position(9, 1)),
-        MessageBody::PreVote {
-            last: position(9, 1),
-            commit: position(0, 0),
-        },
+        MessageBody::PreVote { last: position(9, 1), commit: position(0, 0) },
     ] {
         let mut node = follower_with_active_leader();
         step(&mut node, 3, 1, body);
@@ -219,26 +194,17 @@ fn leader_ignores_vote_requests() {
 #[test]
 fn transfer_vote_request_is_not_ignored() {
     let mut node = follower_with_active_leader();
-    let body = MessageBody::RequestVote {
-        last: position(0, 0),
-        transfer: true,
-        commit: position(0, 0),
-    };
+    let body =
+        MessageBody::RequestVote { last: position(0, 0), transfer: true, commit: position(0, 0) };
     step(&mut node, 3, 2, body);
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(2, 3, 2, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(2, 3, 2, request_vote_response(true))]);
 }
 
 #[test]
 fn peer_without_leader_votes_immediately() {
     let mut node = node_with_check_quorum(2, Restored::default());
     step(&mut node, 3, 1, request_vote(position(0, 0)));
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(2, 3, 1, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(2, 3, 1, request_vote_response(true))]);
 }
 
 #[test]
@@ -247,10 +213,7 @@ fn vote_is_not_withheld_without_check_quorum() {
     step(&mut node, 1, 1, heartbeat(0));
     drain_messages(&mut node);
     step(&mut node, 3, 2, request_vote(position(0, 0)));
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(2, 3, 2, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(2, 3, 2, request_vote_response(true))]);
 }
 
 #[test]
@@ -258,11 +221,7 @@ fn candidate_wins_once_voters_lose_contact_with_leader() {
     let mut network = network_with_check_quorum(3);
     network.campaign(1);
     network.campaign(3);
-    assert_eq!(
-        network.node(3).role(),
-        Role::Candidate,
-        "peer 2 has an active leader"
-    );
+    assert_eq!(network.node(3).role(), Role::Candidate, "peer 2 has an active leader");
     network.isolate(1);
     network.node_mut(2).advance_ticks(ELECTION_TICKS);
     network.campaign(3);
@@ -285,11 +244,7 @@ fn stuck_higher_term_candidate_can_rejoin() {
     assert!(stuck > network.node(1).term());
     network.heal();
     network.campaign(3);
-    assert_eq!(
-        network.node(1).role(),
-        Role::Leader,
-        "the request is ignored"
-    );
+    assert_eq!(network.node(1).role(), Role::Leader, "the request is ignored");
     network.send_heartbeats(1);
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.node(1).term(), network.node(3).term());
@@ -319,10 +274,7 @@ fn new_leader_survives_first_quorum_check() {
 #[test]
 fn leader_timer_deadline_accounts_for_quorum_check() {
     let mut node = start(
-        Config {
-            heartbeat_ticks: 9,
-            ..with_check_quorum(config(1, 3))
-        },
+        Config { heartbeat_ticks: 9, ..with_check_quorum(config(1, 3)) },
         Restored::default(),
     );
     elect_and_commit(&mut node, &[2, 3]);
@@ -346,10 +298,7 @@ mod forget_leader {
         node.forget_leader();
         assert_eq!((node.role(), node.leader()), (Role::Follower, None));
         step(&mut node, 3, 2, request_vote(position(0, 0)));
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(2, 3, 2, request_vote_response(true))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(2, 3, 2, request_vote_response(true))]);
     }
 
     #[test]
@@ -360,10 +309,7 @@ mod forget_leader {
         node.forget_leader();
         assert_eq!(node.hard_state(), hard_state(1, 1, 0));
         step(&mut node, 3, 1, request_vote(position(0, 0)));
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(2, 3, 1, request_vote_response(false))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(2, 3, 1, request_vote_response(false))]);
     }
 
     #[test]
@@ -396,11 +342,7 @@ mod forget_leader {
         network.campaign(1);
         network.isolate(1);
         network.campaign(3);
-        assert_eq!(
-            network.node(3).role(),
-            Role::PreCandidate,
-            "peer 2 has an active leader"
-        );
+        assert_eq!(network.node(3).role(), Role::PreCandidate, "peer 2 has an active leader");
         network.node_mut(2).forget_leader();
         network.campaign(3);
         assert_eq!(network.node(3).role(), Role::Leader);

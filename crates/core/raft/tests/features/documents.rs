@@ -7,9 +7,7 @@ use std::path::{Path, PathBuf};
 const CRATE_DIR: &str = env!("CARGO_MANIFEST_DIR");
 
 fn read_reference_page(name: &str) -> String {
-    let path = Path::new(CRATE_DIR)
-        .join("../../../docs/reference")
-        .join(name);
+    let path = Path::new(CRATE_DIR).join("../../../docs/reference").join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
@@ -28,12 +26,8 @@ fn collect_source_files(dir: &Path, found: &mut Vec<PathBuf>) {
 fn module_path(root: &Path, file: &Path) -> Vec<String> {
     let inside = file.strip_prefix(root).expect("file is outside the root");
     let inside = inside.with_extension("");
-    let parts = inside
-        .iter()
-        .map(|part| part.to_string_lossy().into_owned());
-    parts
-        .filter(|part| !["main", "lib", "mod"].contains(&part.as_str()))
-        .collect()
+    let parts = inside.iter().map(|part| part.to_string_lossy().into_owned());
+    parts.filter(|part| !["main", "lib", "mod"].contains(&part.as_str())).collect()
 }
 
 /// Returns the tests in a source file, with their module paths. Relies on rustfmt formatting: a
@@ -47,9 +41,8 @@ fn parse_tests(module: &[String], source: &str) -> Vec<String> {
         let indent = line.len() - code.len();
         if code == "}" && inner.last().is_some_and(|(at, _)| *at == indent) {
             inner.pop();
-        } else if let Some(name) = code
-            .strip_prefix("mod ")
-            .and_then(|rest| rest.strip_suffix(" {"))
+        } else if let Some(name) =
+            code.strip_prefix("mod ").and_then(|rest| rest.strip_suffix(" {"))
         {
             inner.push((indent, name.to_owned()));
         } else if code == "#[test]" {
@@ -202,10 +195,7 @@ fn every_ported_course_test_is_documented() {
     let rows = course_test_rows();
     let named: BTreeSet<&String> = rows.iter().flat_map(|row| &row.tests).collect();
     let all = all_tests();
-    let ours: BTreeSet<&String> = all
-        .iter()
-        .filter(|test| test.starts_with("course::"))
-        .collect();
+    let ours: BTreeSet<&String> = all.iter().filter(|test| test.starts_with("course::")).collect();
     assert!(ours.len() >= 75);
     assert_eq!(named, ours);
 }

@@ -23,10 +23,7 @@ const SMALL_LIMITS: Limits = Limits {
 };
 
 fn leader_with_limits(limits: Limits) -> RawNode {
-    let config = Config {
-        limits,
-        ..config(1, 2)
-    };
+    let config = Config { limits, ..config(1, 2) };
     let mut node = start(config, Restored::default());
     elect_and_commit(&mut node, &[2]);
     node
@@ -69,10 +66,7 @@ fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u
 
 #[test]
 fn appends_are_pipelined_until_window_is_full() {
-    let mut node = leader_with_limits(Limits {
-        in_flight_bytes: usize::MAX,
-        ..SMALL_LIMITS
-    });
+    let mut node = leader_with_limits(Limits { in_flight_bytes: usize::MAX, ..SMALL_LIMITS });
     let sent = propose_one_by_one(&mut node, 5, 1);
     assert_eq!(sent, [[2], [3], [4]]);
     assert_eq!(follower_progress(&node).in_flight(), 3);
@@ -81,10 +75,7 @@ fn appends_are_pipelined_until_window_is_full() {
 
 #[test]
 fn ack_frees_window_slots() {
-    let mut node = leader_with_limits(Limits {
-        in_flight_bytes: usize::MAX,
-        ..SMALL_LIMITS
-    });
+    let mut node = leader_with_limits(Limits { in_flight_bytes: usize::MAX, ..SMALL_LIMITS });
     propose_one_by_one(&mut node, 7, 1);
     step(&mut node, 2, 1, append_matched(2));
     assert_eq!(drain_appends(&mut node), [[5, 6]]);
@@ -95,10 +86,7 @@ fn ack_frees_window_slots() {
 
 #[test]
 fn in_flight_bytes_is_a_soft_limit() {
-    let mut node = leader_with_limits(Limits {
-        uncommitted_bytes: usize::MAX,
-        ..SMALL_LIMITS
-    });
+    let mut node = leader_with_limits(Limits { uncommitted_bytes: usize::MAX, ..SMALL_LIMITS });
     let sent_at_first = propose_one_by_one(&mut node, 4, 6);
     assert_eq!(sent_at_first, [[2], [3]], "may exceed the limit once");
     assert_eq!(follower_progress(&node).in_flight_bytes(), 12);
@@ -112,10 +100,7 @@ fn in_flight_bytes_is_a_soft_limit() {
 
 #[test]
 fn append_respects_entry_and_byte_limits() {
-    let mut node = leader_with_limits(Limits {
-        in_flight_bytes: usize::MAX,
-        ..SMALL_LIMITS
-    });
+    let mut node = leader_with_limits(Limits { in_flight_bytes: usize::MAX, ..SMALL_LIMITS });
     for bytes in [1, 1, 1, 4, 4, 2] {
         propose_bytes(&mut node, bytes).expect("propose failed");
     }
@@ -126,10 +111,7 @@ fn append_respects_entry_and_byte_limits() {
 
 #[test]
 fn oversized_entry_is_sent_alone() {
-    let mut node = leader_with_limits(Limits {
-        in_flight_bytes: usize::MAX,
-        ..SMALL_LIMITS
-    });
+    let mut node = leader_with_limits(Limits { in_flight_bytes: usize::MAX, ..SMALL_LIMITS });
     for bytes in [1, 9, 1] {
         propose_bytes(&mut node, bytes).expect("propose failed");
     }
@@ -145,11 +127,7 @@ fn heartbeat_response_allows_one_empty_append() {
     let empty = append(position(4, 1), vec![], 1);
     assert_eq!(drain_messages(&mut node), [message(1, 2, 1, empty)]);
     assert_eq!(drain_appends(&mut node), Vec::<Vec<u64>>::new());
-    assert_eq!(
-        follower_progress(&node).in_flight(),
-        3,
-        "empty appends use no slot"
-    );
+    assert_eq!(follower_progress(&node).in_flight(), 3, "empty appends use no slot");
 }
 
 #[test]
@@ -221,38 +199,23 @@ fn appends_sent_after_heartbeat_are_not_retransmitted() {
     assert_eq!(drain_messages(&mut node), [message(1, 2, 1, heartbeat(1))]);
     assert_eq!(propose_one_by_one(&mut node, 1, 1), [[2]]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
-    assert_eq!(
-        drain_messages(&mut node),
-        [],
-        "the append may still be in flight"
-    );
+    assert_eq!(drain_messages(&mut node), [], "the append may still be in flight");
     node.advance_ticks(1);
     assert_eq!(drain_messages(&mut node), [message(1, 2, 1, heartbeat(1))]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     let empty = append(position(2, 1), vec![], 1);
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(1, 2, 1, empty)],
-        "retransmitted"
-    );
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, empty)], "retransmitted");
 }
 
 #[test]
 fn probed_follower_gets_one_append_at_a_time() {
-    let config = Config {
-        limits: SMALL_LIMITS,
-        ..config(1, 2)
-    };
+    let config = Config { limits: SMALL_LIMITS, ..config(1, 2) };
     let mut node = start(config, Restored::default());
     elect(&mut node, &[2]);
     assert_eq!(drain_appends(&mut node), [[1]]);
     assert_eq!(propose_one_by_one(&mut node, 3, 1), Vec::<Vec<u64>>::new());
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
-    assert_eq!(
-        drain_appends(&mut node),
-        [[1, 2]],
-        "the probe is resent with new entries"
-    );
+    assert_eq!(drain_appends(&mut node), [[1, 2]], "the probe is resent with new entries");
     step(&mut node, 2, 1, append_matched(2));
     assert_eq!(drain_appends(&mut node), [[3, 4]]);
     assert_eq!(follower_progress(&node).state(), ProgressState::Replicate);
@@ -265,11 +228,7 @@ fn retransmitted_probe_omits_large_entries() {
     drain_messages(&mut node);
     propose_bytes(&mut node, 1_000).expect("propose failed");
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
-    assert_eq!(
-        drain_appends(&mut node),
-        [[1]],
-        "the large entry may be in flight"
-    );
+    assert_eq!(drain_appends(&mut node), [[1]], "the large entry may be in flight");
     step(&mut node, 2, 1, append_matched(1));
     assert_eq!(drain_appends(&mut node), [[2]]);
 }
@@ -277,10 +236,7 @@ fn retransmitted_probe_omits_large_entries() {
 #[test]
 fn full_window_does_not_block_other_followers() {
     let mut network = Network::with_config(3, |config| Config {
-        limits: Limits {
-            uncommitted_bytes: usize::MAX,
-            ..SMALL_LIMITS
-        },
+        limits: Limits { uncommitted_bytes: usize::MAX, ..SMALL_LIMITS },
         ..config
     });
     network.campaign(1);
@@ -300,10 +256,7 @@ fn full_window_does_not_block_other_followers() {
 fn heartbeat_bypasses_large_in_flight_appends() {
     use MessageKind::{Append, Heartbeat};
     for (bytes, expected) in [(4_096, vec![Append]), (4_097, vec![Append, Heartbeat])] {
-        let config = Config {
-            heartbeat_as_append: true,
-            ..config(1, 2)
-        };
+        let config = Config { heartbeat_as_append: true, ..config(1, 2) };
         let mut node = start(config, Restored::default());
         elect_and_commit(&mut node, &[2]);
         propose_one_by_one(&mut node, 1, bytes);
@@ -329,13 +282,7 @@ mod uncommitted {
     fn proposal_over_uncommitted_limit_is_rejected() {
         let mut node = leader_at_uncommitted_limit();
         let result = propose_bytes(&mut node, 1);
-        assert_eq!(
-            result,
-            Err(ProposeError::TooMuchUncommitted {
-                bytes: 21,
-                limit: 20
-            })
-        );
+        assert_eq!(result, Err(ProposeError::TooMuchUncommitted { bytes: 21, limit: 20 }));
         assert_eq!(node.log().last_index(), index(5));
     }
 
@@ -347,10 +294,7 @@ mod uncommitted {
 
     #[test]
     fn new_leader_accepts_full_limit_despite_inherited_entries() {
-        let config = Config {
-            limits: SMALL_LIMITS,
-            ..config(1, 2)
-        };
+        let config = Config { limits: SMALL_LIMITS, ..config(1, 2) };
         let mut node = start(config, restored_log(&[1]));
         elect(&mut node, &[2]);
         propose_bytes(&mut node, SMALL_LIMITS.uncommitted_bytes).expect("propose failed");
@@ -379,8 +323,7 @@ mod uncommitted {
     #[test]
     fn conf_change_is_accepted_at_uncommitted_limit() {
         let mut node = leader_at_uncommitted_limit();
-        node.propose_conf_change(&crate::harness::add_voter(3))
-            .expect("propose failed");
+        node.propose_conf_change(&crate::harness::add_voter(3)).expect("propose failed");
     }
 }
 
@@ -395,10 +338,7 @@ fn payloads_are_shared_across_all_peers() {
     let is_shared = |entry: &Entry| entry.data.as_ptr() == data.as_ptr();
     for (id, member) in &network.members {
         assert!(member.applied.last().is_some_and(is_shared), "{id} applied");
-        assert!(
-            member.disk.entries.last().is_some_and(is_shared),
-            "{id} wrote"
-        );
+        assert!(member.disk.entries.last().is_some_and(is_shared), "{id} wrote");
         assert!(member.node.log().entry(at).is_some_and(is_shared));
     }
     for message in &network.sent {

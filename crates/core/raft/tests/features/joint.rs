@@ -21,28 +21,16 @@ use SingleChange::{AddLearner, AddVoter, Remove};
 fn change_replacing_two_voters(transition: Transition) -> ConfChange {
     conf_change(
         transition,
-        &[
-            AddVoter(peer(4)),
-            AddVoter(peer(5)),
-            Remove(peer(2)),
-            Remove(peer(3)),
-        ],
+        &[AddVoter(peer(4)), AddVoter(peer(5)), Remove(peer(2)), Remove(peer(3))],
     )
 }
 
 fn joint_conf_state(voters: &[u64], outgoing: &[u64]) -> ConfState {
-    ConfState {
-        voters: peers(voters),
-        outgoing: peers(outgoing),
-        ..ConfState::default()
-    }
+    ConfState { voters: peers(voters), outgoing: peers(outgoing), ..ConfState::default() }
 }
 
 fn restored_with_conf_state(conf_state: ConfState) -> Restored {
-    Restored {
-        conf_state: Some(conf_state),
-        ..Restored::default()
-    }
+    Restored { conf_state: Some(conf_state), ..Restored::default() }
 }
 
 /// Returns a network in which peer 1 leads {1, 2, 3}, and peers 4 and 5 are running but not yet
@@ -99,10 +87,7 @@ mod simple_change {
         assert_eq!(network.applied_commands(4), ["before it joined"]);
         network.isolate(2);
         network.propose(1, "with its vote");
-        assert_eq!(
-            network.applied_commands(4),
-            ["before it joined", "with its vote"]
-        );
+        assert_eq!(network.applied_commands(4), ["before it joined", "with its vote"]);
     }
 
     #[test]
@@ -113,25 +98,13 @@ mod simple_change {
         let pending = Err(ProposeError::ChangePending { index: index(2) });
         assert_eq!(propose_change(&mut node, &add_voter(5)), pending);
         drain_messages(&mut node);
-        assert_eq!(
-            propose_change(&mut node, &add_voter(5)),
-            pending,
-            "not committed"
-        );
+        assert_eq!(propose_change(&mut node, &add_voter(5)), pending, "not committed");
         acknowledge_log(&mut node, &[2, 3]);
         let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
-        assert_eq!(
-            propose_change(&mut node, &add_voter(5)),
-            pending,
-            "not applied"
-        );
+        assert_eq!(propose_change(&mut node, &add_voter(5)), pending, "not applied");
         node.apply_conf_change(&add_voter(4)).expect("apply failed");
-        assert_eq!(
-            propose_change(&mut node, &add_voter(5)),
-            pending,
-            "not reported as applied"
-        );
+        assert_eq!(propose_change(&mut node, &add_voter(5)), pending, "not reported as applied");
         node.applied(index(2));
         propose_change(&mut node, &add_voter(5)).expect("propose failed");
     }
@@ -286,17 +259,11 @@ mod joint_consensus {
 
     #[test]
     fn commit_needs_both_majorities() {
-        for (acknowledging, is_committed) in [
-            (&[2, 3][..], false),
-            (&[4, 5], false),
-            (&[2, 4], true),
-            (&[3, 5], true),
-        ] {
-            let mut node = new_node(
-                1,
-                1,
-                restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
-            );
+        for (acknowledging, is_committed) in
+            [(&[2, 3][..], false), (&[4, 5], false), (&[2, 4], true), (&[3, 5], true)]
+        {
+            let mut node =
+                new_node(1, 1, restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])));
             elect_and_commit(&mut node, &[2, 3, 4, 5]);
             node.propose("some data".into()).expect("propose failed");
             drain_messages(&mut node);
@@ -308,21 +275,13 @@ mod joint_consensus {
 
     #[test]
     fn election_needs_both_majorities() {
-        for (granting, role) in [
-            (&[2, 3][..], Role::Candidate),
-            (&[4, 5], Role::Candidate),
-            (&[2, 5], Role::Leader),
-        ] {
-            let mut node = new_node(
-                1,
-                1,
-                restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
-            );
+        for (granting, role) in
+            [(&[2, 3][..], Role::Candidate), (&[4, 5], Role::Candidate), (&[2, 5], Role::Leader)]
+        {
+            let mut node =
+                new_node(1, 1, restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])));
             node.campaign();
-            let recipients: Vec<_> = drain_messages(&mut node)
-                .into_iter()
-                .map(|m| m.to)
-                .collect();
+            let recipients: Vec<_> = drain_messages(&mut node).into_iter().map(|m| m.to).collect();
             assert_eq!(recipients, peers(&[2, 3, 4, 5]));
             for &voter in granting {
                 step(&mut node, voter, 1, request_vote_response(true));
@@ -333,11 +292,8 @@ mod joint_consensus {
 
     #[test]
     fn election_is_lost_if_one_voter_set_rejects() {
-        let mut node = new_node(
-            1,
-            1,
-            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
-        );
+        let mut node =
+            new_node(1, 1, restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])));
         node.campaign();
         drain_messages(&mut node);
         for (voter, granted) in [(4, true), (5, true), (2, false), (3, false)] {
@@ -348,11 +304,8 @@ mod joint_consensus {
 
     #[test]
     fn outgoing_leader_does_not_count_toward_incoming_quorum() {
-        let mut node = new_node(
-            1,
-            1,
-            restored_with_conf_state(joint_conf_state(&[4, 5, 6], &[1, 2, 3])),
-        );
+        let mut node =
+            new_node(1, 1, restored_with_conf_state(joint_conf_state(&[4, 5, 6], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5, 6]);
         node.propose("some data".into()).expect("propose failed");
         drain_messages(&mut node);
@@ -367,19 +320,12 @@ mod joint_consensus {
         let mut node = new_node(1, 3, Restored::default());
         let demote = conf_change(Transition::JointExplicit, &[AddLearner(peer(3))]);
         let after = node.apply_conf_change(&demote).expect("apply failed");
-        let expected = ConfState {
-            learners_next: peers(&[3]),
-            ..joint_conf_state(&[1, 2], &[1, 2, 3])
-        };
+        let expected =
+            ConfState { learners_next: peers(&[3]), ..joint_conf_state(&[1, 2], &[1, 2, 3]) };
         assert_eq!(after, expected);
-        let left = node
-            .apply_conf_change(&ConfChange::leave_joint())
-            .expect("apply failed");
-        let expected = ConfState {
-            voters: peers(&[1, 2]),
-            learners: peers(&[3]),
-            ..ConfState::default()
-        };
+        let left = node.apply_conf_change(&ConfChange::leave_joint()).expect("apply failed");
+        let expected =
+            ConfState { voters: peers(&[1, 2]), learners: peers(&[3]), ..ConfState::default() };
         assert_eq!(left, expected);
     }
 
@@ -391,11 +337,8 @@ mod joint_consensus {
         network.propose_conf_change(1, &add_learner(4));
         let swap = conf_change(Transition::Auto, &[AddVoter(peer(4)), AddLearner(peer(3))]);
         network.propose_conf_change(1, &swap);
-        let expected = ConfState {
-            voters: peers(&[1, 2, 4]),
-            learners: peers(&[3]),
-            ..ConfState::default()
-        };
+        let expected =
+            ConfState { voters: peers(&[1, 2, 4]), learners: peers(&[3]), ..ConfState::default() };
         for id in 1..=4 {
             assert_eq!(*network.node(id).conf_state(), expected, "peer {id}");
         }
@@ -408,11 +351,8 @@ mod joint_consensus {
         // The followers learn that the change is committed, but the leader fails before sending the
         // entry that leaves the joint configuration.
         let node = network.node_mut(1);
-        propose_change(
-            node,
-            &change_replacing_two_voters(Transition::JointImplicit),
-        )
-        .expect("propose failed");
+        propose_change(node, &change_replacing_two_voters(Transition::JointImplicit))
+            .expect("propose failed");
         network.member(1).defers_apply = true;
         network.settle();
         assert!(network.node(2).conf_state().is_joint());
@@ -433,17 +373,11 @@ mod joint_consensus {
 
     #[test]
     fn joint_config_rejects_all_changes_except_leaving() {
-        let mut node = new_node(
-            1,
-            1,
-            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
-        );
+        let mut node =
+            new_node(1, 1, restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
         let result = propose_change(&mut node, &add_voter(6));
-        assert_eq!(
-            result,
-            Err(ProposeError::BadChange(ConfChangeError::StillJoint))
-        );
+        assert_eq!(result, Err(ProposeError::BadChange(ConfChangeError::StillJoint)));
         propose_change(&mut node, &ConfChange::leave_joint()).expect("propose failed");
     }
 
@@ -452,10 +386,7 @@ mod joint_consensus {
         let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         let result = propose_change(&mut node, &ConfChange::leave_joint());
-        assert_eq!(
-            result,
-            Err(ProposeError::BadChange(ConfChangeError::NotJoint))
-        );
+        assert_eq!(result, Err(ProposeError::BadChange(ConfChangeError::NotJoint)));
         assert_eq!(node.log().last_index(), index(1), "nothing was appended");
     }
 
@@ -465,10 +396,7 @@ mod joint_consensus {
         elect_and_commit(&mut node, &[2]);
         let remove_all = conf_change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
         let result = propose_change(&mut node, &remove_all);
-        assert_eq!(
-            result,
-            Err(ProposeError::BadChange(ConfChangeError::NoVoters))
-        );
+        assert_eq!(result, Err(ProposeError::BadChange(ConfChangeError::NoVoters)));
     }
 
     #[test]
@@ -544,13 +472,7 @@ mod campaigning {
             entries: vec![change],
             ..crate::harness::restored_with(crate::harness::hard_state(1, 0, 0), &[])
         };
-        let mut node = start(
-            Config {
-                pre_vote,
-                ..config(1, 3)
-            },
-            restored,
-        );
+        let mut node = start(Config { pre_vote, ..config(1, 3) }, restored);
         node.campaign();
         drain_messages(&mut node);
         node
@@ -560,10 +482,7 @@ mod campaigning {
     fn pre_candidate_steps_down_on_learning_of_committed_conf_change() {
         let mut node = candidate_with_conf_change(true);
         assert_eq!(node.role(), Role::PreCandidate);
-        let no = MessageBody::PreVoteResponse {
-            granted: false,
-            commit: position(1, 1),
-        };
+        let no = MessageBody::PreVoteResponse { granted: false, commit: position(1, 1) };
         step(&mut node, 2, 1, no);
         assert_eq!((node.role(), node.term()), (Role::Follower, term(1)));
         drain_readys(&mut node);
@@ -589,10 +508,7 @@ mod campaigning {
     #[test]
     fn candidate_cannot_win_with_outdated_membership() {
         let mut node = candidate_with_conf_change(false);
-        let rejection = MessageBody::RequestVoteResponse {
-            granted: false,
-            commit: position(1, 1),
-        };
+        let rejection = MessageBody::RequestVoteResponse { granted: false, commit: position(1, 1) };
         step(&mut node, 3, 2, rejection);
         step(&mut node, 2, 2, request_vote_response(true));
         assert_ne!(node.role(), Role::Leader, "the change is not applied");
@@ -640,11 +556,8 @@ mod entry_quorum {
 
     #[test]
     fn entry_quorum_reports_both_voter_sets() {
-        let mut node = new_node(
-            1,
-            1,
-            restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])),
-        );
+        let mut node =
+            new_node(1, 1, restored_with_conf_state(joint_conf_state(&[1, 4, 5], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
         node.propose("some data".into()).expect("propose failed");
         drain_messages(&mut node);

@@ -59,14 +59,8 @@ fn learner_ack_does_not_count_toward_commit() {
 /// The injected bug adds learner 4 to the incoming voters, but not outgoing voter 3.
 #[test]
 fn injected_quorum_rule_affects_only_learners() {
-    static COUNTS_LEARNERS: Rules = Rules {
-        counts_toward_quorum: |_| true,
-        ..CORRECT
-    };
-    let instrumentation = Instrumented {
-        rules: &COUNTS_LEARNERS,
-        trace: false,
-    };
+    static COUNTS_LEARNERS: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
+    let instrumentation = Instrumented { rules: &COUNTS_LEARNERS, trace: false };
     for (acks, commit) in [(vec![2], 1), (vec![3], 0), (vec![3, 4], 1)] {
         let restored = Restored {
             conf_state: Some(ConfState {
@@ -111,10 +105,7 @@ fn learner_never_campaigns() {
 fn candidate_neither_requests_nor_counts_learner_votes() {
     let mut node = new_node(1, 1, restored_with_learners(&[1, 2, 3], &[4, 5]));
     node.campaign();
-    let recipients: Vec<_> = drain_messages(&mut node)
-        .into_iter()
-        .map(|m| m.to)
-        .collect();
+    let recipients: Vec<_> = drain_messages(&mut node).into_iter().map(|m| m.to).collect();
     assert_eq!(recipients, peers(&[2, 3]));
     for learner in [4, 5] {
         step(&mut node, learner, 1, request_vote_response(true));
@@ -130,10 +121,7 @@ fn candidate_neither_requests_nor_counts_learner_votes() {
 fn learner_grants_requested_vote() {
     let mut node = new_node(3, 1, restored_with_learners(&[1, 2], &[3]));
     step(&mut node, 2, 2, request_vote(position(0, 0)));
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(3, 2, 2, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(3, 2, 2, request_vote_response(true))]);
 }
 
 #[test]
@@ -241,8 +229,7 @@ fn learner_acknowledges_appends() {
 #[test]
 fn demoted_voter_does_not_campaign() {
     let mut node = new_node(1, 3, Restored::default());
-    node.apply_conf_change(&add_learner(1))
-        .expect("apply failed");
+    node.apply_conf_change(&add_learner(1)).expect("apply failed");
     node.campaign();
     assert_eq!(node.role(), Role::Follower);
 }
@@ -263,9 +250,7 @@ impl Network {
 fn learner_progress_is_marked_non_voting() {
     let mut node = new_node(1, 1, restored_with_learners(&[1, 2], &[3]));
     elect(&mut node, &[2]);
-    let voters: Vec<_> = node
-        .progress()
-        .map(|follower| (follower.id(), follower.is_voter()))
-        .collect();
+    let voters: Vec<_> =
+        node.progress().map(|follower| (follower.id(), follower.is_voter())).collect();
     assert_eq!(voters, [(peer(2), true), (peer(3), false)]);
 }

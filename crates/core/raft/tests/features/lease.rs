@@ -11,16 +11,10 @@ use crate::harness::{
 };
 
 /// Peers withhold their votes for one second. The lease is 5% shorter to allow for clock drift.
-const LEASE: Lease = Lease {
-    duration_us: 950_000,
-    refusal_us: 1_000_000,
-};
+const LEASE: Lease = Lease { duration_us: 950_000, refusal_us: 1_000_000 };
 
 fn with_lease(config: Config) -> Config {
-    Config {
-        lease: Some(LEASE),
-        ..config
-    }
+    Config { lease: Some(LEASE), ..config }
 }
 
 /// Returns a peer with leases enabled that has been running long enough to grant votes.
@@ -37,10 +31,7 @@ fn leader_with_heartbeat_sent_at(sent_us: u64) -> RawNode {
     node.set_clock(sent_us);
     node.advance_ticks(1);
     let beat = heartbeat_with_round(1, 1);
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(1, 2, 1, beat.clone()), message(1, 3, 1, beat)]
-    );
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 1, beat.clone()), message(1, 3, 1, beat)]);
     assert_eq!(node.lease_until_us(), None);
     node
 }
@@ -157,10 +148,7 @@ fn follower_ignores_pre_vote_during_lease() {
     node.set_clock(5_000_000);
     step(&mut node, 1, 1, heartbeat_with_round(0, 1));
     drain_messages(&mut node);
-    let request = || MessageBody::PreVote {
-        last: position(9, 1),
-        commit: position(0, 0),
-    };
+    let request = || MessageBody::PreVote { last: position(9, 1), commit: position(0, 0) };
     node.set_clock(5_999_999);
     step(&mut node, 3, 2, request());
     assert_eq!(drain_messages(&mut node), []);
@@ -183,13 +171,8 @@ fn stale_heartbeat_does_not_extend_vote_refusal_period() {
 
 #[test]
 fn peer_withholds_vote_after_startup() {
-    let mut node = start(
-        Config {
-            clock_us: 3_000_000,
-            ..with_lease(config(2, 3))
-        },
-        Restored::default(),
-    );
+    let mut node =
+        start(Config { clock_us: 3_000_000, ..with_lease(config(2, 3)) }, Restored::default());
     node.set_clock(3_999_999);
     assert!(!responds_to_vote_request(&mut node, 2));
     node.set_clock(4_000_000);
@@ -199,10 +182,8 @@ fn peer_withholds_vote_after_startup() {
 #[test]
 fn refusal_period_only_allows_repeating_same_term_vote() {
     for (voted, granted) in [(0, false), (3, true)] {
-        let restored = Restored {
-            hard_state: crate::harness::hard_state(1, voted, 0),
-            ..Restored::default()
-        };
+        let restored =
+            Restored { hard_state: crate::harness::hard_state(1, voted, 0), ..Restored::default() };
         let mut node = start(with_lease(config(2, 3)), restored);
         step(&mut node, 3, 1, request_vote(position(0, 0)));
         let response = message(2, 3, 1, request_vote_response(granted));
@@ -212,10 +193,8 @@ fn refusal_period_only_allows_repeating_same_term_vote() {
 
 #[test]
 fn injected_lease_rule_receives_drift_margin() {
-    static CHECKS_MARGIN: raft::Rules = raft::Rules {
-        holds_lease: |check| check.margin_us == 50_000,
-        ..raft::CORRECT
-    };
+    static CHECKS_MARGIN: raft::Rules =
+        raft::Rules { holds_lease: |check| check.margin_us == 50_000, ..raft::CORRECT };
     let (config, untraced) = (with_lease(config(1, 3)), raft::Instrumented::default());
     let mut node = RawNode::with_instrumentation(config, Restored::default(), untraced)
         .expect("failed to start");
@@ -236,10 +215,7 @@ fn peer_does_not_campaign_while_withholding_vote() {
     for _ in 0..10 {
         node.advance_ticks(20);
         node.campaign();
-        assert_eq!(
-            (node.role(), node.leader()),
-            (Role::Follower, Some(peer(1)))
-        );
+        assert_eq!((node.role(), node.leader()), (Role::Follower, Some(peer(1))));
     }
     node.set_clock(6_000_000);
     node.campaign();
@@ -261,10 +237,7 @@ fn clock_never_moves_backward() {
     let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(!try_lease_read_at(&mut node, 6_000_000, 1));
-    assert!(
-        !try_lease_read_at(&mut node, 5_500_000, 2),
-        "the lease stays expired"
-    );
+    assert!(!try_lease_read_at(&mut node, 5_500_000, 2), "the lease stays expired");
 }
 
 #[test]
@@ -282,11 +255,7 @@ fn transfer_disables_lease_for_rest_of_term() {
     node.advance_ticks(1);
     drain_messages(&mut node);
     step(&mut node, 3, 1, heartbeat_response(1, 1, 3));
-    assert_eq!(
-        drain_readys(&mut node).reads,
-        [read_state(2, 1)],
-        "confirmed by a heartbeat round"
-    );
+    assert_eq!(drain_readys(&mut node).reads, [read_state(2, 1)], "confirmed by a heartbeat round");
     assert_eq!(node.lease_until_us(), None);
     assert!(!try_lease_read_at(&mut node, 5_300_000, 3));
 }
@@ -295,8 +264,7 @@ fn transfer_disables_lease_for_rest_of_term() {
 fn lease_is_kept_while_transferee_catches_up() {
     let mut node = leader_with_heartbeat_sent_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    node.propose("3 does not have this".into())
-        .expect("propose failed");
+    node.propose("3 does not have this".into()).expect("propose failed");
     drain_messages(&mut node);
     node.transfer_leader(peer(3)).expect("transfer failed");
     assert!(try_lease_read_at(&mut node, 5_100_000, 1));
@@ -316,10 +284,7 @@ fn transfer_election_bypasses_lease() {
     step(&mut voter, 1, 1, heartbeat_with_round(0, 1));
     drain_messages(&mut voter);
     voter.step(request).expect("step failed");
-    assert_eq!(
-        drain_messages(&mut voter),
-        [message(3, 2, 2, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut voter), [message(3, 2, 2, request_vote_response(true))]);
 }
 
 #[test]
@@ -330,8 +295,7 @@ fn membership_change_suspends_lease_until_next_round() {
     drain_messages(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
-    node.apply_conf_change(&add_learner(4))
-        .expect("apply failed");
+    node.apply_conf_change(&add_learner(4)).expect("apply failed");
     assert_eq!(node.lease_until_us(), None);
     // Round 2 was sent before the change. It must not confirm a lease with the new voters.
     step(&mut node, 2, 1, heartbeat_response(1, 1, 2));
@@ -355,11 +319,7 @@ fn lease_does_not_carry_over_to_next_term() {
     assert_eq!(node.lease_until_us(), None);
     drain_messages(&mut node);
     step(&mut node, 2, 3, heartbeat_response(1, 1, 1));
-    assert_eq!(
-        node.lease_until_us(),
-        None,
-        "no round of this term was sent"
-    );
+    assert_eq!(node.lease_until_us(), None, "no round of this term was sent");
 }
 
 #[test]
@@ -368,10 +328,7 @@ fn single_voter_gets_lease_without_responses() {
     node.set_clock(LEASE.refusal_us);
     elect_and_commit(&mut node, &[]);
     node.advance_ticks(1);
-    assert_eq!(
-        node.lease_until_us(),
-        Some(LEASE.refusal_us + LEASE.duration_us)
-    );
+    assert_eq!(node.lease_until_us(), Some(LEASE.refusal_us + LEASE.duration_us));
 }
 
 #[test]
@@ -414,17 +371,8 @@ fn lease_enables_quorum_check_in_every_preset() {
 
 #[test]
 fn lease_longer_than_refusal_period_is_rejected() {
-    let lease = Lease {
-        duration_us: 1_000_001,
-        refusal_us: 1_000_000,
-    };
-    let result = RawNode::new(
-        Config {
-            lease: Some(lease),
-            ..config(1, 3)
-        },
-        Restored::default(),
-    );
+    let lease = Lease { duration_us: 1_000_001, refusal_us: 1_000_000 };
+    let result = RawNode::new(Config { lease: Some(lease), ..config(1, 3) }, Restored::default());
     assert_eq!(result.err(), Some(ConfigError::LeaseTooLong { lease }));
 }
 
@@ -432,10 +380,7 @@ fn lease_longer_than_refusal_period_is_rejected() {
 #[test]
 fn lease_equal_to_refusal_period_is_accepted() {
     let config = Config {
-        lease: Some(Lease {
-            duration_us: 1_000_000,
-            refusal_us: 1_000_000,
-        }),
+        lease: Some(Lease { duration_us: 1_000_000, refusal_us: 1_000_000 }),
         ..config(1, 3)
     };
     assert_eq!(config.validate(), Ok(()));

@@ -10,20 +10,12 @@ use crate::harness::{
 };
 
 fn config_with_page_size(committed_bytes: usize) -> Config {
-    Config {
-        limits: Limits {
-            committed_bytes,
-            ..Limits::default()
-        },
-        ..config(1, 1)
-    }
+    Config { limits: Limits { committed_bytes, ..Limits::default() }, ..config(1, 1) }
 }
 
 fn entries_with_sizes(sizes: &[usize]) -> Vec<Entry> {
-    let with_size = |(entry, &size): (Entry, &usize)| Entry {
-        data: Bytes::from(vec![0; size]),
-        ..entry
-    };
+    let with_size =
+        |(entry, &size): (Entry, &usize)| Entry { data: Bytes::from(vec![0; size]), ..entry };
     let terms = vec![1; sizes.len()];
     let entries = crate::harness::entries(&terms).into_iter();
     entries.zip(sizes).map(with_size).collect()
@@ -55,10 +47,7 @@ fn committed_indexes(ready: &Ready) -> Vec<u64> {
 #[test]
 fn committed_entries_are_paged_in_order() {
     let mut node = node_with_unapplied_entries(&[4, 4, 4, 1, 1], 9);
-    assert_eq!(
-        drain_committed_pages(&mut node),
-        [vec![1, 2], vec![3, 4, 5]]
-    );
+    assert_eq!(drain_committed_pages(&mut node), [vec![1, 2], vec![3, 4, 5]]);
     assert!(!node.has_ready());
 }
 
@@ -90,11 +79,7 @@ fn restart_resumes_after_applied_index() {
 #[test]
 fn slow_follower_applies_every_entry() {
     let mut network = Network::with_config(3, |config| Config {
-        limits: Limits {
-            committed_bytes: 10,
-            append_entries: 3,
-            ..Limits::default()
-        },
+        limits: Limits { committed_bytes: 10, append_entries: 3, ..Limits::default() },
         ..config
     });
     network.campaign(1);
@@ -213,10 +198,7 @@ mod async_apply {
         network.propose(1, "some data");
         network.campaign(2);
         assert_eq!(network.node(2).role(), Role::Leader);
-        network
-            .node_mut(2)
-            .read_index(ReadId(1))
-            .expect("read failed");
+        network.node_mut(2).read_index(ReadId(1)).expect("read failed");
         network.settle();
         assert_eq!(network.member(2).reads, [read_state(1, 3)]);
         network.apply_deferred_entries(2);

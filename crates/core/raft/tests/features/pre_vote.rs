@@ -11,10 +11,7 @@ use crate::harness::{
 };
 
 fn with_pre_vote(config: Config) -> Config {
-    Config {
-        pre_vote: true,
-        ..config
-    }
+    Config { pre_vote: true, ..config }
 }
 
 fn node_with_pre_vote(id: u64, restored: Restored) -> RawNode {
@@ -26,10 +23,7 @@ fn network_with_pre_vote() -> Network {
 }
 
 fn pre_vote_request(last: (u64, u64)) -> MessageBody {
-    MessageBody::PreVote {
-        last: position(last.0, last.1),
-        commit: position(0, 0),
-    }
+    MessageBody::PreVote { last: position(last.0, last.1), commit: position(0, 0) }
 }
 
 /// Delivers a message that must not change the peer's role, term or vote. Returns the responses.
@@ -57,10 +51,7 @@ fn pre_candidate_does_not_increment_term() {
     assert_eq!(ready.hard_state, None);
     assert_eq!(
         ready.messages,
-        [
-            message(1, 2, 3, pre_vote_request((2, 2))),
-            message(1, 3, 3, pre_vote_request((2, 2))),
-        ],
+        [message(1, 2, 3, pre_vote_request((2, 2))), message(1, 3, 3, pre_vote_request((2, 2))),],
     );
 }
 
@@ -71,10 +62,7 @@ fn granting_pre_vote_leaves_term_and_vote_unchanged() {
     for candidate in [2, 3] {
         let response =
             step_without_state_change(&mut voter, candidate, 7, pre_vote_request((2, 2)));
-        assert_eq!(
-            response,
-            [message(1, candidate, 7, pre_vote_response(true))]
-        );
+        assert_eq!(response, [message(1, candidate, 7, pre_vote_response(true))]);
     }
 }
 
@@ -94,10 +82,7 @@ fn stale_pre_vote_is_rejected_with_current_term() {
     candidate.campaign();
     drain_messages(&mut candidate);
     step(&mut candidate, 1, 5, pre_vote_response(false));
-    assert_eq!(
-        (candidate.role(), candidate.term()),
-        (Role::Follower, term(5))
-    );
+    assert_eq!((candidate.role(), candidate.term()), (Role::Follower, term(5)));
 }
 
 #[test]
@@ -169,10 +154,7 @@ fn pre_candidate_steps_down_on_leader_message() {
         node.campaign();
         drain_messages(&mut node);
         step(&mut node, 2, 1, body);
-        assert_eq!(
-            (node.role(), node.leader()),
-            (Role::Follower, Some(peer(2)))
-        );
+        assert_eq!((node.role(), node.leader()), (Role::Follower, Some(peer(2))));
         assert_eq!(node.term(), term(1));
     }
 }
@@ -183,10 +165,7 @@ fn pre_candidate_can_vote_for_another_peer() {
     node.campaign();
     drain_messages(&mut node);
     step(&mut node, 2, 2, request_vote(position(1, 1)));
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(1, 2, 2, request_vote_response(true))]
-    );
+    assert_eq!(drain_messages(&mut node), [message(1, 2, 2, request_vote_response(true))]);
     assert_eq!(node.hard_state().vote, Some(peer(2)));
 }
 
@@ -231,10 +210,8 @@ fn rejoining_peer_with_shorter_log_does_not_depose_leader() {
 /// enables both features.
 #[test]
 fn rejoining_peer_does_not_depose_leader_with_check_quorum() {
-    let mut network = Network::with_config(3, |config| Config {
-        check_quorum: true,
-        ..with_pre_vote(config)
-    });
+    let mut network =
+        Network::with_config(3, |config| Config { check_quorum: true, ..with_pre_vote(config) });
     network.campaign(1);
     network.isolate(3);
     for _ in 0..5 {
@@ -272,10 +249,7 @@ fn network_with_high_term_peer() -> Network {
     let starts = vec![
         (with_pre_vote(config(1, 3)), restored_log(&[1, 1])),
         (with_pre_vote(config(2, 3)), restored_log(&[1, 1])),
-        (
-            with_pre_vote(config(3, 3)),
-            restored_with(hard_state(4, 3, 0), &[1]),
-        ),
+        (with_pre_vote(config(3, 3)), restored_with(hard_state(4, 3, 0), &[1])),
     ];
     Network::from_initial_states(starts)
 }
@@ -287,10 +261,7 @@ fn lower_term_peer_with_longer_log_wins_second_campaign() {
     // Peer 2 needs the vote of peer 3. But its pre-vote request is for term 2, and peer 3 is
     // already in term 4.
     network.campaign(2);
-    assert_eq!(
-        (network.node(2).role(), network.node(2).term().get()),
-        (Role::Follower, 4)
-    );
+    assert_eq!((network.node(2).role(), network.node(2).term().get()), (Role::Follower, 4));
     network.campaign(3);
     assert_ne!(network.node(3).role(), Role::Leader, "log is too short");
     network.campaign(2);
@@ -313,11 +284,7 @@ fn stuck_higher_term_pre_candidate_can_rejoin() {
     network.campaign(3);
     assert_ne!(network.node(3).role(), Role::Leader);
     network.send_heartbeats(1);
-    assert_eq!(
-        network.node(1).term(),
-        term(4),
-        "leader adopts the higher term"
-    );
+    assert_eq!(network.node(1).term(), term(4), "leader adopts the higher term");
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
     assert_eq!(network.node(3).leader(), Some(peer(1)));
@@ -342,19 +309,12 @@ fn election_succeeds_if_only_some_peers_use_pre_vote() {
 #[test]
 fn transferee_skips_pre_vote() {
     let mut node = node_with_pre_vote(2, Restored::default());
-    step(
-        &mut node,
-        1,
-        1,
-        append(position(0, 0), vec![no_op(1, 1)], 0),
-    );
+    step(&mut node, 1, 1, append(position(0, 0), vec![no_op(1, 1)], 0));
     drain_messages(&mut node);
     step(&mut node, 1, 1, MessageBody::TimeoutNow);
     assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
-    let kinds: Vec<_> = drain_messages(&mut node)
-        .iter()
-        .map(|message| message.body.kind())
-        .collect();
+    let kinds: Vec<_> =
+        drain_messages(&mut node).iter().map(|message| message.body.kind()).collect();
     assert_eq!(kinds, [MessageKind::RequestVote; 2]);
 }
 
@@ -385,10 +345,7 @@ fn candidate_timeout_restarts_pre_vote() {
     let ticks = node.ticks_to_deadline();
     node.advance_ticks(ticks);
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(1)));
-    let terms: Vec<_> = drain_messages(&mut node)
-        .into_iter()
-        .map(|m| m.term)
-        .collect();
+    let terms: Vec<_> = drain_messages(&mut node).into_iter().map(|m| m.term).collect();
     assert_eq!(terms, [term(2); 2]);
     assert_eq!(node.commit(), index(0));
 }

@@ -57,11 +57,7 @@ fn every_preset_survives_leader_change() {
         network.heal();
         network.send_heartbeats(2);
         for id in 1..=3 {
-            assert_eq!(
-                network.applied_commands(id),
-                ["first", "second"],
-                "{preset:?}"
-            );
+            assert_eq!(network.applied_commands(id), ["first", "second"], "{preset:?}");
         }
     }
 }
@@ -81,10 +77,7 @@ mod tinykv {
         let mut node = new_node(Preset::TinyKv, Restored::default());
         elect_and_commit(&mut node, &[2]);
         node.advance_ticks(1);
-        assert_eq!(
-            bodies_sent_to_peer_2(drain_messages(&mut node)),
-            [heartbeat(1)]
-        );
+        assert_eq!(bodies_sent_to_peer_2(drain_messages(&mut node)), [heartbeat(1)]);
     }
 
     #[test]
@@ -93,10 +86,7 @@ mod tinykv {
         elect_and_commit(&mut node, &[3]);
         assert_eq!(node.commit(), index(1));
         node.advance_ticks(1);
-        assert_eq!(
-            bodies_sent_to_peer_2(drain_messages(&mut node)),
-            [heartbeat(0)]
-        );
+        assert_eq!(bodies_sent_to_peer_2(drain_messages(&mut node)), [heartbeat(0)]);
     }
 
     #[test]
@@ -189,10 +179,7 @@ mod mit6824 {
         // The MIT 6.824 test submits all commands to the leader at once.
         for _ in 0..12 {
             let command = Bytes::from_static(b"a command");
-            network
-                .node_mut(1)
-                .propose(command)
-                .expect("propose failed");
+            network.node_mut(1).propose(command).expect("propose failed");
         }
         network.settle();
         let commands = calls(&network) - election;
@@ -207,10 +194,7 @@ mod mit6824 {
     #[test]
     fn heartbeats_resume_replication_after_appends_are_lost() {
         let starts = (1..=3).map(|id| {
-            let limits = Limits {
-                in_flight_appends: 2,
-                ..Limits::default()
-            };
+            let limits = Limits { in_flight_appends: 2, ..Limits::default() };
             let config = preset_config(Preset::Mit6824, id, 3);
             (Config { limits, ..config }, Restored::default())
         });
@@ -273,8 +257,7 @@ mod mit6824 {
         assert_eq!(drain_readys(&mut node).snapshots_wanted.len(), 1);
         let last = position(2, 1);
         let snapshot = crate::harness::snapshot(last, &[1, 2, 3]);
-        node.send_snapshot(types::id::PeerId::new(2), snapshot)
-            .expect("send failed");
+        node.send_snapshot(types::id::PeerId::new(2), snapshot).expect("send failed");
         drain_messages(&mut node);
         node.compact(index(3)).expect("compact failed");
         node.advance_ticks(1);
@@ -318,22 +301,10 @@ mod etcd {
 #[test]
 fn zero_append_limits_are_rejected() {
     for limits in [
-        Limits {
-            in_flight_appends: 0,
-            ..Limits::default()
-        },
-        Limits {
-            append_entries: 0,
-            ..Limits::default()
-        },
+        Limits { in_flight_appends: 0, ..Limits::default() },
+        Limits { append_entries: 0, ..Limits::default() },
     ] {
-        let result = RawNode::new(
-            Config {
-                limits,
-                ..config(1, 3)
-            },
-            Restored::default(),
-        );
+        let result = RawNode::new(Config { limits, ..config(1, 3) }, Restored::default());
         assert_eq!(result.err(), Some(ConfigError::ZeroAppendLimit));
     }
 }

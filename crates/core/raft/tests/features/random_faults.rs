@@ -128,11 +128,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             return;
         }
         // Deliver the oldest message 75% of the time, and a random one otherwise.
-        let at = if self.random_below(4) == 0 {
-            self.random_below(waiting)
-        } else {
-            0
-        };
+        let at = if self.random_below(4) == 0 { self.random_below(waiting) } else { 0 };
         let at = usize::try_from(at).expect("out of range");
         let message = self.network.in_transit.remove(at).expect("no such message");
         match self.random_below(20) {
@@ -345,9 +341,7 @@ fn describe_member<O: Instrumentation>(member: &crate::harness::Member<O>) -> St
         node.log().last(),
         node.applied_index(),
         node.conf_state(),
-        node.progress()
-            .map(|p| (p.id(), p.state()))
-            .collect::<Vec<_>>(),
+        node.progress().map(|p| (p.id(), p.state())).collect::<Vec<_>>(),
     )
 }
 
@@ -414,18 +408,11 @@ fn mit6824_preset_is_safe_and_converges() {
 #[test]
 fn lease_reads_are_never_stale() {
     let with_lease = |config| Config {
-        lease: Some(Lease {
-            duration_us: 900_000,
-            refusal_us: 1_000_000,
-        }),
+        lease: Some(Lease { duration_us: 900_000, refusal_us: 1_000_000 }),
         ..config
     };
     assert_runs_made_progress(&run_seeds(0..SEED_COUNT, Preset::TinyKv, with_lease));
-    assert_runs_made_progress(&run_seeds(
-        SEED_COUNT..2 * SEED_COUNT,
-        Preset::Etcd,
-        with_lease,
-    ));
+    assert_runs_made_progress(&run_seeds(SEED_COUNT..2 * SEED_COUNT, Preset::Etcd, with_lease));
 }
 
 /// Checks that the random fault tests fail when a bug is injected, which shows that they can detect
@@ -444,40 +431,23 @@ mod injected_bugs {
         preset: Preset,
         configure: impl Fn(Config) -> Config,
     ) {
-        let instrumentation = Instrumented {
-            rules,
-            trace: false,
-        };
-        run_seeds_instrumented(
-            first..first + 100 * SEED_COUNT,
-            preset,
-            instrumentation,
-            configure,
-        );
+        let instrumentation = Instrumented { rules, trace: false };
+        run_seeds_instrumented(first..first + 100 * SEED_COUNT, preset, instrumentation, configure);
     }
 
     #[test]
     #[should_panic(expected = "is below")]
     fn detects_read_confirmed_by_old_round() {
-        static RULES: Rules = Rules {
-            required_read_round: |round| round,
-            ..CORRECT
-        };
+        static RULES: Rules = Rules { required_read_round: |round| round, ..CORRECT };
         run_seeds_with_rules(31, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "is below")]
     fn detects_lease_that_never_expires() {
-        static RULES: Rules = Rules {
-            holds_lease: |check| check.until_us.is_some(),
-            ..CORRECT
-        };
+        static RULES: Rules = Rules { holds_lease: |check| check.until_us.is_some(), ..CORRECT };
         run_seeds_with_rules(73, &RULES, Preset::TinyKv, |config| Config {
-            lease: Some(Lease {
-                duration_us: 900_000,
-                refusal_us: 1_000_000,
-            }),
+            lease: Some(Lease { duration_us: 900_000, refusal_us: 1_000_000 }),
             ..config
         });
     }
@@ -485,40 +455,29 @@ mod injected_bugs {
     #[test]
     #[should_panic]
     fn detects_messages_sent_before_persisting() {
-        static RULES: Rules = Rules {
-            decide_message_release: |_: &PersistCheck| Release::Immediate,
-            ..CORRECT
-        };
+        static RULES: Rules =
+            Rules { decide_message_release: |_: &PersistCheck| Release::Immediate, ..CORRECT };
         run_seeds_with_rules(0, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
     fn detects_learner_counted_in_quorum() {
-        static RULES: Rules = Rules {
-            counts_toward_quorum: |_| true,
-            ..CORRECT
-        };
+        static RULES: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
         run_seeds_with_rules(105, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
     fn detects_joint_quorum_ignoring_outgoing_voters() {
-        static RULES: Rules = Rules {
-            joint_quorum_index: |incoming, _| incoming,
-            ..CORRECT
-        };
+        static RULES: Rules = Rules { joint_quorum_index: |incoming, _| incoming, ..CORRECT };
         run_seeds_with_rules(3_462, &RULES, Preset::Etcd, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "no agreement")]
     fn detects_transfer_that_never_times_out() {
-        static RULES: Rules = Rules {
-            should_abort_transfer: |_| false,
-            ..CORRECT
-        };
+        static RULES: Rules = Rules { should_abort_transfer: |_| false, ..CORRECT };
         run_seeds_with_rules(2_275, &RULES, Preset::TinyKv, |config| config);
     }
 }

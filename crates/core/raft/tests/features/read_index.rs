@@ -58,20 +58,13 @@ fn heartbeats_have_no_round_without_pending_reads() {
     node.advance_ticks(1);
     assert_eq!(
         drain_messages(&mut node),
-        [
-            message(1, 2, 1, heartbeat(1)),
-            message(1, 3, 1, heartbeat(1)),
-        ],
+        [message(1, 2, 1, heartbeat(1)), message(1, 3, 1, heartbeat(1)),],
     );
 }
 
 #[test]
 fn read_waits_for_first_commit_in_term() {
-    let mut node = new_node(
-        1,
-        3,
-        restored_with(crate::harness::hard_state(1, 0, 1), &[1, 1]),
-    );
+    let mut node = new_node(1, 3, restored_with(crate::harness::hard_state(1, 0, 1), &[1, 1]));
     elect(&mut node, &[2]);
     drain_messages(&mut node);
     request_read(&mut node, 7);
@@ -79,11 +72,7 @@ fn read_waits_for_first_commit_in_term() {
     assert_eq!((taken.messages.len(), taken.reads.len()), (0, 0));
     assert_eq!(node.waiting_read_count(), 1);
     node.advance_ticks(1);
-    assert_eq!(
-        drain_messages(&mut node)[0].body,
-        heartbeat(0),
-        "no round is started"
-    );
+    assert_eq!(drain_messages(&mut node)[0].body, heartbeat(0), "no round is started");
     // The new leader does not know yet whether entry 2, from the previous term, is committed.
     acknowledge_log(&mut node, &[2]);
     assert_eq!(node.commit(), index(3));
@@ -259,22 +248,13 @@ fn duplicated_read_request_is_answered_twice() {
     network.inject_message(2, 1, 1, body.clone());
     network.propose(1, "between");
     network.inject_message(2, 1, 1, body);
-    assert_eq!(
-        network.member(2).reads,
-        [read_state(7, 2), read_state(7, 3)]
-    );
+    assert_eq!(network.member(2).reads, [read_state(7, 2), read_state(7, 3)]);
 }
 
 #[test]
 fn pending_reads_are_limited() {
     let mut node = start(
-        Config {
-            limits: Limits {
-                waiting_reads: 2,
-                ..Limits::default()
-            },
-            ..config(1, 3)
-        },
+        Config { limits: Limits { waiting_reads: 2, ..Limits::default() }, ..config(1, 3) },
         Restored::default(),
     );
     elect_and_commit(&mut node, &[2, 3]);
@@ -289,33 +269,20 @@ fn pending_reads_are_limited() {
     assert_eq!(node.waiting_read_count(), 2);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.waiting_read_count(), 0);
-    assert_eq!(
-        drain_readys(&mut node).reads,
-        [read_state(1, 1), read_state(2, 1)]
-    );
+    assert_eq!(drain_readys(&mut node).reads, [read_state(1, 1), read_state(2, 1)]);
     request_read(&mut node, 3);
 }
 
 fn leader_with_conf_state(conf_state: ConfState, voters: &[u64]) -> RawNode {
-    let mut node = new_node(
-        1,
-        1,
-        Restored {
-            conf_state: Some(conf_state),
-            ..Restored::default()
-        },
-    );
+    let mut node = new_node(1, 1, Restored { conf_state: Some(conf_state), ..Restored::default() });
     elect_and_commit(&mut node, voters);
     node
 }
 
 #[test]
 fn learner_response_does_not_confirm_read() {
-    let conf_state = ConfState {
-        voters: peers(&[1, 2, 3]),
-        learners: peers(&[4, 5]),
-        ..ConfState::default()
-    };
+    let conf_state =
+        ConfState { voters: peers(&[1, 2, 3]), learners: peers(&[4, 5]), ..ConfState::default() };
     let mut node = leader_with_conf_state(conf_state, &[2, 3]);
     request_read(&mut node, 7);
     drain_messages(&mut node);
@@ -353,8 +320,7 @@ fn shrinking_quorum_confirms_pending_read() {
     assert_eq!(network.member(1).reads, []);
     for id in [2, 3] {
         let node = network.node_mut(1);
-        node.apply_conf_change(&remove_member(id))
-            .expect("apply failed");
+        node.apply_conf_change(&remove_member(id)).expect("apply failed");
     }
     network.settle();
     assert_eq!(network.member(1).reads, [read_state(7, 1)]);
@@ -366,11 +332,7 @@ fn read_index_works_when_heartbeats_are_appends() {
     let mut network = Network::from_initial_states(starts.collect());
     network.campaign(1);
     network.read_index(1, 6);
-    assert_eq!(
-        network.member(1).reads,
-        [],
-        "no commit in the current term yet"
-    );
+    assert_eq!(network.member(1).reads, [], "no commit in the current term yet");
     network.propose(1, "the first of its term");
     assert_eq!(network.member(1).reads, [read_state(6, 1)]);
     network.read_index(3, 7);
@@ -410,8 +372,5 @@ fn stale_heartbeat_response_has_round_zero() {
     // If peer 1 is re-elected, its rounds restart at 1, so the response to this stale heartbeat
     // must not carry round 5.
     step(&mut follower, 1, 1, heartbeat_with_round(0, 5));
-    assert_eq!(
-        drain_messages(&mut follower),
-        [message(2, 1, 3, heartbeat_response(0, 0, 0))]
-    );
+    assert_eq!(drain_messages(&mut follower), [message(2, 1, 3, heartbeat_response(0, 0, 0))]);
 }

@@ -26,8 +26,7 @@ fn leader_with_compacted_log() -> RawNode {
 fn leader_with_snapshot_in_flight() -> RawNode {
     let mut node = leader_with_compacted_log();
     drain_messages(&mut node);
-    node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
-        .expect("send failed");
+    node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS)).expect("send failed");
     drain_messages(&mut node);
     node
 }
@@ -70,10 +69,7 @@ mod leader_side {
     fn snapshot_is_requested_from_host_once() {
         let mut node = leader_with_compacted_log();
         assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
-        assert_eq!(
-            progress_state_of_peer_2(&node),
-            ProgressState::Snapshot { last: None }
-        );
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Snapshot { last: None });
         node.propose("some data".into()).expect("propose failed");
         let taken = drain_readys(&mut node);
         assert_eq!(taken.snapshots_wanted, []);
@@ -97,8 +93,7 @@ mod leader_side {
             drain_messages(node);
             step(node, 2, 2, heartbeat_response(0, 0, 0));
         }
-        sent.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
-            .expect("send failed");
+        sent.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS)).expect("send failed");
         failed.report_snapshot(peer(2), false);
         assert_eq!(drain_readys(&mut sent).snapshots_wanted, []);
         assert_eq!(drain_readys(&mut failed).snapshots_wanted, []);
@@ -133,8 +128,7 @@ mod leader_side {
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         drain_messages(&mut node);
-        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
-            .expect("send failed");
+        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS)).expect("send failed");
         drain_messages(&mut node);
         step(&mut node, 2, 2, append_matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
@@ -147,10 +141,7 @@ mod leader_side {
         let mut node = leader_with_snapshot_in_flight();
         step(&mut node, 2, 2, append_matched(4));
         let last = Some(index(10));
-        assert_eq!(
-            progress_state_of_peer_2(&node),
-            ProgressState::Snapshot { last }
-        );
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Snapshot { last });
     }
 
     #[test]
@@ -162,8 +153,7 @@ mod leader_side {
         assert_eq!(taken.snapshots_wanted, []);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
-        node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
-            .expect("send failed");
+        node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS)).expect("send failed");
     }
 
     #[test]
@@ -174,10 +164,7 @@ mod leader_side {
         step(&mut node, 2, 2, heartbeat_response(10, 10, 0));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
         assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
-        assert_eq!(
-            progress_state_of_peer_2(&node),
-            ProgressState::Probe { waiting: true }
-        );
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Probe { waiting: true });
     }
 
     #[test]
@@ -230,16 +217,14 @@ mod leader_side {
     fn mismatched_or_unapplied_snapshot_is_rejected() {
         let mut node = leader_with_compacted_log();
         drain_messages(&mut node);
-        node.propose("not committed".into())
-            .expect("propose failed");
+        node.propose("not committed".into()).expect("propose failed");
         for last in [position(10, 2), position(12, 2), position(13, 2)] {
             let result = node.send_snapshot(peer(2), snapshot(last, VOTERS));
             assert_eq!(result, Err(SnapshotError::NotInLog { last }));
         }
         // The leader accepts a snapshot at index 11, although one at the truncated index 10 would
         // be enough for the follower.
-        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
-            .expect("send failed");
+        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS)).expect("send failed");
     }
 
     #[test]
@@ -300,10 +285,7 @@ mod leader_side {
         step(&mut node, 2, 2, append_matched(10));
         assert_eq!(drain_readys(&mut node).snapshots_wanted, peers(&[2]));
         let conf_state = node.conf_state().clone();
-        let newer = Snapshot {
-            conf_state,
-            ..snapshot(position(11, 2), VOTERS)
-        };
+        let newer = Snapshot { conf_state, ..snapshot(position(11, 2), VOTERS) };
         node.send_snapshot(peer(2), newer).expect("send failed");
         step(&mut node, 2, 2, append_matched(11));
         assert_eq!(progress_state_of_peer_2(&node), ProgressState::Replicate);
@@ -345,10 +327,7 @@ mod forced {
         drain_messages(&mut node);
         node.force_snapshot(peer(2));
         step(&mut node, 2, 1, append_matched(2));
-        assert_eq!(
-            progress_state_of_peer_2(&node),
-            ProgressState::Snapshot { last: None }
-        );
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Snapshot { last: None });
         step(&mut node, 3, 1, append_matched(3));
         drain_messages(&mut node);
         // The no-op entry is applied, so the forced snapshot can no longer time out.
@@ -380,10 +359,7 @@ mod forced {
         for _ in 0..100 {
             step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         }
-        assert_eq!(
-            progress_state_of_peer_2(&node),
-            ProgressState::Snapshot { last: None }
-        );
+        assert_eq!(progress_state_of_peer_2(&node), ProgressState::Snapshot { last: None });
     }
 }
 
@@ -402,11 +378,9 @@ mod follower_side {
 
     #[test]
     fn would_restore_snapshot_agrees_with_step() {
-        for (term_num, last, restores) in [
-            (2, position(10, 1), true),
-            (2, position(3, 1), false),
-            (1, position(10, 1), false),
-        ] {
+        for (term_num, last, restores) in
+            [(2, position(10, 1), true), (2, position(3, 1), false), (1, position(10, 1), false)]
+        {
             let mut node = follower_with_log(&[1, 1, 1], 1);
             let sent = message(1, 2, term_num, snapshot_body(last, VOTERS));
             assert_eq!(node.would_restore_snapshot(&sent), Ok(restores), "{sent:?}");
@@ -420,10 +394,7 @@ mod follower_side {
         let mut node = follower_with_log(&[1], 1);
         step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let ready = take_ready(&mut node);
-        assert_eq!(
-            ready.snapshot,
-            Some(Box::new(snapshot(position(10, 1), VOTERS)))
-        );
+        assert_eq!(ready.snapshot, Some(Box::new(snapshot(position(10, 1), VOTERS))));
         assert!(ready.must_persist());
         assert_eq!((ready.messages, ready.committed.to_vec()), (vec![], vec![]));
         let response = message(2, 1, 2, append_matched(10));
@@ -440,10 +411,7 @@ mod follower_side {
         step(&mut node, 1, 2, body);
         let second = take_ready(&mut node);
         assert_eq!(second.entries, [entry(11, 2)]);
-        assert_eq!(
-            (second.messages, second.committed.to_vec()),
-            (vec![], vec![])
-        );
+        assert_eq!((second.messages, second.committed.to_vec()), (vec![], vec![]));
         let response = message(2, 1, 2, append_matched(11));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
@@ -460,15 +428,10 @@ mod follower_side {
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
         step(&mut node, 1, 2, body);
         let ready = take_ready(&mut node);
-        assert_eq!(
-            ready.snapshot,
-            Some(Box::new(snapshot(position(10, 1), VOTERS)))
-        );
+        assert_eq!(ready.snapshot, Some(Box::new(snapshot(position(10, 1), VOTERS))));
         assert_eq!(ready.entries, [entry(11, 2)]);
-        let responses = [
-            message(2, 1, 2, append_matched(10)),
-            message(2, 1, 2, append_matched(11)),
-        ];
+        let responses =
+            [message(2, 1, 2, append_matched(10)), message(2, 1, 2, append_matched(11))];
         assert_eq!(ready.messages_after_persist, responses);
     }
 
@@ -504,10 +467,7 @@ mod follower_side {
         let first = take_ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
         let second = take_ready(&mut node);
-        assert_eq!(
-            (second.messages, second.committed.to_vec()),
-            (vec![], vec![])
-        );
+        assert_eq!((second.messages, second.committed.to_vec()), (vec![], vec![]));
         let response = message(2, 1, 2, append_matched(3));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
@@ -548,9 +508,7 @@ mod follower_side {
         let mut node = follower_with_log(&[1], 1);
         let mut body = snapshot(position(10, 1), &[1, 2, 3]);
         body.conf_state.learners = peers(&[2]);
-        let body = types::raft::MessageBody::Snapshot {
-            snapshot: Box::new(body),
-        };
+        let body = types::raft::MessageBody::Snapshot { snapshot: Box::new(body) };
         let result = node.step(message(1, 2, 2, body));
         assert!(matches!(result, Err(StepError::BadSnapshot { .. })));
         assert_eq!(node.log().last_index(), index(1));
@@ -619,10 +577,7 @@ mod follower_side {
         let first = take_ready(&mut node);
         step(&mut node, 1, 2, snapshot_body(position(20, 2), VOTERS));
         let second = take_ready(&mut node);
-        assert_eq!(
-            second.snapshot,
-            Some(Box::new(snapshot(position(20, 2), VOTERS)))
-        );
+        assert_eq!(second.snapshot, Some(Box::new(snapshot(position(20, 2), VOTERS))));
         node.persisted(first.number);
         // The first write contained only the older snapshot, so index 20 is not durable yet.
         assert!(node.log().persisted() < index(20));
@@ -654,10 +609,7 @@ mod follower_side {
         drain_messages(&mut node);
         let body = append(position(1, 1), vec![entry(2, 1), entry(3, 1)], 3);
         step(&mut node, 1, 2, body);
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(2, 1, 2, append_matched(10))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(2, 1, 2, append_matched(10))]);
         assert_eq!(node.log().last_index(), index(10));
     }
 
@@ -670,20 +622,9 @@ mod follower_side {
         step(&mut node, 1, 2, append(position(2, 1), sent, 4));
         // Entries up to the snapshot's last index are compacted, so the follower acknowledges only
         // those, and the leader resends entry 4.
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(2, 1, 2, append_matched(3))]
-        );
-        step(
-            &mut node,
-            1,
-            2,
-            append(position(3, 1), vec![entry(4, 2)], 4),
-        );
-        assert_eq!(
-            drain_messages(&mut node),
-            [message(2, 1, 2, append_matched(4))]
-        );
+        assert_eq!(drain_messages(&mut node), [message(2, 1, 2, append_matched(3))]);
+        step(&mut node, 1, 2, append(position(3, 1), vec![entry(4, 2)], 4));
+        assert_eq!(drain_messages(&mut node), [message(2, 1, 2, append_matched(4))]);
         assert_eq!(node.commit(), index(4));
     }
 
@@ -695,12 +636,7 @@ mod follower_side {
         let old = take_ready(&mut node);
         assert_eq!(old.entries.len(), 2);
         step(&mut node, 3, 3, snapshot_body(position(2, 3), VOTERS));
-        step(
-            &mut node,
-            3,
-            3,
-            append(position(2, 3), vec![entry(3, 3)], 0),
-        );
+        step(&mut node, 3, 3, append(position(2, 3), vec![entry(3, 3)], 0));
         let new = take_ready(&mut node);
         assert_eq!(new.entries, [entry(3, 3)]);
         node.persisted(old.number);

@@ -67,9 +67,7 @@ fn commit_index_is_sent_before_timeout_now() {
     drain_messages(&mut node);
     step(&mut node, 2, 1, append_matched(2));
     assert_eq!(node.commit(), index(2));
-    let to_2 = drain_messages(&mut node)
-        .into_iter()
-        .filter(|m| m.to == peer(2));
+    let to_2 = drain_messages(&mut node).into_iter().filter(|m| m.to == peer(2));
     let commit = message(1, 2, 1, append(position(2, 1), vec![], 2));
     assert_eq!(to_2.collect::<Vec<_>>(), [commit, timeout_now_message(2)]);
 }
@@ -125,10 +123,7 @@ fn transfer_aborts_after_election_timeout() {
 
 #[test]
 fn aborted_transfer_does_not_affect_check_quorum() {
-    let mut network = Network::with_config(3, |config| Config {
-        check_quorum: true,
-        ..config
-    });
+    let mut network = Network::with_config(3, |config| Config { check_quorum: true, ..config });
     network.campaign(1);
     network.isolate(2);
     network.transfer_leader(1, 2);
@@ -175,11 +170,9 @@ fn transfer_to_self_cancels_transfer() {
 #[test]
 fn removing_target_aborts_transfer() {
     let mut node = elected_leader();
-    node.propose("2 does not have this".into())
-        .expect("propose failed");
+    node.propose("2 does not have this".into()).expect("propose failed");
     start_transfer(&mut node, 2);
-    node.apply_conf_change(&remove_member(2))
-        .expect("apply failed");
+    node.apply_conf_change(&remove_member(2)).expect("apply failed");
     assert_eq!(node.transferee(), None);
     node.propose("some data".into()).expect("propose failed");
 }
@@ -189,15 +182,11 @@ fn transfer_end_is_reported_with_reason() {
     use types::raft::RaftFact::TransferEnded;
     type Act = fn(&mut RawNode<Instrumented>);
     let ends: [(Act, TransferEnd); 4] = [
-        (
-            |node| node.advance_ticks(ELECTION_TICKS),
-            TransferEnd::TimedOut,
-        ),
+        (|node| node.advance_ticks(ELECTION_TICKS), TransferEnd::TimedOut),
         (|node| start_transfer(node, 1), TransferEnd::Canceled),
         (
             |node| {
-                node.apply_conf_change(&remove_member(2))
-                    .expect("apply failed");
+                node.apply_conf_change(&remove_member(2)).expect("apply failed");
             },
             TransferEnd::Removed,
         ),
@@ -225,9 +214,7 @@ fn follower_forwards_transfer_to_leader() {
     step(&mut node, 1, 1, heartbeat(0));
     drain_messages(&mut node);
     start_transfer(&mut node, 2);
-    let body = MessageBody::TransferLeader {
-        transferee: peer(2),
-    };
+    let body = MessageBody::TransferLeader { transferee: peer(2) };
     assert_eq!(drain_messages(&mut node), [message(3, 1, 1, body)]);
     let mut network = network_with_leader();
     network.transfer_leader(3, 2);
@@ -283,10 +270,8 @@ fn transfer_bypasses_leader_lease() {
     network.transfer_leader(1, 4);
     assert_eq!(network.node(4).role(), Role::Leader);
     assert_eq!(network.terms(), [2; 5]);
-    let pre_votes = network
-        .sent
-        .iter()
-        .filter(|m| m.from == peer(4) && m.body.kind() == MessageKind::PreVote);
+    let pre_votes =
+        network.sent.iter().filter(|m| m.from == peer(4) && m.body.kind() == MessageKind::PreVote);
     assert_eq!(pre_votes.count(), 0);
 }
 
@@ -296,15 +281,9 @@ fn target_sets_transfer_flag_in_vote_requests() {
     step(&mut node, 1, 1, append(position(0, 0), vec![], 0));
     drain_messages(&mut node);
     step(&mut node, 1, 1, MessageBody::TimeoutNow);
-    let body = MessageBody::RequestVote {
-        last: position(0, 0),
-        transfer: true,
-        commit: position(0, 0),
-    };
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(2, 1, 2, body.clone()), message(2, 3, 2, body)]
-    );
+    let body =
+        MessageBody::RequestVote { last: position(0, 0), transfer: true, commit: position(0, 0) };
+    assert_eq!(drain_messages(&mut node), [message(2, 1, 2, body.clone()), message(2, 3, 2, body)]);
     // A later election is no longer marked as a transfer.
     node.campaign();
     for message in drain_messages(&mut node) {
@@ -357,10 +336,7 @@ fn re_elected_leader_has_no_pending_transfer() {
 
 #[test]
 fn injected_rule_accepts_proposals_during_transfer() {
-    static ALWAYS: Rules = Rules {
-        may_propose: |_| true,
-        ..CORRECT
-    };
+    static ALWAYS: Rules = Rules { may_propose: |_| true, ..CORRECT };
     let (config, disk) = (config(1, 3), Restored::default());
     let mut node =
         RawNode::with_instrumentation(config, disk, Instrumented::TRACED).expect("failed to start");
@@ -403,10 +379,7 @@ fn follower_ignores_forwarded_transfer_request() {
 
 #[test]
 fn injected_rule_keeps_transfer_past_timeout() {
-    static NEVER_ABORTS: Rules = Rules {
-        should_abort_transfer: |_| false,
-        ..CORRECT
-    };
+    static NEVER_ABORTS: Rules = Rules { should_abort_transfer: |_| false, ..CORRECT };
     let starts = (1..=3).map(|id| (config(id, 3), Restored::default()));
     let mut network = Network::with_instrumentation(starts.collect(), Instrumented::TRACED);
     network.node_mut(1).set_rules(&NEVER_ABORTS);

@@ -27,19 +27,12 @@ pub(crate) fn index(index: u64) -> LogIndex {
 }
 
 pub(crate) fn position(at: u64, term_num: u64) -> LogPosition {
-    LogPosition {
-        index: index(at),
-        term: term(term_num),
-    }
+    LogPosition { index: index(at), term: term(term_num) }
 }
 
 /// Builds a `HardState`. A `vote` of 0 means that the peer has not voted.
 pub(crate) fn hard_state(term_num: u64, vote: u64, commit: u64) -> HardState {
-    HardState {
-        term: term(term_num),
-        vote: (vote != 0).then(|| peer(vote)),
-        commit: index(commit),
-    }
+    HardState { term: term(term_num), vote: (vote != 0).then(|| peer(vote)), commit: index(commit) }
 }
 
 /// Builds a normal entry whose payload is derived from its term and index.
@@ -57,20 +50,12 @@ pub(crate) fn command(at: u64, term_num: u64, data: &str) -> Entry {
 }
 
 pub(crate) fn no_op(at: u64, term_num: u64) -> Entry {
-    Entry {
-        term: term(term_num),
-        index: index(at),
-        kind: EntryKind::NoOp,
-        data: Bytes::new(),
-    }
+    Entry { term: term(term_num), index: index(at), kind: EntryKind::NoOp, data: Bytes::new() }
 }
 
 /// Builds one entry for each term in `terms`, starting at index 1.
 pub(crate) fn entries(terms: &[u64]) -> Vec<Entry> {
-    (1..)
-        .zip(terms)
-        .map(|(at, &term_num)| entry(at, term_num))
-        .collect()
+    (1..).zip(terms).map(|(at, &term_num)| entry(at, term_num)).collect()
 }
 
 /// Persisted state with entries of the given terms. The current term is that of the last entry.
@@ -80,21 +65,13 @@ pub(crate) fn restored_log(terms: &[u64]) -> Restored {
 }
 
 pub(crate) fn restored_with(hard_state: HardState, terms: &[u64]) -> Restored {
-    Restored {
-        hard_state,
-        entries: entries(terms),
-        ..Restored::default()
-    }
+    Restored { hard_state, entries: entries(terms), ..Restored::default() }
 }
 
 /// Persisted state with an applied snapshot and no entries.
 pub(crate) fn restored_snapshot(last: LogPosition, voters: &[u64]) -> Restored {
     Restored {
-        hard_state: HardState {
-            term: last.term,
-            vote: None,
-            commit: last.index,
-        },
+        hard_state: HardState { term: last.term, vote: None, commit: last.index },
         truncated: last,
         applied: last.index,
         conf_state: Some(ConfState::from_voters(peers(voters))),
@@ -109,10 +86,7 @@ pub(crate) fn config(id: u64, count: u64) -> Config {
 }
 
 pub(crate) fn preset_config(preset: Preset, id: u64, count: u64) -> Config {
-    Config {
-        seed: id,
-        ..Config::from_preset(preset, peer(id), (1..=count).map(peer).collect())
-    }
+    Config { seed: id, ..Config::from_preset(preset, peer(id), (1..=count).map(peer).collect()) }
 }
 
 /// Starts peer `id` on its own, so that the test can send it messages and inspect the responses.
@@ -125,57 +99,31 @@ pub(crate) fn start(config: Config, restored: Restored) -> RawNode {
 }
 
 pub(crate) fn message(from: u64, to: u64, term_num: u64, body: MessageBody) -> Message {
-    Message {
-        from: peer(from),
-        to: peer(to),
-        term: term(term_num),
-        body,
-    }
+    Message { from: peer(from), to: peer(to), term: term(term_num), body }
 }
 
 pub(crate) fn append(prev: LogPosition, entries: Vec<Entry>, commit: u64) -> MessageBody {
-    MessageBody::Append {
-        prev,
-        entries: entries.into(),
-        commit: index(commit),
-    }
+    MessageBody::Append { prev, entries: entries.into(), commit: index(commit) }
 }
 
 pub(crate) fn append_matched(at: u64) -> MessageBody {
-    MessageBody::AppendResponse {
-        result: AppendResult::Matched { index: index(at) },
-    }
+    MessageBody::AppendResponse { result: AppendResult::Matched { index: index(at) } }
 }
 
 pub(crate) fn append_rejected(refused: u64, hint: LogPosition) -> MessageBody {
-    MessageBody::AppendResponse {
-        result: AppendResult::Rejected {
-            refused: index(refused),
-            hint,
-        },
-    }
+    MessageBody::AppendResponse { result: AppendResult::Rejected { refused: index(refused), hint } }
 }
 
 pub(crate) fn request_vote(last: LogPosition) -> MessageBody {
-    MessageBody::RequestVote {
-        last,
-        transfer: false,
-        commit: position(0, 0),
-    }
+    MessageBody::RequestVote { last, transfer: false, commit: position(0, 0) }
 }
 
 pub(crate) fn request_vote_response(granted: bool) -> MessageBody {
-    MessageBody::RequestVoteResponse {
-        granted,
-        commit: position(0, 0),
-    }
+    MessageBody::RequestVoteResponse { granted, commit: position(0, 0) }
 }
 
 pub(crate) fn pre_vote_response(granted: bool) -> MessageBody {
-    MessageBody::PreVoteResponse {
-        granted,
-        commit: position(0, 0),
-    }
+    MessageBody::PreVoteResponse { granted, commit: position(0, 0) }
 }
 
 /// A heartbeat without a round number. A leader omits the round number unless a read or a lease
@@ -185,39 +133,23 @@ pub(crate) fn heartbeat(commit: u64) -> MessageBody {
 }
 
 pub(crate) fn heartbeat_with_round(commit: u64, round: u64) -> MessageBody {
-    MessageBody::Heartbeat {
-        commit: index(commit),
-        round,
-    }
+    MessageBody::Heartbeat { commit: index(commit), round }
 }
 
 pub(crate) fn heartbeat_response(commit: u64, last: u64, round: u64) -> MessageBody {
-    MessageBody::HeartbeatResponse {
-        commit: index(commit),
-        last: index(last),
-        round,
-    }
+    MessageBody::HeartbeatResponse { commit: index(commit), last: index(last), round }
 }
 
 pub(crate) fn snapshot(last: LogPosition, voters: &[u64]) -> Snapshot {
-    Snapshot {
-        last,
-        conf_state: ConfState::from_voters(peers(voters)),
-        ..Snapshot::default()
-    }
+    Snapshot { last, conf_state: ConfState::from_voters(peers(voters)), ..Snapshot::default() }
 }
 
 pub(crate) fn snapshot_body(last: LogPosition, voters: &[u64]) -> MessageBody {
-    MessageBody::Snapshot {
-        snapshot: Box::new(snapshot(last, voters)),
-    }
+    MessageBody::Snapshot { snapshot: Box::new(snapshot(last, voters)) }
 }
 
 pub(crate) fn read_state(id: u64, at: u64) -> ReadState {
-    ReadState {
-        id: ReadId(id),
-        index: index(at),
-    }
+    ReadState { id: ReadId(id), index: index(at) }
 }
 
 pub(crate) fn add_voter(id: u64) -> ConfChange {
@@ -233,11 +165,7 @@ pub(crate) fn remove_member(id: u64) -> ConfChange {
 }
 
 pub(crate) fn conf_change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
-    ConfChange {
-        transition,
-        changes: changes.to_vec(),
-        context: Bytes::new(),
-    }
+    ConfChange { transition, changes: changes.to_vec(), context: Bytes::new() }
 }
 
 /// The combined contents of all Readys processed by [`drain_readys`].
@@ -284,8 +212,7 @@ pub(crate) fn step<O: Instrumentation>(
     body: MessageBody,
 ) {
     let to = node.id().get();
-    node.step(message(from, to, term_num, body))
-        .expect("step failed");
+    node.step(message(from, to, term_num, body)).expect("step failed");
 }
 
 /// Elects a standalone peer as leader of its next term, with the votes of `voters`. Its first
@@ -319,16 +246,12 @@ pub(crate) fn acknowledge_log<O: Instrumentation>(node: &mut RawNode<O>, followe
 /// The term of each entry in a peer's log.
 pub(crate) fn log_terms<O: Instrumentation>(node: &RawNode<O>) -> Vec<u64> {
     let log = node.log();
-    log.entries(log.first_index(), log.last_index())
-        .map(|entry| entry.term.get())
-        .collect()
+    log.entries(log.first_index(), log.last_index()).map(|entry| entry.term.get()).collect()
 }
 
 pub(crate) fn log_entries<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
     let log = node.log();
-    log.entries(log.first_index(), log.last_index())
-        .cloned()
-        .collect()
+    log.entries(log.first_index(), log.last_index()).cloned().collect()
 }
 
 /// Builds the expected first Ready of a peer that has committed entries to apply and nothing to

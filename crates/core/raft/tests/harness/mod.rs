@@ -78,10 +78,7 @@ impl<O: Instrumentation> Member<O> {
         let at = self.node.applied_index();
         let log = self.node.log();
         Snapshot {
-            last: LogPosition {
-                index: at,
-                term: log.term(at).expect("applied entry is missing"),
-            },
+            last: LogPosition { index: at, term: log.term(at).expect("applied entry is missing") },
             conf_state: self.node.conf_state().clone(),
             prefix_hash: log.prefix_hash(at).unwrap_or_default(),
             data: Bytes::new(),
@@ -164,15 +161,8 @@ impl<O: Instrumentation> Network<O> {
     /// because it will replay all membership changes.
     pub(crate) fn add_empty_peer(&mut self, id: u64) {
         let any = self.members.values().next().expect("unknown peer");
-        let config = Config {
-            id: peer(id),
-            seed: id,
-            ..any.config.clone()
-        };
-        self.members.insert(
-            id,
-            Member::new(config, Restored::default(), self.instrumentation),
-        );
+        let config = Config { id: peer(id), seed: id, ..any.config.clone() };
+        self.members.insert(id, Member::new(config, Restored::default(), self.instrumentation));
     }
 
     pub(crate) fn node(&self, id: u64) -> &RawNode<O> {
@@ -230,8 +220,7 @@ impl<O: Instrumentation> Network<O> {
         next.defers_apply = member.defers_apply;
         next.auto_snapshot = member.auto_snapshot;
         next.applied = member.applied;
-        next.applied
-            .retain(|entry| entry.index <= next.disk.applied);
+        next.applied.retain(|entry| entry.index <= next.disk.applied);
         self.members.insert(id, next);
     }
 
@@ -312,10 +301,7 @@ impl<O: Instrumentation> Network<O> {
             };
             self.deliver(message);
         }
-        panic!(
-            "too many messages; the next one is {:?}",
-            self.in_transit[0]
-        );
+        panic!("too many messages; the next one is {:?}", self.in_transit[0]);
     }
 
     /// Delivers one message, unless the test has cut its link or is dropping messages of its kind.
@@ -355,30 +341,22 @@ impl<O: Instrumentation> Network<O> {
     }
 
     pub(crate) fn propose(&mut self, id: u64, data: &'static str) {
-        self.node_mut(id)
-            .propose(Bytes::from_static(data.as_bytes()))
-            .expect("propose failed");
+        self.node_mut(id).propose(Bytes::from_static(data.as_bytes())).expect("propose failed");
         self.settle();
     }
 
     pub(crate) fn propose_conf_change(&mut self, id: u64, change: &ConfChange) {
-        self.node_mut(id)
-            .propose_conf_change(change)
-            .expect("propose failed");
+        self.node_mut(id).propose_conf_change(change).expect("propose failed");
         self.settle();
     }
 
     pub(crate) fn transfer_leader(&mut self, id: u64, to: u64) {
-        self.node_mut(id)
-            .transfer_leader(peer(to))
-            .expect("transfer failed");
+        self.node_mut(id).transfer_leader(peer(to)).expect("transfer failed");
         self.settle();
     }
 
     pub(crate) fn read_index(&mut self, id: u64, read: u64) {
-        self.node_mut(id)
-            .read_index(ReadId(read))
-            .expect("read failed");
+        self.node_mut(id).read_index(ReadId(read)).expect("read failed");
         self.settle();
     }
 

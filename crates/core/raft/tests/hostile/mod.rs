@@ -56,10 +56,7 @@ fn random_message_sequences_preserve_invariants_on_many_seeds() {
 
 /// Valid encoded messages for the test to corrupt.
 fn valid_messages() -> Vec<Vec<u8>> {
-    let last = LogPosition {
-        index: types::raft::LogIndex::new(300),
-        term: Term::new(7),
-    };
+    let last = LogPosition { index: types::raft::LogIndex::new(300), term: Term::new(7) };
     let snapshot = Snapshot {
         last,
         conf_state: ConfState::from_voters((1..=5).map(PeerId::new).collect()),
@@ -67,19 +64,9 @@ fn valid_messages() -> Vec<Vec<u8>> {
         data: bytes::Bytes::from_static(b"state"),
     };
     [
-        MessageBody::RequestVote {
-            last,
-            transfer: true,
-            commit: last,
-        },
-        MessageBody::Append {
-            prev: last,
-            entries: Entries::default(),
-            commit: last.index,
-        },
-        MessageBody::Snapshot {
-            snapshot: Box::new(snapshot),
-        },
+        MessageBody::RequestVote { last, transfer: true, commit: last },
+        MessageBody::Append { prev: last, entries: Entries::default(), commit: last.index },
+        MessageBody::Snapshot { snapshot: Box::new(snapshot) },
         MessageBody::TimeoutNow,
     ]
     .map(|body| {
@@ -134,8 +121,5 @@ fn decoding_random_bytes_never_panics() {
         let _ = codec::decode::<Snapshot>(&bytes);
         let _ = codec::decode::<HardState>(&bytes);
     }
-    assert!(
-        values > 2_000 && errors > 20_000,
-        "{values} values, {errors} errors"
-    );
+    assert!(values > 2_000 && errors > 20_000, "{values} values, {errors} errors");
 }

@@ -71,10 +71,7 @@ impl<O: Instrumentation> Driver<O> {
     fn new(rng: &mut dyn RandomSource, instrumentation: O) -> Self {
         let preset = Preset::ALL[usize::try_from(rng.random_below(3)).expect("out of range")];
         let voters = (1..=1 + rng.random_below(5)).map(PeerId::new).collect();
-        let lease = Lease {
-            duration_us: 900,
-            refusal_us: 1_000,
-        };
+        let lease = Lease { duration_us: 900, refusal_us: 1_000 };
         let config = Config {
             limits: LIMITS,
             lease: rng.one_in(3).then_some(lease),
@@ -82,11 +79,7 @@ impl<O: Instrumentation> Driver<O> {
             ..Config::from_preset(preset, PeerId::new(1), voters)
         };
         let restored = Restored {
-            hard_state: HardState {
-                term: Term::new(3),
-                vote: None,
-                commit: LogIndex::new(2),
-            },
+            hard_state: HardState { term: Term::new(3), vote: None, commit: LogIndex::new(2) },
             entries: (1..=4).map(|at| entry(at, 1 + at / 3, 5)).collect(),
             ..Restored::default()
         };
@@ -123,8 +116,7 @@ impl<O: Instrumentation> Driver<O> {
             0 => {
                 self.clock_us += rng.random_below(500);
                 self.node.set_clock(self.clock_us);
-                self.node
-                    .advance_ticks(u32::try_from(rng.random_below(25)).expect("out of range"));
+                self.node.advance_ticks(u32::try_from(rng.random_below(25)).expect("out of range"));
             }
             1 => self.node.campaign(),
             2 => {
@@ -144,9 +136,7 @@ impl<O: Instrumentation> Driver<O> {
                 let _ = self.node.compact(LogIndex::new(rng.random_below(12)));
             }
             7 => self.node.forget_leader(),
-            8 => self
-                .node
-                .report_snapshot(PeerId::new(rng.random_below(7)), rng.one_in(2)),
+            8 => self.node.report_snapshot(PeerId::new(rng.random_below(7)), rng.one_in(2)),
             9..=11 => self.process_ready(),
             12..=13 => self.complete_pending_writes(),
             _ => {}
@@ -175,11 +165,7 @@ impl<O: Instrumentation> Driver<O> {
             let (last, conf_state) = (self.node.applied_index(), self.node.conf_state().clone());
             if let Some(term) = self.node.log().term(last) {
                 let last = LogPosition { index: last, term };
-                let snapshot = Snapshot {
-                    last,
-                    conf_state,
-                    ..Snapshot::default()
-                };
+                let snapshot = Snapshot { last, conf_state, ..Snapshot::default() };
                 let _ = self.node.send_snapshot(to, snapshot);
             }
         }
@@ -202,10 +188,7 @@ impl<O: Instrumentation> Driver<O> {
         assert!(node.ticks_to_deadline() >= 1);
         for follower in node.progress() {
             assert!(follower.matched() < follower.next(), "{follower:?}");
-            assert!(
-                follower.in_flight() <= LIMITS.in_flight_appends,
-                "{follower:?}"
-            );
+            assert!(follower.in_flight() <= LIMITS.in_flight_appends, "{follower:?}");
             let max_bytes = LIMITS.in_flight_bytes + LIMITS.append_bytes.max(100);
             assert!(follower.in_flight_bytes() <= max_bytes, "{follower:?}");
         }
@@ -231,10 +214,7 @@ impl<O: Instrumentation> Driver<O> {
             1 => Term::new(raft::MAX_TERM_OR_INDEX + rng.random_below(2)),
             2 => Term::ZERO,
             3..=7 => Term::new(own.saturating_sub(rng.random_below(3))),
-            8..=10 => Term::new(
-                own.saturating_add(rng.random_below(3))
-                    .min(types::id::MAX_SAFE),
-            ),
+            8..=10 => Term::new(own.saturating_add(rng.random_below(3)).min(types::id::MAX_SAFE)),
             _ => Term::new(own),
         }
     }
@@ -280,9 +260,7 @@ impl<O: Instrumentation> Driver<O> {
                 commit: self.nearby_position(rng),
             },
             5..=7 => self.random_append(rng),
-            8 | 9 => MessageBody::AppendResponse {
-                result: self.random_append_result(rng),
-            },
+            8 | 9 => MessageBody::AppendResponse { result: self.random_append_result(rng) },
             10 => MessageBody::Heartbeat {
                 commit: self.nearby_index(rng),
                 round: rng.random_below(9),
@@ -300,12 +278,8 @@ impl<O: Instrumentation> Driver<O> {
                 }),
             },
             13 => MessageBody::TimeoutNow,
-            14 => MessageBody::TransferLeader {
-                transferee: PeerId::new(rng.random_below(7)),
-            },
-            _ if rng.one_in(2) => MessageBody::ReadIndex {
-                id: ReadId(rng.random_below(9)),
-            },
+            14 => MessageBody::TransferLeader { transferee: PeerId::new(rng.random_below(7)) },
+            _ if rng.one_in(2) => MessageBody::ReadIndex { id: ReadId(rng.random_below(9)) },
             _ => MessageBody::ReadIndexResponse {
                 id: ReadId(rng.random_below(9)),
                 index: self.nearby_index(rng),
@@ -320,19 +294,9 @@ impl<O: Instrumentation> Driver<O> {
         let first = prev.index.get().saturating_add(1);
         let entries = (0..count)
             .map(|nth| first.saturating_add(nth).min(types::id::MAX_SAFE))
-            .map(|at| {
-                entry(
-                    at,
-                    term.saturating_sub(rng.random_below(8) / 7),
-                    rng.random_below(30),
-                )
-            })
+            .map(|at| entry(at, term.saturating_sub(rng.random_below(8) / 7), rng.random_below(30)))
             .collect();
-        MessageBody::Append {
-            prev,
-            entries,
-            commit: self.nearby_index(rng),
-        }
+        MessageBody::Append { prev, entries, commit: self.nearby_index(rng) }
     }
 
     fn random_append_result(&self, rng: &mut dyn RandomSource) -> AppendResult {
@@ -342,9 +306,7 @@ impl<O: Instrumentation> Driver<O> {
                 refused: self.nearby_index(rng),
                 hint: self.nearby_position(rng),
             },
-            _ => AppendResult::Matched {
-                index: self.nearby_index(rng),
-            },
+            _ => AppendResult::Matched { index: self.nearby_index(rng) },
         }
     }
 }
@@ -395,11 +357,7 @@ fn random_conf_state(rng: &mut dyn RandomSource) -> ConfState {
     if rng.one_in(2) {
         return ConfState::from_voters([1, 2, 3].map(PeerId::new).to_vec());
     }
-    let mut peers = || {
-        (0..rng.random_below(4))
-            .map(|_| PeerId::new(rng.random_below(7)))
-            .collect()
-    };
+    let mut peers = || (0..rng.random_below(4)).map(|_| PeerId::new(rng.random_below(7))).collect();
     ConfState {
         voters: peers(),
         learners: peers(),

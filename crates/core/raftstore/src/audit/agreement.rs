@@ -44,11 +44,7 @@ fn compare_replicas(left: &Replica, right: &Replica, findings: &mut Vec<Finding>
         return;
     }
     if a.epoch == b.epoch && a != b {
-        findings.push(Finding::ShapesDiffer {
-            region: a.id,
-            one: left.store,
-            other: right.store,
-        });
+        findings.push(Finding::ShapesDiffer { region: a.id, one: left.store, other: right.store });
     }
     compare_logs(left, right, findings);
     compare_data(left, right, findings);
@@ -62,10 +58,7 @@ fn shared_entries<'a>(
     let first = left.apply.truncated.index.max(right.apply.truncated.index);
     let entries = |replica: &'a Replica| {
         let skip = first.since(replica.apply.truncated.index);
-        replica
-            .entries
-            .iter()
-            .skip(usize::try_from(skip).unwrap_or(usize::MAX))
+        replica.entries.iter().skip(usize::try_from(skip).unwrap_or(usize::MAX))
     };
     entries(left).zip(entries(right))
 }
@@ -73,11 +66,7 @@ fn shared_entries<'a>(
 fn compare_logs(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     let region = left.state.region.id;
     let (one_store, other_store) = (left.store, right.store);
-    let committed = left
-        .raft
-        .hard_state
-        .commit
-        .min(right.raft.hard_state.commit);
+    let committed = left.raft.hard_state.commit.min(right.raft.hard_state.commit);
     let pairs: Vec<(&Entry, &Entry)> = shared_entries(left, right).collect();
     let agree = pairs.iter().rev().find(|(a, b)| a.term == b.term);
     let agree = agree.map_or(LogIndex::ZERO, |(a, _)| a.index);
@@ -114,11 +103,8 @@ fn compare_logs(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
 /// Compares the data at the higher of the two applied indexes. The lagging replica first replays
 /// its own log up to that index, provided that those entries are known to be committed.
 fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
-    let (behind, ahead) = if left.apply.applied <= right.apply.applied {
-        (left, right)
-    } else {
-        (right, left)
-    };
+    let (behind, ahead) =
+        if left.apply.applied <= right.apply.applied { (left, right) } else { (right, left) };
     let applied = ahead.apply.applied;
     if behind.raft.hard_state.commit < applied || behind.raft.last.index < applied {
         return;
@@ -249,9 +235,8 @@ pub(super) fn check_acknowledged(
     }
     let states: Vec<ReplicaWrites<'_>> = replicas.iter().map(ReplicaWrites::new).collect();
     for write in acknowledged {
-        let candidates = states
-            .iter()
-            .filter(|state| state.replica.state.region.contains(&write.key));
+        let candidates =
+            states.iter().filter(|state| state.replica.state.region.contains(&write.key));
         let (mut peers, mut holders) = (0, 0);
         for candidate in candidates {
             peers = peers.max(candidate.replica.state.region.peers.len() as u64);

@@ -96,20 +96,14 @@ fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>)
         }
     }
     let has = |key: &RowKey| image.rows.iter().any(|row| row.key == *key);
-    for (key, row) in [
-        (RowKey::StoreIdent, "store ident"),
-        (RowKey::LastCycle, "last cycle"),
-    ] {
+    for (key, row) in [(RowKey::StoreIdent, "store ident"), (RowKey::LastCycle, "last cycle")] {
         if !image.rows.is_empty() && !has(&key) {
             let row = row.to_owned();
             findings.push(Finding::Missing { store, row });
         }
     }
     if let Some(ident) = contents.ident.filter(|ident| ident.store != store) {
-        let damage = Stop::ForeignDisk {
-            found: ident.store,
-            expected: store,
-        };
+        let damage = Stop::ForeignDisk { found: ident.store, expected: store };
         findings.push(Finding::BadRow { store, damage });
     }
     contents
@@ -124,14 +118,9 @@ fn leftover_rows(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
         ("raft state", rows.raft.is_some()),
         ("apply state", rows.apply.is_some()),
         ("sessions", !rows.sessions.is_empty()),
-        (
-            "snapshot",
-            rows.snapshot.is_some() || !rows.chunks.is_empty(),
-        ),
+        ("snapshot", rows.snapshot.is_some() || !rows.chunks.is_empty()),
     ];
-    let left = left
-        .into_iter()
-        .filter(move |(_, exists)| is_removed && *exists);
+    let left = left.into_iter().filter(move |(_, exists)| is_removed && *exists);
     left.map(|(kind, _)| kind)
 }
 
@@ -213,15 +202,7 @@ fn check_region(
             problems.push(format!("entry {} has invalid data", entry.index));
         }
     }
-    Some(Replica {
-        store,
-        state,
-        raft,
-        apply,
-        entries,
-        data,
-        sessions,
-    })
+    Some(Replica { store, state, raft, apply, entries, data, sessions })
 }
 
 fn summarize_region(id: RegionId, rows: &RegionRows, replica: &Replica) -> RegionSummary {

@@ -26,11 +26,7 @@ pub enum Finding {
     Missing { store: StoreId, row: String },
     /// The rows of a region contradict each other.
     #[error("{store} {region}: {reason}")]
-    Contradiction {
-        store: StoreId,
-        region: RegionId,
-        reason: String,
-    },
+    Contradiction { store: StoreId, region: RegionId, reason: String },
     /// A data key is outside every region on its store.
     #[error("{store}: data key {key} is in no region of this store")]
     StrayKey {
@@ -41,13 +37,7 @@ pub enum Finding {
     /// Two disks have different entries with the same index and term (paper, figure 3: log
     /// matching).
     #[error("{region}: {one} and {other} have different entries at {index} in {term}")]
-    EntriesDiffer {
-        region: RegionId,
-        one: StoreId,
-        other: StoreId,
-        index: LogIndex,
-        term: Term,
-    },
+    EntriesDiffer { region: RegionId, one: StoreId, other: StoreId, index: LogIndex, term: Term },
     /// Two logs share an entry, but differ at an earlier index (paper, figure 3: log matching).
     #[error("{region}: {one} and {other} match at {agree} but differ earlier, at {index}")]
     PrefixesDiffer {
@@ -61,12 +51,7 @@ pub enum Finding {
     },
     /// Two disks have committed different entries (paper, figure 3: state machine safety).
     #[error("{region}: {one} and {other} committed different entries at {index}")]
-    CommittedDiffer {
-        region: RegionId,
-        one: StoreId,
-        other: StoreId,
-        index: LogIndex,
-    },
+    CommittedDiffer { region: RegionId, one: StoreId, other: StoreId, index: LogIndex },
     /// The data of two disks differs at the same applied index.
     #[error("{region}: {one} and {other} differ on key {key} at applied index {applied}")]
     DataDiffer {
@@ -80,11 +65,7 @@ pub enum Finding {
     },
     /// Two disks have the same region epoch but different ranges or members.
     #[error("{region}: {one} and {other} have different metadata in the same epoch")]
-    ShapesDiffer {
-        region: RegionId,
-        one: StoreId,
-        other: StoreId,
-    },
+    ShapesDiffer { region: RegionId, one: StoreId, other: StoreId },
     /// A write was acknowledged to a client but is not on a majority of disks.
     #[error("the acknowledged write of {key} is on only {holders} of {peers} replicas")]
     AcknowledgedLost {

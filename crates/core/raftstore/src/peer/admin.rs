@@ -36,11 +36,7 @@ impl Peer {
             AdminCommand::ChangeJointly(steps) => self.propose_change(steps, true, ctx),
             AdminCommand::AddVoter { store } => self.add_voter(*store, ctx),
             AdminCommand::ChangeVoters { voters } => self.change_voters(voters, ctx),
-            AdminCommand::Split {
-                key,
-                new_region,
-                new_peers,
-            } => self.propose_split(Split {
+            AdminCommand::Split { key, new_region, new_peers } => self.propose_split(Split {
                 epoch: self.region.epoch,
                 key: key.clone(),
                 new_region: *new_region,
@@ -234,9 +230,7 @@ impl Peer {
     /// Proposes an internal command, such as a split or a log compaction.
     pub(super) fn propose_internal(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
         let result = self.raft.propose(codec::encode(proposal).into());
-        result
-            .map(drop)
-            .map_err(|error| self.to_admin_error(&error))
+        result.map(drop).map_err(|error| self.to_admin_error(&error))
     }
 
     pub(super) const fn to_admin_error(&self, error: &ProposeError) -> AdminError {

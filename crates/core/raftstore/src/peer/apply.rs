@@ -60,10 +60,7 @@ impl Peer {
     /// Records an `Applied` fact in the trace, with the hash of the region's data at log index
     /// `to`.
     pub(crate) fn report_data_hash(&self, to: LogIndex, ctx: &mut PeerContext<'_>) {
-        let body = FactBody::Applied {
-            to,
-            data_hash: self.data.hash(),
-        };
+        let body = FactBody::Applied { to, data_hash: self.data.hash() };
         ctx.push_fact(self.region.id, body);
     }
 
@@ -118,14 +115,8 @@ impl Peer {
     }
 
     pub(super) fn missing_command_error(&self, entry: &Entry) -> Stop {
-        let reason = format!(
-            "committed entry {} of {} has no command",
-            entry.index, entry.term
-        );
-        Stop::InconsistentDisk {
-            region: self.region.id,
-            reason,
-        }
+        let reason = format!("committed entry {} of {} has no command", entry.index, entry.term);
+        Stop::InconsistentDisk { region: self.region.id, reason }
     }
 
     /// Replies to the client whose command was proposed at `at.index`. If a different entry was
@@ -162,10 +153,7 @@ impl Peer {
         self.replied_term = term;
         let decide = self.rules.decide_reply;
         self.pending.retain(|proposed_at, id| {
-            let verdict = decide(&ReplyCheck {
-                proposed_at: *proposed_at,
-                at,
-            });
+            let verdict = decide(&ReplyCheck { proposed_at: *proposed_at, at });
             if verdict == ReplyVerdict::Stale {
                 ctx.reject_request(*id, ReplyError::StaleCommand { term });
             }

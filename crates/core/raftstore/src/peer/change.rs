@@ -33,16 +33,13 @@ impl Peer {
             return Ok(());
         };
         let before = self.region.clone();
-        self.region
-            .peers
-            .retain(|peer| conf_state.contains(peer.id));
+        self.region.peers.retain(|peer| conf_state.contains(peer.id));
         for peer in added {
             if conf_state.contains(peer.id) && self.region.peer(peer.id).is_none() {
                 self.region.peers.push(peer);
             }
         }
-        self.last_contact
-            .retain(|peer, _| conf_state.contains(*peer));
+        self.last_contact.retain(|peer, _| conf_state.contains(*peer));
         if !(self.rules.should_increment_conf_ver)(conf_state != old) {
             // Emit the trace facts for this entry now. If they were emitted after a later split or
             // membership change, it would be unclear which entry produced them.
@@ -109,11 +106,7 @@ impl Peer {
     pub(super) fn report_region_change(&self, by: RegionChange, ctx: &mut PeerContext<'_>) {
         let region = Box::new(self.region.clone());
         let members = Box::new(self.raft.conf_state().clone());
-        let body = FactBody::RegionChanged {
-            region,
-            members,
-            by,
-        };
+        let body = FactBody::RegionChanged { region, members, by };
         ctx.push_fact(self.region.id, body);
     }
 }

@@ -54,10 +54,7 @@ pub(super) struct IdleSince {
 impl Peer {
     /// Whether the peer's timers are suspended.
     pub(crate) const fn is_hibernating(&self) -> bool {
-        matches!(
-            self.hibernate_state,
-            HibernateState::Leading | HibernateState::Following(_)
-        )
+        matches!(self.hibernate_state, HibernateState::Leading | HibernateState::Following(_))
     }
 
     /// Returns the leader's store if this is a hibernating follower. The follower wakes if that
@@ -78,9 +75,7 @@ impl Peer {
             self.idle.since = ticks;
             self.tasks.reset_after_hibernation(ticks);
             // The other members were also hibernating, so do not treat them as unresponsive.
-            self.last_contact
-                .values_mut()
-                .for_each(|tick| *tick = ticks);
+            self.last_contact.values_mut().for_each(|tick| *tick = ticks);
         }
     }
 
@@ -166,10 +161,7 @@ impl Peer {
             HibernateState::Leading => self.raft.progress().map(Progress::id).collect(),
         };
         self.wake(ctx.ticks);
-        for to in hibernating_peers
-            .into_iter()
-            .filter_map(|id| self.find_peer(id))
-        {
+        for to in hibernating_peers.into_iter().filter_map(|id| self.find_peer(id)) {
             self.send_hibernate_message(to, HibernateMessage::WakeUp, ctx);
         }
     }
@@ -185,10 +177,7 @@ impl Peer {
         if !sends_heartbeats || requested_at == Some(ctx.ticks) {
             return;
         }
-        let message = HibernateMessage::Ask {
-            term: self.idle.term,
-            last: self.idle.last,
-        };
+        let message = HibernateMessage::Ask { term: self.idle.term, last: self.idle.last };
         let others: Vec<PeerId> = self.raft.progress().map(Progress::id).collect();
         for id in others.into_iter().filter(|id| !agreed.contains(id)) {
             if let Some(to) = self.find_peer(id) {

@@ -173,10 +173,7 @@ impl Peer {
     /// data.
     pub(super) fn max_compactable_index(&self, to: LogIndex, bytes: u64) -> LogIndex {
         // A frozen peer reads its merge from the `PrepareMerge` entry.
-        let to = self
-            .merge
-            .prepared
-            .map_or(to, |prepare| to.min(prepare.prev()));
+        let to = self.merge.prepared.map_or(to, |prepare| to.min(prepare.prev()));
         let needed = self.log_retention_index().filter(|needed| *needed < to);
         let is_worth_retaining = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);

@@ -89,9 +89,7 @@ impl Peer {
         let is_aligned = self.region.epoch.generation() == target.region.epoch.generation()
             && self.region.is_aligned_with(&target.region)
             && stores.all(|store| is_voter(self, store) == is_voter(target, store));
-        is_aligned
-            .then(|| target.region.clone())
-            .ok_or(AdminError::NotAligned)
+        is_aligned.then(|| target.region.clone()).ok_or(AdminError::NotAligned)
     }
 
     pub(crate) fn start_replica_check(
@@ -152,12 +150,7 @@ impl Peer {
 
     fn send_replica_checks(&self, check: &ReplicaCheck, ctx: &mut PeerContext<'_>) {
         let (target, epoch) = (check.target.id, check.target.epoch);
-        for to in self
-            .region
-            .peers
-            .iter()
-            .filter(|peer| !check.ready.contains(&peer.id))
-        {
+        for to in self.region.peers.iter().filter(|peer| !check.ready.contains(&peer.id)) {
             if *to == self.meta {
                 ctx.effects.push(Effect::CheckOwnReplica { target, epoch });
             } else {
@@ -174,10 +167,7 @@ impl Peer {
         }
         let log = self.raft.log();
         let matched = |peer: &PeerMeta| {
-            let progress = self
-                .raft
-                .progress()
-                .find(|progress| progress.id() == peer.id);
+            let progress = self.raft.progress().find(|progress| progress.id() == peer.id);
             progress.map_or(log.persisted(), raft::progress::Progress::matched)
         };
         let (mut base, mut slowest) = (log.last_index(), self.meta.store);
@@ -256,13 +246,8 @@ impl Peer {
     /// log. Snapshots therefore contain no merge state.
     pub(super) fn snapshot_point(&self) -> (LogIndex, RegionEpoch) {
         let mut epoch = self.region.epoch;
-        epoch.version = epoch
-            .version
-            .saturating_sub(self.merge.prepared.is_some().into());
-        (
-            self.merge.prepared.map_or(self.applied, LogIndex::prev),
-            epoch,
-        )
+        epoch.version = epoch.version.saturating_sub(self.merge.prepared.is_some().into());
+        (self.merge.prepared.map_or(self.applied, LogIndex::prev), epoch)
     }
 
     /// Freezes the region. The new `version` invalidates all commands that are already proposed.
@@ -309,11 +294,7 @@ impl Peer {
         }
         let mut data = std::mem::take(&mut self.data);
         let mut sessions = std::mem::take(&mut self.sessions);
-        let base = merge
-            .tail
-            .first()
-            .map_or(merge.prepare, |entry| entry.index)
-            .prev();
+        let base = merge.tail.first().map_or(merge.prepare, |entry| entry.index).prev();
         let own = self.raft.log().entries(self.applied.next(), base);
         let entries: Vec<&Entry> = own.chain(&merge.tail).collect();
         let mut reached = self.applied;
@@ -351,12 +332,7 @@ impl Peer {
         self.region.start = source.start.clone();
         // Among overlapping regions, the higher `version` must always be the newer one.
         let frozen_version = source.epoch.version.saturating_add(1);
-        self.region.epoch.version = self
-            .region
-            .epoch
-            .version
-            .max(frozen_version)
-            .saturating_add(1);
+        self.region.epoch.version = self.region.epoch.version.max(frozen_version).saturating_add(1);
         self.persist_merge_step(RegionChange::CommitMerge, ctx);
     }
 

@@ -118,10 +118,7 @@ pub(crate) enum Effect {
     /// The peer rejected a request from the scheduler or the user.
     Refused(Refused),
     /// The leader of a merge's source needs to know whether its own store has persisted `target`.
-    CheckOwnReplica {
-        target: RegionId,
-        epoch: RegionEpoch,
-    },
+    CheckOwnReplica { target: RegionId, epoch: RegionEpoch },
     /// The peer is frozen for a merge, which the store must commit or roll back.
     ResolveMerge,
     /// The peer is applying `CommitMerge` and needs the state of the source.
@@ -355,9 +352,7 @@ impl Peer {
     /// Removes and returns the pending request with the lowest log index, if that index is at most
     /// `to`.
     fn pop_pending_request(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
-        self.pending
-            .first_key_value()
-            .filter(|(first, _)| first.index <= to)?;
+        self.pending.first_key_value().filter(|(first, _)| first.index <= to)?;
         self.pending.pop_first()
     }
 

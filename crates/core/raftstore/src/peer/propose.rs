@@ -63,10 +63,7 @@ impl Peer {
         }
         let data: bytes::Bytes = codec::encode(&Proposal::Request(request.clone())).into();
         let is_large = data.len() > LARGE_COMMAND_BYTES;
-        let at = self
-            .raft
-            .propose(data)
-            .map_err(|error| self.to_reply_error(error))?;
+        let at = self.raft.propose(data).map_err(|error| self.to_reply_error(error))?;
         self.pending.insert(at, request.id);
         if let Some(seq) = request.session.filter(|_| is_large) {
             self.large_commands.insert(request.id.client, (seq, at));
@@ -106,18 +103,16 @@ impl Peer {
             ProposeError::Removed => self.not_leader_error(None),
             ProposeError::TooMuchUncommitted { .. }
             | ProposeError::ChangePending { .. }
-            | ProposeError::BadChange(_) => ReplyError::ServerIsBusy {
-                reason: BusyReason::Uncommitted,
-            },
+            | ProposeError::BadChange(_) => {
+                ReplyError::ServerIsBusy { reason: BusyReason::Uncommitted }
+            }
         }
     }
 
     /// Returns the response to a client's [leader probe](Request::is_probe).
     pub(crate) fn probe_response(&self) -> ReplyError {
         match self.raft.role() {
-            Role::Leader => ReplyError::EpochNotMatch {
-                current: vec![self.region.clone()],
-            },
+            Role::Leader => ReplyError::EpochNotMatch { current: vec![self.region.clone()] },
             _ => self.not_leader_error(self.raft.leader()),
         }
     }
@@ -158,9 +153,7 @@ impl Peer {
             return Err(AdminError::TransferredFirst(other.store));
         }
         let result = self.raft.propose_conf_change(&change);
-        result
-            .map(drop)
-            .map_err(|error| self.to_admin_error(&error))
+        result.map(drop).map_err(|error| self.to_admin_error(&error))
     }
 
     /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
@@ -180,9 +173,7 @@ impl Peer {
                 voters.push(peer);
             }
         }
-        let healthy = voters
-            .iter()
-            .filter(|voter| self.is_peer_healthy(**voter, ctx));
+        let healthy = voters.iter().filter(|voter| self.is_peer_healthy(**voter, ctx));
         // TinyKV deletes a region by removing its last peer.
         voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
     }
@@ -227,11 +218,7 @@ impl Peer {
 
     fn build_conf_change(&self, steps: &[OperatorStep], jointly: bool) -> Option<ConfChange> {
         let mut change = ConfChange {
-            transition: if jointly {
-                Transition::JointImplicit
-            } else {
-                Transition::Auto
-            },
+            transition: if jointly { Transition::JointImplicit } else { Transition::Auto },
             ..ConfChange::default()
         };
         let mut added = Vec::new();

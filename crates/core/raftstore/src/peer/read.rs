@@ -29,10 +29,7 @@ impl Reads {
     pub(super) fn take_all(&mut self) -> Vec<RequestId> {
         let unconfirmed = std::mem::take(&mut self.unconfirmed).into_values();
         let confirmed = std::mem::take(&mut self.confirmed).into_values();
-        unconfirmed
-            .chain(confirmed)
-            .map(|request| request.id)
-            .collect()
+        unconfirmed.chain(confirmed).map(|request| request.id).collect()
     }
 }
 
@@ -42,9 +39,9 @@ impl Peer {
         let id = request.id.read_id();
         self.raft.read_index(id).map_err(|error| match error {
             ReadError::NoLeader => self.not_leader_error(None),
-            ReadError::TooMany { .. } => ReplyError::ServerIsBusy {
-                reason: BusyReason::Uncommitted,
-            },
+            ReadError::TooMany { .. } => {
+                ReplyError::ServerIsBusy { reason: BusyReason::Uncommitted }
+            }
         })?;
         self.reads.unconfirmed.insert(id, request.clone());
         Ok(())
@@ -55,9 +52,7 @@ impl Peer {
         for state in states {
             self.replica_reads.confirm(state);
             if let Some(request) = self.reads.unconfirmed.remove(&state.id) {
-                self.reads
-                    .confirmed
-                    .insert((state.index, state.id), request);
+                self.reads.confirmed.insert((state.index, state.id), request);
             }
         }
     }

@@ -20,8 +20,7 @@ impl Peer {
         let elapsed = ticks.saturating_sub(self.ticked);
         self.ticked = self.ticked.max(ticks);
         if elapsed > 0 && !self.is_hibernating() {
-            self.raft
-                .advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
+            self.raft.advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
         }
     }
 
@@ -182,11 +181,7 @@ impl Peer {
         let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
             return Vec::new();
         };
-        assert!(
-            self.in_flight.is_none(),
-            "{}: a write is already in flight",
-            self.region.id
-        );
+        assert!(self.in_flight.is_none(), "{}: a write is already in flight", self.region.id);
         self.in_flight = Some(in_flight);
         ops
     }
@@ -252,9 +247,7 @@ impl Peer {
     /// When the next snapshot generation step is due. `None` if there is none or the peer is
     /// blocked.
     pub(crate) fn generation_step_deadline(&self) -> Option<StoreTime> {
-        self.sending
-            .generation_step_deadline()
-            .filter(|_| !self.is_blocked)
+        self.sending.generation_step_deadline().filter(|_| !self.is_blocked)
     }
 }
 

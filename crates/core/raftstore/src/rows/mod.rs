@@ -122,10 +122,7 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 /// match its key.
 #[must_use]
 pub fn encode(key: RowKey, content: &Content) -> Row {
-    assert!(
-        is_valid_content_for_key(&key, content),
-        "{key:?} does not match its content"
-    );
+    assert!(is_valid_content_for_key(&key, content), "{key:?} does not match its content");
     let bytes = match content {
         Content::StoreIdent(value) => encode_small_value(value),
         Content::LastCycle(value) => encode_small_value(value),
@@ -139,10 +136,7 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
             value.clone()
         }
     };
-    let value = RowValue {
-        crc: checksum(&key, &bytes),
-        bytes,
-    };
+    let value = RowValue { crc: checksum(&key, &bytes), bytes };
     Row { key, value }
 }
 
@@ -213,8 +207,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     }
     .map_err(|error| corrupt_row_error(row, &error.to_string()))?;
     if let Content::RaftLog(run) = &content {
-        run.check()
-            .map_err(|reason| corrupt_row_error(row, &reason))?;
+        run.check().map_err(|reason| corrupt_row_error(row, &reason))?;
     }
     if !is_valid_content_for_key(&row.key, &content) {
         return Err(corrupt_row_error(row, "the value does not match the key"));
@@ -227,10 +220,7 @@ fn check_format_version(row: &Row) -> Result<(), Stop> {
     let (found, _) = postcard::take_from_bytes::<u32>(&row.value.bytes)
         .map_err(|error| corrupt_row_error(row, &format!("no version: {error}")))?;
     if found > DISK_VERSION {
-        return Err(Stop::NewerDisk {
-            found,
-            known: DISK_VERSION,
-        });
+        return Err(Stop::NewerDisk { found, known: DISK_VERSION });
     }
     if found == 0 {
         return Err(corrupt_row_error(row, "invalid version 0"));

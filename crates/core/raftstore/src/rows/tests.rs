@@ -15,20 +15,12 @@ use super::*;
 const R1: RegionId = RegionId::new(1);
 
 fn entry(index: u64, term: u64, kind: EntryKind, data: Vec<u8>) -> Entry {
-    Entry {
-        term: Term::new(term),
-        index: LogIndex::new(index),
-        kind,
-        data: data.into(),
-    }
+    Entry { term: Term::new(term), index: LogIndex::new(index), kind, data: data.into() }
 }
 
 fn encoded_put_request() -> Vec<u8> {
     codec::encode(&Proposal::Request(Request {
-        id: RequestId {
-            client: ClientId::new(1),
-            seq: 1,
-        },
+        id: RequestId { client: ClientId::new(1), seq: 1 },
         region: R1,
         epoch: RegionEpoch::default(),
         command: Command::put(Bytes::from_static(b"k"), Bytes::from_static(b"v\0")),
@@ -37,18 +29,12 @@ fn encoded_put_request() -> Vec<u8> {
 }
 
 fn region() -> Region {
-    let peer = |id| PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(id),
-    };
+    let peer = |id| PeerMeta { id: PeerId::new(id), store: StoreId::new(id) };
     Region {
         id: R1,
         start: Bytes::from_static(b"a"),
         end: Bytes::new(),
-        epoch: RegionEpoch {
-            conf_ver: 1,
-            version: 1,
-        },
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
         peers: vec![peer(1), peer(2)],
     }
 }
@@ -57,20 +43,13 @@ fn snapshot_origin() -> SnapshotOrigin {
     let payload = crate::snapshot::Chunks::from_bytes(&[7; 250], 100);
     let header = crate::snapshot::Header::new(region(), &payload);
     let snapshot = Box::new(Snapshot {
-        last: LogPosition {
-            index: LogIndex::new(9),
-            term: Term::new(6),
-        },
+        last: LogPosition { index: LogIndex::new(9), term: Term::new(6) },
         data: header.encode(),
         ..Snapshot::default()
     });
     let (from, to) = (region().peers[0], PeerId::new(2));
-    let message = Message {
-        from: from.id,
-        to,
-        term: Term::new(7),
-        body: MessageBody::Snapshot { snapshot },
-    };
+    let message =
+        Message { from: from.id, to, term: Term::new(7), body: MessageBody::Snapshot { snapshot } };
     SnapshotOrigin { from, message }
 }
 
@@ -82,10 +61,7 @@ fn sample_rows() -> Vec<(RowKey, Content)> {
             entry(7, 6, EntryKind::Normal, encoded_put_request()),
         ],
     };
-    let position = LogPosition {
-        index: LogIndex::new(7),
-        term: Term::new(6),
-    };
+    let position = LogPosition { index: LogIndex::new(7), term: Term::new(6) };
     let raft = RaftState {
         hard_state: HardState {
             term: Term::new(6),
@@ -94,51 +70,29 @@ fn sample_rows() -> Vec<(RowKey, Content)> {
         },
         last: position,
     };
-    let apply = ApplyState {
-        applied: LogIndex::new(6),
-        truncated: position,
-        truncated_hash: 9,
-    };
+    let apply = ApplyState { applied: LogIndex::new(6), truncated: position, truncated_hash: 9 };
     let state = RegionState {
         state: PeerState::Normal,
         region: region(),
         peer: PeerId::new(1),
         conf_state: ConfState::from_voters(vec![PeerId::new(1)]),
     };
-    let ident = StoreIdent {
-        version: DISK_VERSION,
-        store: StoreId::new(3),
-    };
-    let data_key = RowKey::Data {
-        cf: ColumnFamily::Default,
-        key: Bytes::from_static(b"k"),
-    };
+    let ident = StoreIdent { version: DISK_VERSION, store: StoreId::new(3) };
+    let data_key = RowKey::Data { cf: ColumnFamily::Default, key: Bytes::from_static(b"k") };
     vec![
         (RowKey::StoreIdent, Content::StoreIdent(ident)),
         (RowKey::LastCycle, Content::LastCycle(Cycle::new(4))),
         (RowKey::RaftLog { region: R1, first }, Content::RaftLog(run)),
         (RowKey::RaftState { region: R1 }, Content::RaftState(raft)),
-        (
-            RowKey::ApplyState { region: R1 },
-            Content::ApplyState(apply),
-        ),
-        (
-            RowKey::RegionState { region: R1 },
-            Content::RegionState(Box::new(state)),
-        ),
+        (RowKey::ApplyState { region: R1 }, Content::ApplyState(apply)),
+        (RowKey::RegionState { region: R1 }, Content::RegionState(Box::new(state))),
         (data_key, Content::Data(Bytes::from_static(b"v"))),
         (
-            RowKey::Snapshot {
-                region: R1,
-                part: 0,
-            },
+            RowKey::Snapshot { region: R1, part: 0 },
             Content::SnapshotOrigin(Box::new(snapshot_origin())),
         ),
         (
-            RowKey::Snapshot {
-                region: R1,
-                part: 1,
-            },
+            RowKey::Snapshot { region: R1, part: 1 },
             Content::SnapshotChunk(Bytes::from_static(b"chunk")),
         ),
     ]
@@ -160,10 +114,7 @@ fn decoded_entry_metadata_matches_full_entries() {
             continue;
         };
         let briefs: Vec<EntryBrief> = run.entries.iter().map(EntryBrief::from).collect();
-        assert_eq!(
-            LogRun::decode_entry_metadata(&codec::encode(&run)),
-            Ok(briefs)
-        );
+        assert_eq!(LogRun::decode_entry_metadata(&codec::encode(&run)), Ok(briefs));
     }
     assert!(LogRun::decode_entry_metadata(&[1]).is_err());
 }
@@ -177,10 +128,7 @@ fn any_changed_byte_is_detected() {
             let mut bytes = bad.value.bytes.to_vec();
             bytes[at] ^= 1;
             bad.value.bytes = bytes.into();
-            assert!(
-                matches!(decode(&bad), Err(Stop::CorruptRow { .. })),
-                "{bad:?}"
-            );
+            assert!(matches!(decode(&bad), Err(Stop::CorruptRow { .. })), "{bad:?}");
             assert_eq!(fields(&bad), []);
         }
     }
@@ -188,16 +136,10 @@ fn any_changed_byte_is_detected() {
 
 #[test]
 fn value_under_wrong_key_is_corrupt() {
-    let rows: Vec<Row> = sample_rows()
-        .iter()
-        .map(|(k, c)| encode(k.clone(), c))
-        .collect();
+    let rows: Vec<Row> = sample_rows().iter().map(|(k, c)| encode(k.clone(), c)).collect();
     for row in &rows {
         for other in rows.iter().filter(|other| other.key != row.key) {
-            let moved = Row {
-                key: other.key.clone(),
-                value: row.value.clone(),
-            };
+            let moved = Row { key: other.key.clone(), value: row.value.clone() };
             assert!(matches!(decode(&moved), Err(Stop::CorruptRow { .. })));
         }
     }
@@ -205,32 +147,17 @@ fn value_under_wrong_key_is_corrupt() {
 
 #[test]
 fn invalid_log_row_is_corrupt_despite_valid_checksum() {
-    let key = RowKey::RaftLog {
-        region: R1,
-        first: LogIndex::new(6),
-    };
+    let key = RowKey::RaftLog { region: R1, first: LogIndex::new(6) };
     let broken = [
         vec![],
         vec![entry(7, 6, EntryKind::NoOp, vec![])],
-        vec![
-            entry(6, 6, EntryKind::NoOp, vec![]),
-            entry(8, 6, EntryKind::NoOp, vec![]),
-        ],
-        vec![
-            entry(6, 6, EntryKind::NoOp, vec![]),
-            entry(7, 5, EntryKind::NoOp, vec![]),
-        ],
+        vec![entry(6, 6, EntryKind::NoOp, vec![]), entry(8, 6, EntryKind::NoOp, vec![])],
+        vec![entry(6, 6, EntryKind::NoOp, vec![]), entry(7, 5, EntryKind::NoOp, vec![])],
     ];
     for entries in broken {
         let bytes: Bytes = codec::encode(&LogRun { entries }).into();
-        let value = RowValue {
-            crc: checksum(&key, &bytes),
-            bytes,
-        };
-        let row = Row {
-            key: key.clone(),
-            value,
-        };
+        let value = RowValue { crc: checksum(&key, &bytes), bytes };
+        let row = Row { key: key.clone(), value };
         let table = Table::RaftLog;
         assert!(matches!(decode(&row), Err(Stop::CorruptRow { table: t, .. }) if t == table));
     }
@@ -239,10 +166,7 @@ fn invalid_log_row_is_corrupt_despite_valid_checksum() {
 #[test]
 fn keys_match_tinykv_format() {
     let hex = |key: &RowKey| -> String {
-        tinykv_key(key)
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect()
+        tinykv_key(key).iter().map(|byte| format!("{byte:02x}")).collect()
     };
     let keys: Vec<String> = sample_rows().iter().map(|(key, _)| hex(key)).collect();
     assert_eq!(keys[0], "0102");
@@ -276,10 +200,7 @@ fn rows_have_readable_fields() {
     assert_eq!(text(2, "commands"), "no-op; put k=v\\x00");
     assert_eq!(text(7, "from"), "P1 on S1");
     assert_eq!(text(7, "metadata.index"), "9");
-    assert_eq!(
-        (text(7, "chunks"), text(7, "length")),
-        ("3".into(), "250".into())
-    );
+    assert_eq!((text(7, "chunks"), text(7, "length")), ("3".into(), "250".into()));
     assert_eq!(text(8, "length"), "5");
 }
 
@@ -294,28 +215,16 @@ fn escape_bytes_is_unambiguous() {
 fn newer_format_is_not_reported_as_corrupt() {
     let mut bytes = codec::encode(&(DISK_VERSION + 1));
     bytes.extend_from_slice(b"whatever comes then");
-    let value = RowValue {
-        crc: checksum(&RowKey::StoreIdent, &bytes),
-        bytes: bytes.into(),
-    };
-    let row = Row {
-        key: RowKey::StoreIdent,
-        value,
-    };
-    let newer = Stop::NewerDisk {
-        found: DISK_VERSION + 1,
-        known: DISK_VERSION,
-    };
+    let value = RowValue { crc: checksum(&RowKey::StoreIdent, &bytes), bytes: bytes.into() };
+    let row = Row { key: RowKey::StoreIdent, value };
+    let newer = Stop::NewerDisk { found: DISK_VERSION + 1, known: DISK_VERSION };
     assert_eq!(decode(&row), Err(newer));
 }
 
 #[test]
 fn last_cycle_is_zero_only_for_empty_disk() {
     assert_eq!(last_cycle(&DiskImage::default()), Ok(Cycle::ZERO));
-    let rows = sample_rows()
-        .into_iter()
-        .map(|(k, c)| encode(k, &c))
-        .collect();
+    let rows = sample_rows().into_iter().map(|(k, c)| encode(k, &c)).collect();
     assert_eq!(last_cycle(&DiskImage { rows }), Ok(Cycle::new(4)));
     let (key, content) = sample_rows().swap_remove(0);
     let rows = vec![encode(key, &content)];

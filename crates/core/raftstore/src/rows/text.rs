@@ -102,11 +102,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
         ],
         Content::RegionState(state) => {
             let region = &state.region;
-            let peers: Vec<String> = region
-                .peers
-                .iter()
-                .map(|peer| format!("{} on {}", peer.id, peer.store))
-                .collect();
+            let peers: Vec<String> =
+                region.peers.iter().map(|peer| format!("{} on {}", peer.id, peer.store)).collect();
             let name = match state.state {
                 PeerState::Normal => "Normal",
                 PeerState::Uninitialized => "Uninitialized",
@@ -149,17 +146,11 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
 }
 
 fn number_field(name: &'static str, value: u64) -> Field {
-    Field {
-        name: name.into(),
-        value: FieldValue::Number(value),
-    }
+    Field { name: name.into(), value: FieldValue::Number(value) }
 }
 
 fn text_field(name: &'static str, value: String) -> Field {
-    Field {
-        name: name.into(),
-        value: FieldValue::Text(value),
-    }
+    Field { name: name.into(), value: FieldValue::Text(value) }
 }
 
 fn snapshot_fields(origin: &SnapshotOrigin) -> Vec<Field> {
@@ -254,27 +245,14 @@ fn push_command(out: &mut String, command: &Command) {
     let none = ("", None);
     match command {
         Command::Put { cf, key, value } => {
-            emit([
-                ("put ", None),
-                (cf_prefix(*cf), Some(key)),
-                ("=", Some(value)),
-            ]);
+            emit([("put ", None), (cf_prefix(*cf), Some(key)), ("=", Some(value))]);
         }
         Command::Delete { cf, key } => emit([("delete ", None), (cf_prefix(*cf), Some(key)), none]),
         // A correct leader never logs a replica read.
         Command::ReplicaRead { key, .. } => emit([("read ", Some(key)), none, none]),
         Command::Get { cf, key } => emit([("get ", None), (cf_prefix(*cf), Some(key)), none]),
-        Command::Scan {
-            cf,
-            start,
-            end,
-            limit,
-        } => {
-            emit([
-                ("scan ", None),
-                (cf_prefix(*cf), Some(start)),
-                ("..", Some(end)),
-            ]);
+        Command::Scan { cf, start, end, limit } => {
+            emit([("scan ", None), (cf_prefix(*cf), Some(start)), ("..", Some(end))]);
             push_display(out, &format_args!(" limit {limit}"));
         }
         Command::Append { key, value } => emit([("append ", Some(key)), ("+=", Some(value)), none]),

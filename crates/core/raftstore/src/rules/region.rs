@@ -74,10 +74,7 @@ pub fn peers_of_new_region(
     ids: &[PeerId],
 ) -> Vec<PeerMeta> {
     let pairs = ids.iter().zip(peers);
-    let peers = pairs.map(|(id, old)| PeerMeta {
-        id: *id,
-        store: old.store,
-    });
+    let peers = pairs.map(|(id, old)| PeerMeta { id: *id, store: old.store });
     peers.collect()
 }
 
@@ -115,9 +112,5 @@ pub enum ClearScope {
 /// regions' data (pitfall X14).
 #[must_use]
 pub fn data_to_clear(is_initialized: bool) -> ClearScope {
-    if is_initialized {
-        ClearScope::OwnPairs
-    } else {
-        ClearScope::Nothing
-    }
+    if is_initialized { ClearScope::OwnPairs } else { ClearScope::Nothing }
 }

@@ -7,20 +7,12 @@ use types::{
 use super::*;
 
 const fn position(index: u64, term: u64) -> LogPosition {
-    LogPosition {
-        index: LogIndex::new(index),
-        term: Term::new(term),
-    }
+    LogPosition { index: LogIndex::new(index), term: Term::new(term) }
 }
 
 #[test]
 fn reply_requires_matching_index_and_term() {
-    let decide = |proposed_at| {
-        decide_reply(&ReplyCheck {
-            proposed_at,
-            at: position(7, 3),
-        })
-    };
+    let decide = |proposed_at| decide_reply(&ReplyCheck { proposed_at, at: position(7, 3) });
     assert_eq!(decide(position(7, 3)), ReplyVerdict::Result);
     assert_eq!(decide(position(7, 2)), ReplyVerdict::Stale);
     assert_eq!(decide(position(6, 3)), ReplyVerdict::Stale);
@@ -39,13 +31,7 @@ fn session_check_detects_new_repeated_and_older_requests() {
 
 #[test]
 fn split_key_must_be_inside_region() {
-    let can_split = |key: &[u8], end: &[u8]| {
-        can_split_at(&SplitCheck {
-            start: b"c",
-            end,
-            key,
-        })
-    };
+    let can_split = |key: &[u8], end: &[u8]| can_split_at(&SplitCheck { start: b"c", end, key });
     assert!(can_split(b"d", b"f") && can_split(b"z", b""));
     assert!(!can_split(b"c", b"f") && !can_split(b"b", b"f"));
     assert!(!can_split(b"f", b"f") && !can_split(b"c", b""));
@@ -53,10 +39,7 @@ fn split_key_must_be_inside_region() {
 
 #[test]
 fn split_assigns_same_peer_ids_on_every_store() {
-    let peer = |id, store| PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    };
+    let peer = |id, store| PeerMeta { id: PeerId::new(id), store: StoreId::new(store) };
     let (old, ids) = ([peer(1, 4), peer(2, 9)], [PeerId::new(11), PeerId::new(10)]);
     for own in [4, 9] {
         let right = peers_of_new_region(StoreId::new(own), &old, &ids);
@@ -85,10 +68,7 @@ fn compaction_requires_applied_entry_with_matching_term() {
 #[test]
 fn tombstone_reports_nonzero_commit() {
     assert_eq!(tombstone_commit_position(LogPosition::default()), None);
-    assert_eq!(
-        tombstone_commit_position(position(7, 2)),
-        Some(position(7, 2))
-    );
+    assert_eq!(tombstone_commit_position(position(7, 2)), Some(position(7, 2)));
 }
 
 #[test]

@@ -130,13 +130,7 @@ impl Packer {
         let left = data.bytes() + sessions.len() as u64;
         let mut chunks = Chunks::new(chunk_bytes);
         chunks.push(&codec::encode(&(region, data.len())), left);
-        Self {
-            chunks,
-            data: data.clone_without_dirty_keys(),
-            last_packed: None,
-            left,
-            sessions,
-        }
+        Self { chunks, data: data.clone_without_dirty_keys(), last_packed: None, left, sessions }
     }
 
     /// Encodes the next key-value pairs, about `bytes` bytes in total and at least one pair.
@@ -156,12 +150,7 @@ impl Packer {
         }
         let last = last.map(|(cf, key)| (cf, key.clone()));
         self.last_packed = last.or(self.last_packed.take());
-        if self
-            .data
-            .iter_after(self.last_packed.as_ref())
-            .next()
-            .is_some()
-        {
+        if self.data.iter_after(self.last_packed.as_ref()).next().is_some() {
             return None;
         }
         self.chunks.push(&self.sessions, 0);

@@ -83,10 +83,7 @@ impl Unpacker {
             *region == header.region && is_nonempty && !self.has_stray_key
         };
         self.crc.value() == header.crc
-            && self
-                .prefix
-                .as_ref()
-                .is_some_and(|(region, _)| is_valid_region(region))
+            && self.prefix.as_ref().is_some_and(|(region, _)| is_valid_region(region))
             && self.sessions().is_some()
     }
 
@@ -184,12 +181,7 @@ mod tests {
         let sessions: Vec<_> = sessions.iter().collect();
         let expected = codec::encode(&(region(""), pairs, sessions));
         let (payload, _) = pack(&region(""), 1 << 20);
-        assert_eq!(
-            payload
-                .single_chunk()
-                .expect("payload should be a single chunk"),
-            &expected
-        );
+        assert_eq!(payload.single_chunk().expect("payload should be a single chunk"), &expected);
         assert_eq!(payload.crc(), crc32fast::hash(&expected));
     }
 
@@ -197,10 +189,7 @@ mod tests {
     fn corrupt_or_out_of_range_payload_is_rejected() {
         let (payload, _) = pack(&region(""), 1 << 20);
         let header = Header::new(region(""), &payload);
-        let intact = payload
-            .single_chunk()
-            .expect("payload should be a single chunk")
-            .to_vec();
+        let intact = payload.single_chunk().expect("payload should be a single chunk").to_vec();
         for at in (0..intact.len()).step_by(101) {
             let mut damaged = intact.clone();
             damaged[at] ^= 1 << (at % 8);
@@ -216,10 +205,7 @@ mod tests {
     #[test]
     fn trailing_bytes_are_rejected() {
         let (payload, _) = pack(&region(""), 1 << 20);
-        let mut longer = payload
-            .single_chunk()
-            .expect("payload should be a single chunk")
-            .to_vec();
+        let mut longer = payload.single_chunk().expect("payload should be a single chunk").to_vec();
         longer.push(0);
         let payload = Chunks::from_bytes(&longer, 1 << 20);
         let header = Header::new(region(""), &payload);

@@ -30,10 +30,7 @@ fn region() -> types::store::Region {
         start: Bytes::new(),
         end: Bytes::new(),
         epoch: RegionEpoch::default(),
-        peers: vec![PeerMeta {
-            id: PeerId::new(1),
-            store: StoreId::new(1),
-        }],
+        peers: vec![PeerMeta { id: PeerId::new(1), store: StoreId::new(1) }],
     }
 }
 
@@ -79,14 +76,10 @@ impl Fixture {
         let entries: Vec<Entry> = (first..first + count).map(|i| entry(i, term)).collect();
         self.model.retain(|entry| entry.index.get() < first);
         self.model.extend(entries.iter().cloned());
-        let hard_state = HardState {
-            term: Term::new(term),
-            ..self.storage.hard_state()
-        };
+        let hard_state = HardState { term: Term::new(term), ..self.storage.hard_state() };
         let hard_state = Some(hard_state);
         let number = self.number;
-        self.storage
-            .add_ready(number, hard_state, entries, &mut Vec::new(), EVENT);
+        self.storage.add_ready(number, hard_state, entries, &mut Vec::new(), EVENT);
     }
 
     fn persist_pending_changes(&mut self) {
@@ -113,28 +106,13 @@ fn overwritten_entries_do_not_reappear_after_restart() {
     fixture.persist_pending_changes();
     let log = [entry(6, 6), entry(7, 6), entry(8, 7)];
     assert_eq!(fixture.read_log_from_disk(), log);
-    let runs = |fixture: &Fixture| {
-        fixture
-            .storage
-            .runs
-            .iter()
-            .map(|i| i.get())
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(
-        runs(&fixture),
-        [6, 8],
-        "a partially overwritten row should be kept"
-    );
+    let runs = |fixture: &Fixture| fixture.storage.runs.iter().map(|i| i.get()).collect::<Vec<_>>();
+    assert_eq!(runs(&fixture), [6, 8], "a partially overwritten row should be kept");
     fixture.append(9, 1, 7);
     fixture.persist_pending_changes();
     fixture.append(7, 1, 8);
     fixture.persist_pending_changes();
-    assert_eq!(
-        runs(&fixture),
-        [6, 7],
-        "a new run should delete all later rows"
-    );
+    assert_eq!(runs(&fixture), [6, 7], "a new run should delete all later rows");
     assert_eq!(fixture.read_log_from_disk(), [entry(6, 6), entry(7, 8)]);
 }
 
@@ -168,10 +146,7 @@ fn steps_strategy() -> impl Strategy<Value = Vec<Step>> {
 }
 
 fn proptest_settings() -> ProptestConfig {
-    ProptestConfig {
-        failure_persistence: None,
-        ..ProptestConfig::with_cases(400)
-    }
+    ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(400) }
 }
 
 proptest! {
@@ -209,11 +184,7 @@ proptest! {
 fn new_region_keeps_vote_only_from_a_later_term() {
     let vote = Some(PeerId::new(2));
     for (term, expected) in [(4, (5, None)), (5, (5, None)), (6, (6, vote))] {
-        let vote_state = HardState {
-            term: Term::new(term),
-            vote,
-            commit: LogIndex::ZERO,
-        };
+        let vote_state = HardState { term: Term::new(term), vote, commit: LogIndex::ZERO };
         let state = PeerStorage::new_region(R1, vote_state).hard_state();
         assert_eq!((state.term.get(), state.vote), expected, "term {term}");
     }

@@ -60,34 +60,25 @@ impl Store {
                 self.count_rejected_input(Refused::AdminCommand);
                 Ok(())
             }
-            FromScheduler::Step {
-                region,
-                epoch,
-                step: OperatorStep::Merge { target },
-            } if self.has_persisted(*region, *epoch) => {
+            FromScheduler::Step { region, epoch, step: OperatorStep::Merge { target } }
+                if self.has_persisted(*region, *epoch) =>
+            {
                 self.start_merge((*region, *target), None, output).map(drop)
             }
-            FromScheduler::Step {
-                region,
-                epoch,
-                step,
-            } => self.with_current_leader(*region, *epoch, output, |peer, ctx| {
-                peer.run_operator_step(step, ctx)
-            }),
-            FromScheduler::SplitIds {
-                region,
-                epoch,
-                key,
-                new_region,
-                new_peers,
-            } => self.with_current_leader(*region, *epoch, output, |peer, _| {
-                peer.propose_split(Split {
-                    epoch: *epoch,
-                    key: key.clone(),
-                    new_region: *new_region,
-                    new_peers: new_peers.clone(),
+            FromScheduler::Step { region, epoch, step } => {
+                self.with_current_leader(*region, *epoch, output, |peer, ctx| {
+                    peer.run_operator_step(step, ctx)
                 })
-            }),
+            }
+            FromScheduler::SplitIds { region, epoch, key, new_region, new_peers } => self
+                .with_current_leader(*region, *epoch, output, |peer, _| {
+                    peer.propose_split(Split {
+                        epoch: *epoch,
+                        key: key.clone(),
+                        new_region: *new_region,
+                        new_peers: new_peers.clone(),
+                    })
+                }),
             FromScheduler::PeerIds { change, first } => {
                 self.resume_conf_change(change, *first, output)
             }
@@ -133,10 +124,9 @@ impl Store {
             peer.process_readys(ctx)
         })?;
         if let Err(error) = result {
-            output.admin_replies.push(AdminReply {
-                request: change.request,
-                state: AdminState::Failed(error),
-            });
+            output
+                .admin_replies
+                .push(AdminReply { request: change.request, state: AdminState::Failed(error) });
         }
         Ok(())
     }

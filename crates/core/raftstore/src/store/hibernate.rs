@@ -145,9 +145,7 @@ impl Store {
     ) -> Result<(), Stop> {
         // Record the contact first. If this message makes the follower hibernate, the liveness
         // timeout for the leader's store is measured from this tick.
-        self.hibernating
-            .last_contact
-            .insert(from.store, self.ticks());
+        self.hibernating.last_contact.insert(from.store, self.ticks());
         self.with_peer_no_wake(region, output, |peer, ctx| {
             peer.cache_peer(from);
             peer.record_contact(from, ctx);

@@ -77,16 +77,12 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         let id = child.region.id;
-        let meta = child
-            .region
-            .peer_on(self.id)
-            .ok_or_else(|| boot::missing_peer_error(id, self.id))?;
+        let meta =
+            child.region.peer_on(self.id).ok_or_else(|| boot::missing_peer_error(id, self.id))?;
         let Some(vote_state) = self.remove_uninitialized_peer(&child, meta) else {
             // The new region has already removed its peer on this store, so no local region owns
             // the data above the split key. Delete it after the rows that the split flushed.
-            let removal = child
-                .data
-                .delete_range_ops(&child.region.start, &child.region.end);
+            let removal = child.data.delete_range_ops(&child.region.start, &child.region.end);
             if let Some(parent) = self.peers.get_mut(&parent) {
                 parent.storage.extend_barrier(removal);
             }
@@ -207,13 +203,7 @@ impl Store {
         if let Some(region) = peer.owned_region() {
             self.ranges.remove(region);
         }
-        if !matches!(
-            removal,
-            Removal::Merged {
-                keeps_data: true,
-                ..
-            }
-        ) {
+        if !matches!(removal, Removal::Merged { keeps_data: true, .. }) {
             ops.extend(peer.delete_data_ops());
             // The split that created this peer may still be staged in its parent. Those rows are
             // written after this deletion, and must not bring the keys back.
@@ -241,12 +231,7 @@ impl Store {
             members: Box::new(peer.raft.conf_state().clone()),
             by,
         };
-        output.facts.push(Fact {
-            cause: self.last_event,
-            waited_for: None,
-            region: id,
-            body,
-        });
+        output.facts.push(Fact { cause: self.last_event, waited_for: None, region: id, body });
     }
 }
 

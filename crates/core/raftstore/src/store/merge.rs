@@ -128,15 +128,7 @@ impl Store {
             match (self.peers.get(&target.id), self.tombstones.get(&target.id)) {
                 (Some(peer), _) => (&peer.region, peer.region.epoch != target.epoch),
                 // A tombstone's epoch may come from a message, but its `conf_state` was applied.
-                (
-                    None,
-                    Some(RegionState {
-                        state,
-                        region,
-                        conf_state,
-                        ..
-                    }),
-                ) => {
+                (None, Some(RegionState { state, region, conf_state, .. })) => {
                     let is_merged = matches!(state, PeerState::Merged { .. });
                     let is_same_member = |id: &PeerId| target.peer(*id).is_some();
                     let has_same_members = !conf_state.is_joint()
@@ -176,11 +168,7 @@ impl Store {
             region: target,
             reason: format!("it merges with {id}, which is not on this store"),
         };
-        let source = self
-            .peers
-            .get_mut(id)
-            .filter(has_range)
-            .ok_or_else(missing)?;
+        let source = self.peers.get_mut(id).filter(has_range).ok_or_else(missing)?;
         let state = source.take_merged_state(merge)?;
         self.destroy_merged_peer(*id, target, true, output);
         self.with_peer(target, output, |peer, ctx| {
@@ -236,22 +224,11 @@ impl Store {
         keeps_data: bool,
         output: &mut Output,
     ) {
-        let Some(region) = self
-            .peers
-            .get(&source)
-            .and_then(Peer::owned_region)
-            .cloned()
-        else {
+        let Some(region) = self.peers.get(&source).and_then(Peer::owned_region).cloned() else {
             return;
         };
-        self.peer_context(output)
-            .push_fact(source, FactBody::Merged { target });
-        self.remove_peer(
-            source,
-            region,
-            Removal::Merged { target, keeps_data },
-            output,
-        );
+        self.peer_context(output).push_fact(source, FactBody::Merged { target });
+        self.remove_peer(source, region, Removal::Merged { target, keeps_data }, output);
     }
 
     /// Asks `stores` whether the local peer of `region` was removed. The peer may have missed both
@@ -263,10 +240,7 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         // No peer has ID zero, so only the receiving store itself can respond.
-        let anyone = |&store| PeerMeta {
-            id: PeerId::ZERO,
-            store,
-        };
+        let anyone = |&store| PeerMeta { id: PeerId::ZERO, store };
         let recipients: Vec<PeerMeta> = stores.iter().map(anyone).collect();
         self.with_peer(region, output, |peer, ctx| {
             if peer.may_be_stale() && !peer.is_blocked() {

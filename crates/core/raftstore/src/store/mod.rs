@@ -252,11 +252,8 @@ impl Store {
     /// the timing options are fixed too, because leases depend on them.
     fn set_options(&mut self, options: &StoreOptions) {
         let before = self.options;
-        self.options = StoreOptions {
-            dialect: before.dialect,
-            read_mode: before.read_mode,
-            ..*options
-        };
+        self.options =
+            StoreOptions { dialect: before.dialect, read_mode: before.read_mode, ..*options };
         if needs_lease(before.read_mode) {
             self.options.tick_us = before.tick_us;
             self.options.heartbeat_ticks = before.heartbeat_ticks;
@@ -314,9 +311,7 @@ impl Store {
                 cause: self.last_event,
                 waited_for: None,
                 region: *region,
-                body: FactBody::RulesChanged {
-                    name: self.rules_name.clone(),
-                },
+                body: FactBody::RulesChanged { name: self.rules_name.clone() },
             });
         }
     }
@@ -330,17 +325,12 @@ impl Store {
         let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
         let due = self.deadlines.iter().take_while(is_due);
         let due = due.map(|(_, region)| *region);
-        let generating = self
-            .generation_deadlines()
-            .filter(|(due, _)| *due <= self.now);
+        let generating = self.generation_deadlines().filter(|(due, _)| *due <= self.now);
         let due = due.chain(generating.map(|(_, region)| region));
         let mut due = due.map(|region| (region, event)).collect();
         self.process_due_regions(&mut due, output)?;
         self.wake_regions(output)?;
-        if self
-            .next_store_heartbeat_tick()
-            .is_some_and(|at| at <= ticks)
-        {
+        if self.next_store_heartbeat_tick().is_some_and(|at| at <= ticks) {
             self.heartbeat_at = ticks + u64::from(self.options.store_heartbeat_ticks);
             self.send_store_heartbeat(output);
         }
@@ -416,9 +406,7 @@ impl Store {
         peer.wake_if_not_idle(ticks);
         let effects = std::mem::take(&mut ctx.effects);
         self.refresh_peer_bookkeeping(region);
-        effects
-            .into_iter()
-            .try_for_each(|effect| self.handle_effect(region, effect, output))
+        effects.into_iter().try_for_each(|effect| self.handle_effect(region, effect, output))
     }
 
     /// Refreshes the store's bookkeeping for a peer that may have changed, including its next
@@ -446,8 +434,7 @@ impl Store {
             let ticks = peer.ticks_to_deadline(self.options.election_ticks);
             Some(peer.ticked + ticks)
         };
-        self.hibernating
-            .update(region, peer, is_hibernation_enabled);
+        self.hibernating.update(region, peer, is_hibernation_enabled);
         self.set_deadline(region, deadline);
     }
 
@@ -462,8 +449,7 @@ impl Store {
         if let Some(old) = old {
             self.deadlines.remove(&(old, region));
         }
-        self.deadlines
-            .extend(deadline.map(|deadline| (deadline, region)));
+        self.deadlines.extend(deadline.map(|deadline| (deadline, region)));
     }
 
     pub(crate) fn peer_context<'a>(&self, output: &'a mut Output) -> PeerContext<'a> {
@@ -491,9 +477,7 @@ impl Store {
 
     fn wake_at(&self) -> Option<StoreTime> {
         let peer = self.deadlines.first().map(|(deadline, _)| *deadline);
-        let liveness = self
-            .hibernating
-            .liveness_deadline(self.options.election_ticks.into());
+        let liveness = self.hibernating.liveness_deadline(self.options.election_ticks.into());
         let next = [peer, self.next_store_heartbeat_tick(), liveness];
         let next = next.into_iter().flatten().min();
         let next = next.map(|next| self.ticks.time_of_tick(next.max(self.ticks() + 1)));
@@ -512,9 +496,7 @@ impl Store {
                 peer.wake(ticks);
                 peer.propose(request, is_busy, &mut ctx)
             }
-            _ => Err(ReplyError::RegionNotFound {
-                region: request.region,
-            }),
+            _ => Err(ReplyError::RegionNotFound { region: request.region }),
         };
         if let Err(error) = result {
             let result = Err(self.add_key_owner_to_error(error, request));

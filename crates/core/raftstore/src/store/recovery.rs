@@ -97,11 +97,7 @@ impl Store {
         let meta = meta.ok_or_else(|| boot::missing_peer_error(id, self.id))?;
         let mut storage = PeerStorage::uninitialized(id, HardState::default());
         storage.reset(start, 0);
-        storage.set_commit(HardState {
-            term: start.term,
-            vote: None,
-            commit: start.index,
-        });
+        storage.set_commit(HardState { term: start.term, vote: None, commit: start.index });
         let mut data = Data::default();
         for Change { cf, key, value } in pairs {
             if let Some(value) = value.clone().filter(|_| region.contains(key)) {
@@ -109,16 +105,9 @@ impl Store {
             }
         }
         let region = region.clone();
-        let state = InitialState {
-            region,
-            storage,
-            data,
-            sessions,
-        };
+        let state = InitialState { region, storage, data, sessions };
         let mut peer = boot::make_peer(self, meta, state, Vec::new(), None)?;
-        let mut ops = peer
-            .storage
-            .bootstrap_ops(peer.region_state(PeerState::Normal));
+        let mut ops = peer.storage.bootstrap_ops(peer.region_state(PeerState::Normal));
         ops.extend(peer.data.flush());
         ops.extend(peer.sessions.flush_all(id));
         peer.stage_barrier(ops, &self.peer_context(output));
@@ -218,10 +207,7 @@ fn commit_whole_log(peer: &Peer, plan: &RecoveryPlan) -> (RecoveredState, Sessio
         plan: plan.clone(),
         applied: peer.applied,
         forced,
-        sessions: sessions
-            .iter()
-            .map(|(client, last)| (client, last.seq))
-            .collect(),
+        sessions: sessions.iter().map(|(client, last)| (client, last.seq)).collect(),
         data: pairs.collect(),
     };
     (state, sessions)

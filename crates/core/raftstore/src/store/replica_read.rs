@@ -20,9 +20,7 @@ impl Store {
         match (self.peers.get_mut(&region), consistency) {
             // The client's route may predate the region that has the key on this store.
             (None, _) if self.ranges.find(request.command.key()).is_some() => {
-                result = Some(Err(ReplyError::EpochNotMatch {
-                    current: Vec::new(),
-                }));
+                result = Some(Err(ReplyError::EpochNotMatch { current: Vec::new() }));
             }
             (None, _) => result = Some(Err(ReplyError::RegionNotFound { region })),
             (Some(peer), Consistency::Stale) => result = Some(peer.read_stale(request)),

@@ -129,19 +129,14 @@ impl Store {
         let PeerMessage::Raft(inner) = &message.body else {
             return Ok(false);
         };
-        if let Some(RegionState {
-            state: PeerState::Merged { target },
-            region,
-            ..
-        }) = self.tombstones.get(&message.region)
+        if let Some(RegionState { state: PeerState::Merged { target }, region, .. }) =
+            self.tombstones.get(&message.region)
             && region.epoch.generation() >= message.epoch.generation()
         {
             // A member's store may still need its peer for `CommitMerge`, so it decides by itself.
             let notice = match region.peer(message.from.id) {
                 Some(_) => PeerMessage::Merge(MergeMessage::Merged { target: *target }),
-                None => PeerMessage::Tombstone {
-                    committed: LogPosition::default(),
-                },
+                None => PeerMessage::Tombstone { committed: LogPosition::default() },
             };
             send_notice(message, region.epoch, notice, output);
             return Err(Refused::Tombstone);
@@ -254,10 +249,7 @@ impl Store {
     /// inherit.
     pub(super) fn tombstone_vote_state(&self, region: RegionId) -> types::raft::HardState {
         match self.tombstones.get(&region) {
-            Some(RegionState {
-                state: PeerState::Tombstone { vote_state, .. },
-                ..
-            }) => *vote_state,
+            Some(RegionState { state: PeerState::Tombstone { vote_state, .. }, .. }) => *vote_state,
             _ => types::raft::HardState::default(),
         }
     }
@@ -277,25 +269,16 @@ fn reject_vote_for_removed_peer(
     let granted = false;
     let (term, body) = match inner.body {
         // A pre-vote request carries the candidate's term plus one.
-        MessageBody::PreVote { .. } => (
-            inner.term.prev(),
-            MessageBody::PreVoteResponse { granted, commit },
-        ),
-        MessageBody::RequestVote { .. } => (
-            inner.term,
-            MessageBody::RequestVoteResponse { granted, commit },
-        ),
+        MessageBody::PreVote { .. } => {
+            (inner.term.prev(), MessageBody::PreVoteResponse { granted, commit })
+        }
+        MessageBody::RequestVote { .. } => {
+            (inner.term, MessageBody::RequestVoteResponse { granted, commit })
+        }
         _ => return,
     };
-    let refusal = PeerMessage::Raft(Message {
-        from: inner.to,
-        to: inner.from,
-        term,
-        body,
-    });
-    output
-        .messages
-        .push(build_response(message, epoch, refusal));
+    let refusal = PeerMessage::Raft(Message { from: inner.to, to: inner.from, term, body });
+    output.messages.push(build_response(message, epoch, refusal));
 }
 
 /// Notifies the sender of `message` that it was removed, if it is requesting a vote or acting as
@@ -359,24 +342,15 @@ fn check_entries_decodable(message: &Message) -> Result<(), Refused> {
             change.is_leave_joint() || codec::decode::<ChangeContext>(&change.context).is_ok()
         }),
     });
-    if is_valid {
-        Ok(())
-    } else {
-        Err(Refused::MalformedEntry)
-    }
+    if is_valid { Ok(()) } else { Err(Refused::MalformedEntry) }
 }
 
 /// Converts a Raft error that indicates data loss on this disk into a stop reason.
 fn step_error_to_stop(region: RegionId, error: &raft::StepError) -> Stop {
     match error {
-        raft::StepError::CommittedOverwritten { index, theirs, .. } => Stop::CommittedOverwritten {
-            region,
-            index: *index,
-            term: *theirs,
-        },
-        _ => Stop::InconsistentDisk {
-            region,
-            reason: error.to_string(),
-        },
+        raft::StepError::CommittedOverwritten { index, theirs, .. } => {
+            Stop::CommittedOverwritten { region, index: *index, term: *theirs }
+        }
+        _ => Stop::InconsistentDisk { region, reason: error.to_string() },
     }
 }

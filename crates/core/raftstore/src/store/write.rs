@@ -132,10 +132,7 @@ impl Store {
         }
         self.written = self.written.next();
         let cycle = self.written;
-        ops.push(storage::put_row_op(
-            RowKey::LastCycle,
-            &Content::LastCycle(cycle),
-        ));
+        ops.push(storage::put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
         Some(DiskWrite { cycle, ops })
     }
 

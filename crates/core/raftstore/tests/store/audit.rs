@@ -22,8 +22,7 @@ type Disks = Vec<(StoreId, DiskImage)>;
 
 fn log_row_keys(image: &DiskImage) -> Vec<RowKey> {
     let keys = image.rows.iter().map(|row| row.key.clone());
-    keys.filter(|key| matches!(key, RowKey::RaftLog { .. }))
-        .collect()
+    keys.filter(|key| matches!(key, RowKey::RaftLog { .. })).collect()
 }
 
 fn remove_row(image: &mut DiskImage, key: &RowKey) {
@@ -40,10 +39,7 @@ fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::
 }
 
 fn data_key(key: &str) -> RowKey {
-    RowKey::Data {
-        cf: ColumnFamily::Default,
-        key: to_bytes(key),
-    }
+    RowKey::Data { cf: ColumnFamily::Default, key: to_bytes(key) }
 }
 
 fn assert_detects(corrupt: impl FnOnce(&mut Disks), is_expected: fn(&Finding) -> bool) {
@@ -52,11 +48,7 @@ fn assert_detects(corrupt: impl FnOnce(&mut Disks), is_expected: fn(&Finding) ->
     corrupt(&mut disks);
     let findings = audit::check(&disks).findings;
     assert!(findings.iter().any(is_expected), "{findings:#?}");
-    assert!(
-        findings
-            .iter()
-            .all(|finding| !finding.to_string().is_empty())
-    );
+    assert!(findings.iter().all(|finding| !finding.to_string().is_empty()));
 }
 
 fn is_contradiction(finding: &Finding, text: &str) -> bool {
@@ -77,14 +69,8 @@ fn detects_corrupt_row_in_each_table() {
 #[test]
 fn detects_missing_rows() {
     let is_missing = |finding: &Finding| matches!(finding, Finding::Missing { .. });
-    assert_detects(
-        |disks| remove_row(&mut disks[1].1, &RowKey::LastCycle),
-        is_missing,
-    );
-    assert_detects(
-        |disks| remove_row(&mut disks[1].1, &RowKey::StoreIdent),
-        is_missing,
-    );
+    assert_detects(|disks| remove_row(&mut disks[1].1, &RowKey::LastCycle), is_missing);
+    assert_detects(|disks| remove_row(&mut disks[1].1, &RowKey::StoreIdent), is_missing);
     for key in [
         RowKey::RaftState { region: R1 },
         RowKey::ApplyState { region: R1 },
@@ -112,14 +98,10 @@ fn detects_wrong_store_id_and_newer_format() {
     );
     assert_detects(
         |disks| {
-            edit_row(
-                &mut disks[0].1,
-                &RowKey::StoreIdent,
-                |content| match content {
-                    Content::StoreIdent(ident) => ident.version = DISK_VERSION + 1,
-                    other => panic!("{other:?}"),
-                },
-            );
+            edit_row(&mut disks[0].1, &RowKey::StoreIdent, |content| match content {
+                Content::StoreIdent(ident) => ident.version = DISK_VERSION + 1,
+                other => panic!("{other:?}"),
+            });
         },
         |finding| {
             let newer = |damage: &Stop| matches!(damage, Stop::NewerDisk { .. });
@@ -219,12 +201,8 @@ fn detects_diverging_log_prefix() {
             entry.term = Term::new(5);
         });
     };
-    assert_detects(corrupt, |finding| {
-        matches!(finding, Finding::PrefixesDiffer { .. })
-    });
-    assert_detects(corrupt, |finding| {
-        matches!(finding, Finding::CommittedDiffer { .. })
-    });
+    assert_detects(corrupt, |finding| matches!(finding, Finding::PrefixesDiffer { .. }));
+    assert_detects(corrupt, |finding| matches!(finding, Finding::CommittedDiffer { .. }));
 }
 
 #[test]
@@ -251,11 +229,7 @@ fn replays_lagging_disk_before_comparing_data() {
     });
     assert_eq!(applied, LogIndex::new(12));
     remove_row(&mut disks[0].1, &data_key("k5"));
-    assert_eq!(
-        audit::check(&disks).findings,
-        [],
-        "replaying the log should restore the key"
-    );
+    assert_eq!(audit::check(&disks).findings, [], "replaying the log should restore the key");
     remove_row(&mut disks[0].1, &data_key("k4"));
     let findings = audit::check(&disks).findings;
     assert!(matches!(&findings[0], Finding::DataDiffer { key, .. } if key == "k4"));
@@ -320,15 +294,8 @@ fn detects_acknowledged_write_missing_from_majority() {
         &findings[0],
         Finding::AcknowledgedLost { key, holders: 1, peers: 3 } if key == "k0"
     ));
-    let deleted = Acknowledged {
-        cf: ColumnFamily::Default,
-        key: to_bytes("never"),
-        value: None,
-    };
-    assert_eq!(
-        audit::check_acknowledged(&healthy_disks(), &[deleted]).findings,
-        []
-    );
+    let deleted = Acknowledged { cf: ColumnFamily::Default, key: to_bytes("never"), value: None };
+    assert_eq!(audit::check_acknowledged(&healthy_disks(), &[deleted]).findings, []);
 }
 
 #[test]

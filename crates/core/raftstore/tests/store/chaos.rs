@@ -69,19 +69,13 @@ fn apply_step(env: &mut TestEnv, step: &Step, sent: &mut Vec<types::store::Reque
         }
         Step::Heal => env.isolated.clear(),
         Step::Stall(n) => env.node(n).disk_stalls = true,
-        Step::Unstall => env
-            .nodes
-            .iter_mut()
-            .for_each(|node| node.disk_stalls = false),
+        Step::Unstall => env.nodes.iter_mut().for_each(|node| node.disk_stalls = false),
         Step::Run(ms) => env.run_ms(ms),
     }
 }
 
 fn proptest_settings() -> ProptestConfig {
-    ProptestConfig {
-        failure_persistence: None,
-        ..ProptestConfig::with_cases(150)
-    }
+    ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(150) }
 }
 
 proptest! {

@@ -23,39 +23,18 @@ fn bootstrapped_cluster_elects_leader_and_serves_commands() {
     let mut env = TestEnv::new(3);
     let leader = env.wait_for_leader();
     assert_eq!(env.node(leader).view().hard_state.term, Term::new(6));
-    assert_eq!(
-        env.call(leader, put("a", "1")).result,
-        Ok(CommandResult::Put)
-    );
-    assert_eq!(
-        env.call(leader, put("b", "")).result,
-        Ok(CommandResult::Put)
-    );
-    assert_eq!(
-        env.call(leader, put("c", "3")).result,
-        Ok(CommandResult::Put)
-    );
+    assert_eq!(env.call(leader, put("a", "1")).result, Ok(CommandResult::Put));
+    assert_eq!(env.call(leader, put("b", "")).result, Ok(CommandResult::Put));
+    assert_eq!(env.call(leader, put("c", "3")).result, Ok(CommandResult::Put));
     let value = Some(to_bytes(""));
-    assert_eq!(
-        env.call(leader, get("b")).result,
-        Ok(CommandResult::Get { value })
-    );
+    assert_eq!(env.call(leader, get("b")).result, Ok(CommandResult::Get { value }));
     let delete = Command::delete(to_bytes("a"));
     assert_eq!(env.call(leader, delete).result, Ok(CommandResult::Delete));
     let value = None;
-    assert_eq!(
-        env.call(leader, get("a")).result,
-        Ok(CommandResult::Get { value })
-    );
+    assert_eq!(env.call(leader, get("a")).result, Ok(CommandResult::Get { value }));
     let scan = Command::scan(to_bytes(""), to_bytes(""), 10);
-    let pairs = vec![
-        (to_bytes("b"), to_bytes("")),
-        (to_bytes("c"), to_bytes("3")),
-    ];
-    assert_eq!(
-        env.call(leader, scan).result,
-        Ok(CommandResult::Scan { pairs })
-    );
+    let pairs = vec![(to_bytes("b"), to_bytes("")), (to_bytes("c"), to_bytes("3"))];
+    assert_eq!(env.call(leader, scan).result, Ok(CommandResult::Scan { pairs }));
     env.run_ms(1_000);
     for n in 1..=3 {
         let view = env.node(n).view();
@@ -100,10 +79,7 @@ fn full_cluster_restart_loses_no_data() {
     }
     let leader = env.wait_for_leader();
     let value = Some(to_bytes("v19"));
-    assert_eq!(
-        env.call(leader, get("k5")).result,
-        Ok(CommandResult::Get { value })
-    );
+    assert_eq!(env.call(leader, get("k5")).result, Ok(CommandResult::Get { value }));
 }
 
 #[test]

@@ -24,10 +24,7 @@ fn follower_returns_leader_hint() {
     let leader = env.wait_for_leader();
     env.run_ms(200);
     let [follower, _] = follower_stores(leader);
-    let error = ReplyError::NotLeader {
-        region: R1,
-        leader: Some(peer(leader)),
-    };
+    let error = ReplyError::NotLeader { region: R1, leader: Some(peer(leader)) };
     assert_eq!(env.call(follower, put("a", "1")).result, Err(error.clone()));
     assert_eq!(env.call(follower, get("a")).result, Err(error));
 }
@@ -41,20 +38,13 @@ fn wrong_region_or_epoch_is_rejected_before_proposal() {
     elsewhere.region = RegionId::new(7);
     let mut outdated = request(901, get("a"));
     outdated.epoch.version = 2;
-    env.deliver_all(
-        leader,
-        vec![Input::Request(elsewhere), Input::Request(outdated)],
-    );
+    env.deliver_all(leader, vec![Input::Request(elsewhere), Input::Request(outdated)]);
     let found: Vec<_> = env.replies.iter().map(|(_, reply)| &reply.result).collect();
     assert_eq!(
         found,
         [
-            &Err(ReplyError::RegionNotFound {
-                region: RegionId::new(7)
-            }),
-            &Err(ReplyError::EpochNotMatch {
-                current: vec![region(3)]
-            })
+            &Err(ReplyError::RegionNotFound { region: RegionId::new(7) }),
+            &Err(ReplyError::EpochNotMatch { current: vec![region(3)] })
         ]
     );
     assert_eq!(env.node(leader).view().last, last);
@@ -143,13 +133,7 @@ fn prepare_requests_with_dirty_data(env: &mut TestEnv, count: u64, value: &str) 
     let puts = (0..count).map(|n| put(&format!("k{n}"), value));
     let requests = puts.zip(1_000..).map(|(put, seq)| request(seq, put));
     env.deliver_all(1, requests.map(Input::Request).collect());
-    let written = env
-        .node(1)
-        .store
-        .as_ref()
-        .expect("store is down")
-        .view()
-        .written;
+    let written = env.node(1).store.as_ref().expect("store is down").view().written;
     // The entries are applied, and the next request arrives before the flush starts.
     env.node(1).persist_write();
     let next = Input::Request(request(801, put("one more", "v")));
@@ -160,17 +144,13 @@ fn prepare_requests_with_dirty_data(env: &mut TestEnv, count: u64, value: &str) 
 #[test]
 fn writes_are_rejected_above_dirty_limit() {
     let megabyte = "x".repeat(1 << 20);
-    let floods = [
-        (2 * FORCED_FLUSH_KEYS + 1, "v"),
-        (2 * FORCED_FLUSH_BYTES / (1 << 20), megabyte.as_str()),
-    ];
+    let floods =
+        [(2 * FORCED_FLUSH_KEYS + 1, "v"), (2 * FORCED_FLUSH_BYTES / (1 << 20), megabyte.as_str())];
     for (count, value) in floods {
         let mut env = single_store_cluster();
         let inputs = prepare_requests_with_dirty_data(&mut env, count, value);
         env.deliver_all(1, inputs);
-        let busy = ReplyError::ServerIsBusy {
-            reason: BusyReason::DirtyData,
-        };
+        let busy = ReplyError::ServerIsBusy { reason: BusyReason::DirtyData };
         let found = env.replies_to(request(801, get("")).id);
         assert_eq!(found[0].result, Err(busy));
         assert!(
@@ -179,10 +159,7 @@ fn writes_are_rejected_above_dirty_limit() {
         );
         env.settle();
         assert_eq!(env.replies_to(request(802, get("")).id).len(), 1);
-        assert_eq!(
-            env.call(1, put("later", "v")).result,
-            Ok(CommandResult::Put)
-        );
+        assert_eq!(env.call(1, put("later", "v")).result, Ok(CommandResult::Put));
     }
 }
 
@@ -206,13 +183,7 @@ fn idle_follower() -> (TestEnv, Store) {
 
 fn deliver_input(store: &mut Store, input: Input) -> Output {
     let mut output = Output::default();
-    let inputs = vec![Delivered {
-        event: types::event::EventId {
-            segment: 1,
-            seq: 99,
-        },
-        input,
-    }];
+    let inputs = vec![Delivered { event: types::event::EventId { segment: 1, seq: 99 }, input }];
     let now = StoreTime::new(2);
     store.handle(&Envelope { now, inputs }, &mut output);
     output
@@ -220,10 +191,7 @@ fn deliver_input(store: &mut Store, input: Input) -> Output {
 
 fn append_message(prev: (u64, u64), entries: Vec<Entry>, commit: u64) -> MessageBody {
     MessageBody::Append {
-        prev: LogPosition {
-            index: LogIndex::new(prev.0),
-            term: Term::new(prev.1),
-        },
+        prev: LogPosition { index: LogIndex::new(prev.0), term: Term::new(prev.1) },
         entries: entries.into(),
         commit: LogIndex::new(commit),
     }
@@ -242,10 +210,7 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
     let before = store.view().peers;
     let output = deliver_input(&mut store, input.clone());
     assert_eq!(output.stop, None);
-    assert!(
-        output.messages.is_empty() && output.write.is_none(),
-        "{input:?}"
-    );
+    assert!(output.messages.is_empty() && output.write.is_none(), "{input:?}");
     assert_eq!(store.refusal_counts().get(&refused), Some(&1), "{input:?}");
     assert_eq!(store.view().peers, before);
 }
@@ -265,54 +230,22 @@ fn rejected_inputs_are_counted_and_ignored() {
     };
     let campaign = AdminRequest {
         region: R1,
-        command: AdminCommand::ChangePeers {
-            change: types::raft::ConfChange::leave_joint(),
-        },
+        command: AdminCommand::ChangePeers { change: types::raft::ConfChange::leave_joint() },
     };
     let cases = [
         (change(|m| m.to = peer(2)), Refused::WrongStore),
-        (
-            change(|m| m.region = RegionId::new(9)),
-            Refused::UnknownRegion,
-        ),
+        (change(|m| m.region = RegionId::new(9)), Refused::UnknownRegion),
         (change(|m| m.to.id = peer(9).id), Refused::WrongPeer),
-        (
-            change(|m| unwrap_raft_mut(m).to = peer(2).id),
-            Refused::WrongPeer,
-        ),
+        (change(|m| unwrap_raft_mut(m).to = peer(2).id), Refused::WrongPeer),
         (change(|m| m.from = peer(9)), Refused::UnknownSender),
-        (
-            change(|m| m.from.store = StoreId::new(3)),
-            Refused::UnknownSender,
-        ),
-        (
-            change(|m| unwrap_raft_mut(m).from = peer(3).id),
-            Refused::UnknownSender,
-        ),
-        (
-            change(|m| unwrap_raft_mut(m).term = Term::ZERO),
-            Refused::ImpossibleMessage,
-        ),
-        (
-            with(entry(6, 6, EntryKind::Normal, b"\xff\xff")),
-            Refused::MalformedEntry,
-        ),
-        (
-            with(entry(6, 6, EntryKind::Normal, b"")),
-            Refused::MalformedEntry,
-        ),
-        (
-            with(entry(6, 6, EntryKind::NoOp, b"x")),
-            Refused::MalformedEntry,
-        ),
-        (
-            with(entry(6, 6, EntryKind::ConfChange, b"")),
-            Refused::MalformedEntry,
-        ),
-        (
-            with(entry(7, 6, EntryKind::NoOp, b"")),
-            Refused::ImpossibleMessage,
-        ),
+        (change(|m| m.from.store = StoreId::new(3)), Refused::UnknownSender),
+        (change(|m| unwrap_raft_mut(m).from = peer(3).id), Refused::UnknownSender),
+        (change(|m| unwrap_raft_mut(m).term = Term::ZERO), Refused::ImpossibleMessage),
+        (with(entry(6, 6, EntryKind::Normal, b"\xff\xff")), Refused::MalformedEntry),
+        (with(entry(6, 6, EntryKind::Normal, b"")), Refused::MalformedEntry),
+        (with(entry(6, 6, EntryKind::NoOp, b"x")), Refused::MalformedEntry),
+        (with(entry(6, 6, EntryKind::ConfChange, b"")), Refused::MalformedEntry),
+        (with(entry(7, 6, EntryKind::NoOp, b"")), Refused::ImpossibleMessage),
         (Input::Durable(Cycle::new(2)), Refused::UnknownCycle),
         (Input::Admin(campaign), Refused::AdminCommand),
     ];
@@ -334,11 +267,8 @@ fn store_stops_if_committed_entry_is_overwritten() {
     let bad = append_message((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
     let message = TestEnv::store_message(faulty, follower, 9, bad);
     let output = deliver_input(&mut store, Input::Message(message.clone()));
-    let stop = Stop::CommittedOverwritten {
-        region: R1,
-        index: LogIndex::new(6),
-        term: Term::new(9),
-    };
+    let stop =
+        Stop::CommittedOverwritten { region: R1, index: LogIndex::new(6), term: Term::new(9) };
     assert_eq!(output.stop, Some(stop));
     assert!(output.write.is_none() && output.messages.is_empty());
     let after = deliver_input(&mut store, Input::Message(message));
@@ -351,9 +281,8 @@ fn deposed_leader_fails_all_overwritten_requests() {
     env.write(R1, "a", "1");
     let deposed = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(deposed));
-    let lost: Vec<RequestId> = (0..5)
-        .map(|n| env.submit(deposed, put(&format!("lost {n}"), "v")))
-        .collect();
+    let lost: Vec<RequestId> =
+        (0..5).map(|n| env.submit(deposed, put(&format!("lost {n}"), "v"))).collect();
     env.run_ms(3_000);
     assert!(lost.iter().all(|id| env.replies_to(*id).is_empty()));
     // A single entry of the new leader overwrites all five entries of the old leader.

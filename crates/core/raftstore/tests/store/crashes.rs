@@ -59,11 +59,7 @@ fn run_until_write(env: &mut TestEnv, is_match: fn(&RowKey) -> bool) {
     env.node(1).disk_stalls = true;
     for _ in 0..1_000 {
         env.run_ms(1);
-        if env
-            .node(1)
-            .pending_write()
-            .is_some_and(|write| has_matching_put(write, is_match))
-        {
+        if env.node(1).pending_write().is_some_and(|write| has_matching_put(write, is_match)) {
             env.node(1).disk_stalls = false;
             return;
         }
@@ -80,10 +76,7 @@ fn put_and_split(env: &mut TestEnv, value: &str) {
         new_region: R2,
         new_peers: vec![PeerId::new(11)],
     };
-    let split = AdminRequest {
-        region: R1,
-        command,
-    };
+    let split = AdminRequest { region: R1, command };
     let put = request(77, put("x", value));
     env.deliver_all(1, vec![Input::Request(put), Input::Admin(split)]);
 }
@@ -132,10 +125,7 @@ fn replaying_parent_log_never_overwrites_child_region_data() {
 /// Returns how much `conf_ver` increased after adding one peer and restarting the leader.
 fn conf_ver_delta_after_restart(rules: Option<&'static str>) -> u64 {
     let mut env = single_peer_cluster(rules);
-    let peer = PeerMeta {
-        id: PeerId::new(7),
-        store: StoreId::new(2),
-    };
+    let peer = PeerMeta { id: PeerId::new(7), store: StoreId::new(2) };
     env.run_step(R1, OperatorStep::AddLearner { peer });
     env.restart(1);
     env.run_ms(500);

@@ -57,10 +57,7 @@ fn boot_rejects_missing_non_data_row() {
 #[test]
 fn boot_rejects_disk_of_another_store() {
     let mut images = healthy_disks();
-    let foreign = Stop::ForeignDisk {
-        found: StoreId::new(2),
-        expected: StoreId::new(1),
-    };
+    let foreign = Stop::ForeignDisk { found: StoreId::new(2), expected: StoreId::new(1) };
     assert_eq!(try_boot(&images.swap_remove(1).1).err(), Some(foreign));
 }
 
@@ -74,10 +71,7 @@ fn boot_rejects_newer_format() {
         ident.version = DISK_VERSION + 1;
     });
     // encode() computed the right checksum, so only the version is wrong.
-    let newer = Stop::NewerDisk {
-        found: DISK_VERSION + 1,
-        known: DISK_VERSION,
-    };
+    let newer = Stop::NewerDisk { found: DISK_VERSION + 1, known: DISK_VERSION };
     assert_eq!(try_boot(&image).err(), Some(newer));
 }
 
@@ -91,10 +85,7 @@ fn boot_rejects_log_end_mismatch() {
         };
         state.last.index = state.last.index.next();
     });
-    assert!(matches!(
-        try_boot(&image),
-        Err(Stop::InconsistentDisk { region: R1, .. })
-    ));
+    assert!(matches!(try_boot(&image), Err(Stop::InconsistentDisk { region: R1, .. })));
 }
 
 #[test]
@@ -107,8 +98,5 @@ fn boot_rejects_applied_above_commit() {
         };
         state.hard_state.commit = LogIndex::new(6);
     });
-    assert!(matches!(
-        try_boot(&image),
-        Err(Stop::InconsistentDisk { region: R1, .. })
-    ));
+    assert!(matches!(try_boot(&image), Err(Stop::InconsistentDisk { region: R1, .. })));
 }

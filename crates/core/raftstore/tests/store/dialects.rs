@@ -12,19 +12,13 @@ use crate::harness::{R1, TestEnv, config, put, request, to_bytes, unwrap_raft_mu
 const R2: RegionId = RegionId::new(2);
 
 fn mit6824_options() -> StoreOptions {
-    StoreOptions {
-        dialect: Preset::Mit6824.dialect(),
-        ..config(1, 1, 1).options
-    }
+    StoreOptions { dialect: Preset::Mit6824.dialect(), ..config(1, 1, 1).options }
 }
 
 #[test]
 fn leader_without_no_op_serves_first_read() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
-        let options = StoreOptions {
-            read_mode,
-            ..mit6824_options()
-        };
+        let options = StoreOptions { read_mode, ..mit6824_options() };
         let mut env = TestEnv::with_options(3, 3, options);
         env.write(R1, "a", "1");
         let leader = env.wait_for_leader_of(R1);
@@ -63,10 +57,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
     }));
     env.split_region("m", &[11, 12, 13]);
     env.crash(leader, false);
-    let campaign = AdminRequest {
-        region: R1,
-        command: AdminCommand::Campaign,
-    };
+    let campaign = AdminRequest { region: R1, command: AdminCommand::Campaign };
     for _ in 0..20 {
         env.deliver(late, Input::Admin(campaign.clone()));
         env.run_ms(50);
@@ -77,10 +68,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
     assert_eq!(env.wait_for_leader_of(R1), late);
     let (known, old) = (env.region_on(third, R1), env.region_on(late, R1));
     assert_eq!((known.end, old.end.clone()), (to_bytes("m"), to_bytes("")));
-    let write = Request {
-        epoch: known.epoch,
-        ..request(77, put("a", "2"))
-    };
+    let write = Request { epoch: known.epoch, ..request(77, put("a", "2")) };
     env.deliver(late, Input::Request(write.clone()));
     env.run_ms(300);
     let refused = Err(ReplyError::EpochNotMatch { current: vec![old] });
@@ -95,10 +83,7 @@ fn newer_epoch_request_makes_leader_commit_split() {
 /// a leader.
 #[test]
 fn empty_append_creates_peer_after_missed_split() {
-    let options = StoreOptions {
-        max_raft_state_bytes: 300,
-        ..mit6824_options()
-    };
+    let options = StoreOptions { max_raft_state_bytes: 300, ..mit6824_options() };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
     let lagging = env.wait_for_leader_of(R1) % 3 + 1;

@@ -24,10 +24,7 @@ fn written_keys(write: &DiskWrite) -> Vec<RowKey> {
 }
 
 fn log_row_key(first: u64) -> RowKey {
-    RowKey::RaftLog {
-        region: R1,
-        first: LogIndex::new(first),
-    }
+    RowKey::RaftLog { region: R1, first: LogIndex::new(first) }
 }
 
 fn append(prev: (u64, u64), entries: &[(u64, u64)], commit: u64) -> MessageBody {
@@ -38,10 +35,7 @@ fn append(prev: (u64, u64), entries: &[(u64, u64)], commit: u64) -> MessageBody 
         data: bytes::Bytes::new(),
     };
     MessageBody::Append {
-        prev: LogPosition {
-            index: LogIndex::new(prev.0),
-            term: Term::new(prev.1),
-        },
+        prev: LogPosition { index: LogIndex::new(prev.0), term: Term::new(prev.1) },
         entries: entries.iter().map(entry).collect(),
         commit: LogIndex::new(commit),
     }
@@ -59,19 +53,12 @@ impl SingleStore {
     fn new() -> Self {
         let mut env = TestEnv::new(3);
         env.complete_write(1);
-        Self {
-            env,
-            outputs: Vec::new(),
-            seq: 100,
-        }
+        Self { env, outputs: Vec::new(), seq: 100 }
     }
 
     fn handle(&mut self, input: Input) -> &Output {
         self.seq += 1;
-        let event = EventId {
-            segment: 1,
-            seq: self.seq,
-        };
+        let event = EventId { segment: 1, seq: self.seq };
         let now = StoreTime::new(self.env.now);
         let inputs = vec![Delivered { event, input }];
         let store = self.env.node(1).store.as_mut().expect("store is down");
@@ -86,27 +73,18 @@ impl SingleStore {
     }
 
     fn complete_write(&mut self) -> &Output {
-        let view = self
-            .env
-            .node(1)
-            .store
-            .as_ref()
-            .expect("store is down")
-            .view();
+        let view = self.env.node(1).store.as_ref().expect("store is down").view();
         self.handle(Input::Durable(view.written))
     }
 }
 
 fn matched_indexes(output: &Output) -> Vec<u64> {
-    let bodies = output
-        .messages
-        .iter()
-        .map(|message| &crate::harness::unwrap_raft(message).body);
+    let bodies = output.messages.iter().map(|message| &crate::harness::unwrap_raft(message).body);
     bodies
         .filter_map(|body| match body {
-            MessageBody::AppendResponse {
-                result: AppendResult::Matched { index },
-            } => Some(index.get()),
+            MessageBody::AppendResponse { result: AppendResult::Matched { index } } => {
+                Some(index.get())
+            }
             _ => None,
         })
         .collect()
@@ -134,10 +112,7 @@ fn first_write_of_new_store_has_identity_and_first_region() {
 fn nothing_is_sent_before_bootstrap_is_durable() {
     let mut env = TestEnv::new(3);
     let mut store = env.node(1).store.clone().expect("store is down");
-    let heartbeat = MessageBody::Heartbeat {
-        commit: LogIndex::new(5),
-        round: 0,
-    };
+    let heartbeat = MessageBody::Heartbeat { commit: LogIndex::new(5), round: 0 };
     let inputs = vec![Delivered {
         event: EventId { segment: 1, seq: 9 },
         input: Input::Message(TestEnv::store_message(2, 1, 5, heartbeat)),
@@ -147,10 +122,7 @@ fn nothing_is_sent_before_bootstrap_is_durable() {
     store.handle(&Envelope { now, inputs }, &mut output);
     assert!(output.messages.is_empty() && output.write.is_none());
     let inputs = vec![Delivered {
-        event: EventId {
-            segment: 1,
-            seq: 10,
-        },
+        event: EventId { segment: 1, seq: 10 },
         input: Input::Durable(store.view().written),
     }];
     store.handle(&Envelope { now, inputs }, &mut output);
@@ -177,27 +149,17 @@ fn vote_requests_wait_for_durable_self_vote() {
 #[test]
 fn vote_response_waits_for_durable_vote() {
     let mut single = SingleStore::new();
-    let last = LogPosition {
-        index: LogIndex::new(5),
-        term: Term::new(5),
-    };
+    let last = LogPosition { index: LogIndex::new(5), term: Term::new(5) };
     let output = single.deliver_message(
         2,
         6,
-        MessageBody::RequestVote {
-            last,
-            transfer: false,
-            commit: last,
-        },
+        MessageBody::RequestVote { last, transfer: false, commit: last },
     );
     assert!(output.messages.is_empty() && output.write.is_some());
     let output = single.complete_write();
     assert_eq!(
         crate::harness::unwrap_raft(&output.messages[0]).body,
-        MessageBody::RequestVoteResponse {
-            granted: true,
-            commit: last,
-        }
+        MessageBody::RequestVoteResponse { granted: true, commit: last }
     );
 }
 
@@ -208,11 +170,7 @@ fn entries_are_batched_behind_in_flight_write() {
     let first = output.write.clone().expect("expected a write");
     assert_eq!(
         written_keys(&first),
-        [
-            log_row_key(6),
-            RowKey::RaftState { region: R1 },
-            RowKey::LastCycle
-        ]
+        [log_row_key(6), RowKey::RaftState { region: R1 }, RowKey::LastCycle]
     );
     for index in 7..10 {
         let body = append((index - 1, 6), &[(index, 6)], 5);
@@ -225,11 +183,7 @@ fn entries_are_batched_behind_in_flight_write() {
     assert_eq!(second.cycle, first.cycle.next());
     assert_eq!(
         written_keys(&second),
-        [
-            log_row_key(7),
-            RowKey::RaftState { region: R1 },
-            RowKey::LastCycle
-        ]
+        [log_row_key(7), RowKey::RaftState { region: R1 }, RowKey::LastCycle]
     );
     assert_eq!(matched_indexes(single.complete_write()), [7, 8, 9]);
 }
@@ -248,12 +202,7 @@ fn responses_from_superseded_term_are_dropped() {
         [7],
         "the term 7 response would acknowledge the overwritten entry 8"
     );
-    assert!(
-        output
-            .messages
-            .iter()
-            .all(|m| m.body.term() == Term::new(8))
-    );
+    assert!(output.messages.iter().all(|m| m.body.term() == Term::new(8)));
 }
 
 #[test]
@@ -294,11 +243,7 @@ fn small_flush_is_batched_with_next_write_or_delayed() {
     assert!(node.view().flushed < node.view().applied);
     let count = node.writes.len();
     env.run_ms(49);
-    assert_eq!(
-        env.node(1).writes.len(),
-        count,
-        "the flush should be delayed"
-    );
+    assert_eq!(env.node(1).writes.len(), count, "the flush should be delayed");
     env.run_ms(2);
     let node = env.node(1);
     assert_eq!(node.view().flushed, node.view().applied);
@@ -365,10 +310,7 @@ fn read_through_log_waits_for_durable_entry() {
     let id = env.submit(1, get("a"));
     assert!(env.replies_to(id).is_empty() && env.node(1).pending_write().is_some());
     env.complete_write(1);
-    assert_eq!(
-        env.replies_to(id)[0].result,
-        Ok(CommandResult::Get { value: None })
-    );
+    assert_eq!(env.replies_to(id)[0].result, Ok(CommandResult::Get { value: None }));
 }
 
 #[test]

@@ -42,10 +42,7 @@ pub(crate) fn to_bytes(text: &str) -> Bytes {
 }
 
 pub(crate) fn peer(n: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(n),
-        store: StoreId::new(n),
-    }
+    PeerMeta { id: PeerId::new(n), store: StoreId::new(n) }
 }
 
 pub(crate) fn region(stores: u64) -> Region {
@@ -53,19 +50,13 @@ pub(crate) fn region(stores: u64) -> Region {
         id: R1,
         start: Bytes::new(),
         end: Bytes::new(),
-        epoch: RegionEpoch {
-            conf_ver: 1,
-            version: 1,
-        },
+        epoch: RegionEpoch { conf_ver: 1, version: 1 },
         peers: (1..=stores).map(peer).collect(),
     }
 }
 
 pub(crate) fn config(store: u64, stores: u64, incarnation: u64) -> BootConfig {
-    let settings = Settings {
-        scheduler: true,
-        ..Settings::default()
-    };
+    let settings = Settings { scheduler: true, ..Settings::default() };
     BootConfig {
         store: StoreId::new(store),
         incarnation: Incarnation::new(incarnation),
@@ -98,10 +89,7 @@ pub(crate) fn get(key: &str) -> Command {
 
 pub(crate) fn request(seq: u64, command: Command) -> Request {
     Request {
-        id: RequestId {
-            client: ClientId::new(1),
-            seq,
-        },
+        id: RequestId { client: ClientId::new(1), seq },
         region: R1,
         epoch: region(1).epoch,
         command,
@@ -372,8 +360,7 @@ impl TestEnv {
         let node = self.node(n);
         node.in_flight = None;
         let id = node.id;
-        self.queue
-            .retain(|(to, input)| *to != id || !matches!(input, Input::Durable(_)));
+        self.queue.retain(|(to, input)| *to != id || !matches!(input, Input::Durable(_)));
     }
 
     /// Delivers one input to a store immediately.
@@ -382,10 +369,7 @@ impl TestEnv {
     }
 
     pub(crate) fn deliver_all(&mut self, n: u64, inputs: Vec<Input>) {
-        let inputs = inputs.into_iter().map(|input| Delivered {
-            event: self.next_event(),
-            input,
-        });
+        let inputs = inputs.into_iter().map(|input| Delivered { event: self.next_event(), input });
         let inputs: Vec<Delivered> = inputs.collect();
         if self.node(n).store.is_some() {
             for delivered in &inputs {
@@ -427,12 +411,10 @@ impl TestEnv {
             }
         }
         let to_scheduler = output.to_scheduler.into_iter();
-        self.to_scheduler
-            .extend(to_scheduler.map(|message| (id, message)));
+        self.to_scheduler.extend(to_scheduler.map(|message| (id, message)));
         let replies = output.replies.into_iter().map(|reply| (id, reply));
         self.replies.extend(replies);
-        self.facts
-            .extend(output.facts.into_iter().map(|fact| (id, fact)));
+        self.facts.extend(output.facts.into_iter().map(|fact| (id, fact)));
     }
 
     /// Checks that every vote, acknowledgment and applied entry is backed by durable state.
@@ -464,16 +446,13 @@ impl TestEnv {
                 MessageBody::RequestVoteResponse { granted: true, .. } => {
                     durable.term == term && durable.vote == Some(to)
                 }
-                MessageBody::AppendResponse {
-                    result: AppendResult::Matched { index },
-                } => durable.term >= term && disk.last.index >= *index,
+                MessageBody::AppendResponse { result: AppendResult::Matched { index } } => {
+                    durable.term >= term && disk.last.index >= *index
+                }
                 // Heartbeats, appends and rejections do not depend on durable state.
                 _ => true,
             };
-            assert!(
-                is_allowed,
-                "{message:?} is not backed by durable state {disk:?}"
-            );
+            assert!(is_allowed, "{message:?} is not backed by durable state {disk:?}");
         }
         if let Some(store) = &node.store {
             assert!(store.is_range_map_consistent(), "S{n}");
@@ -617,10 +596,7 @@ impl TestEnv {
     pub(crate) fn first_heartbeat(&mut self, to: PeerMeta) -> StoreMessage {
         let leader = self.wait_for_leader_of(R1);
         let region = self.region_on(leader, R1);
-        let body = MessageBody::Heartbeat {
-            commit: LogIndex::ZERO,
-            round: 0,
-        };
+        let body = MessageBody::Heartbeat { commit: LogIndex::ZERO, round: 0 };
         let term = self.node(leader).view().hard_state.term.get();
         StoreMessage {
             epoch: region.epoch,
@@ -671,24 +647,16 @@ pub(crate) fn edit_row(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(
 
 /// Edits the Raft state of the first region.
 pub(crate) fn edit_raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
-    edit_row(
-        image,
-        &RowKey::RaftState { region: R1 },
-        |content| match content {
-            Content::RaftState(state) => change(state),
-            other => panic!("{other:?}"),
-        },
-    );
+    edit_row(image, &RowKey::RaftState { region: R1 }, |content| match content {
+        Content::RaftState(state) => change(state),
+        other => panic!("{other:?}"),
+    });
 }
 
 /// Edits the apply state of the first region.
 pub(crate) fn edit_apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
-    edit_row(
-        image,
-        &RowKey::ApplyState { region: R1 },
-        |content| match content {
-            Content::ApplyState(state) => change(state),
-            other => panic!("{other:?}"),
-        },
-    );
+    edit_row(image, &RowKey::ApplyState { region: R1 }, |content| match content {
+        Content::ApplyState(state) => change(state),
+        other => panic!("{other:?}"),
+    });
 }

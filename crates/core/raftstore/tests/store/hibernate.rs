@@ -14,10 +14,7 @@ use crate::harness::{R1, R2, TestEnv, config, to_bytes};
 
 /// Options that enable hibernation on any store with more than one peer.
 fn hibernation_options() -> StoreOptions {
-    StoreOptions {
-        hibernate_above: 1,
-        ..config(1, 1, 1).options
-    }
+    StoreOptions { hibernate_above: 1, ..config(1, 1, 1).options }
 }
 
 /// Builds a cluster with `regions` regions. Each has three peers and one key, and all leaders are
@@ -53,10 +50,7 @@ impl TestEnv {
         let leader = self.wait_for_leader_of(region);
         if leader != store {
             let view = self.node(leader).peer(region).expect("peer should exist");
-            let to = view
-                .region
-                .peer_on(StoreId::new(store))
-                .expect("peer should exist");
+            let to = view.region.peer_on(StoreId::new(store)).expect("peer should exist");
             self.run_admin(region, AdminCommand::TransferLeader { to: to.id });
             self.run_ms(500);
             assert_eq!(self.wait_for_leader_of(region), store, "{region}");
@@ -146,10 +140,7 @@ fn leader_store_crash_wakes_followers() {
         assert_ne!(env.wait_for_leader_of(region), leader, "{region}");
     }
     env.write(RegionId::new(5), &key_in_region(4), "after");
-    assert_eq!(
-        env.read(RegionId::new(5), &key_in_region(4)).as_deref(),
-        Some("after")
-    );
+    assert_eq!(env.read(RegionId::new(5), &key_in_region(4)).as_deref(), Some("after"));
 }
 
 #[test]
@@ -208,22 +199,11 @@ fn follower_on_store_below_peer_threshold_hibernates() {
     let (mut env, leader) = hibernating_cluster_with_stores(4, 4);
     let region = RegionId::new(3);
     let removed_store = if leader == 3 { 2 } else { 3 };
-    let added = PeerMeta {
-        id: PeerId::new(999),
-        store: StoreId::new(4),
-    };
-    let view = env
-        .node(removed_store)
-        .peer(region)
-        .expect("peer should exist");
-    let removed = view
-        .region
-        .peer_on(StoreId::new(removed_store))
-        .expect("peer should exist");
-    for step in [
-        OperatorStep::AddPeer { peer: added },
-        OperatorStep::RemovePeer { peer: removed },
-    ] {
+    let added = PeerMeta { id: PeerId::new(999), store: StoreId::new(4) };
+    let view = env.node(removed_store).peer(region).expect("peer should exist");
+    let removed = view.region.peer_on(StoreId::new(removed_store)).expect("peer should exist");
+    for step in [OperatorStep::AddPeer { peer: added }, OperatorStep::RemovePeer { peer: removed }]
+    {
         env.run_admin(region, AdminCommand::Step(step));
     }
     env.run_ms(10_000);
@@ -239,10 +219,7 @@ fn disabling_hibernation_wakes_all_regions() {
     let (mut env, _) = hibernating_cluster(4);
     assert!(!hibernating_peers(&env).is_empty());
     for store in 1..=3 {
-        let awake = StoreOptions {
-            hibernate_above: 0,
-            ..hibernation_options()
-        };
+        let awake = StoreOptions { hibernate_above: 0, ..hibernation_options() };
         env.deliver(store, Input::Options(awake));
     }
     let terms = env.peer_terms();
@@ -271,10 +248,7 @@ fn region_hibernates_after_two_idle_election_timeouts() {
     let (mut env, leader) = hibernating_cluster(2);
     let follower = leader % 3 + 1;
     // Hibernation requests are sent only with heartbeats, so send one on every tick.
-    let options = StoreOptions {
-        heartbeat_ticks: 1,
-        ..hibernation_options()
-    };
+    let options = StoreOptions { heartbeat_ticks: 1, ..hibernation_options() };
     env.deliver(leader, Input::Options(options));
     env.run_ms(5_000);
     env.deliver_hibernate(R2, follower, leader, HibernateMessage::WakeUp);
@@ -309,11 +283,7 @@ fn empty_append_does_not_wake_follower() {
     let view = env.node(follower).view();
     let (term, last) = (view.hard_state.term, view.last);
     env.deliver_hibernate(R1, leader, follower, HibernateMessage::Ask { term, last });
-    let body = MessageBody::Append {
-        prev: last,
-        entries: Entries::default(),
-        commit: last.index,
-    };
+    let body = MessageBody::Append { prev: last, entries: Entries::default(), commit: last.index };
     let message = TestEnv::store_message(leader, follower, term.get(), body);
     env.deliver(follower, Input::Message(message));
     assert!(env.node(follower).view().is_hibernating);

@@ -21,10 +21,7 @@ fn base_options() -> StoreOptions {
 }
 
 fn peer_at(id: u64, store: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
 fn four_store_cluster(replicas: u64) -> TestEnv {
@@ -35,12 +32,7 @@ fn four_store_cluster(replicas: u64) -> TestEnv {
 fn new_peer_gets_snapshot_and_joins_quorum() {
     let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
     let region = env.region_on(4, R1);
@@ -69,30 +61,15 @@ fn repeated_scheduler_step_adds_no_entry() {
     let mut env = four_store_cluster(3);
     env.isolated.insert(StoreId::new(4));
     let leader = env.wait_for_leader_of(R1);
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(7, 4) });
     assert_eq!(env.region_on(leader, R1).epoch.conf_ver, 2);
     let last = |env: &mut TestEnv| env.node(leader).peer(R1).map(|peer| peer.last);
     let before = last(&mut env);
     for _ in 0..10 {
-        env.run_step(
-            R1,
-            OperatorStep::AddPeer {
-                peer: peer_at(7, 4),
-            },
-        );
+        env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(7, 4) });
     }
     assert_eq!(last(&mut env), before);
-    env.run_step(
-        R1,
-        OperatorStep::RemovePeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer_at(7, 4) });
     assert_eq!(env.region_on(leader, R1).epoch.conf_ver, 3);
 }
 
@@ -105,17 +82,11 @@ fn removed_peer_leaves_only_tombstone() {
     env.run_step(R1, OperatorStep::RemovePeer { peer: peer(target) });
     env.run_ms(500);
     assert!(env.node(target).peer(R1).is_none());
-    let row = env
-        .node(target)
-        .region_state(R1)
-        .expect("tombstone should exist");
+    let row = env.node(target).region_state(R1).expect("tombstone should exist");
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
     assert_eq!(env.node(target).raft_state(), None);
     let rows = env.node(target).disk.rows().size();
-    assert_eq!(
-        rows, 3,
-        "only the ident, cycle and tombstone rows should remain"
-    );
+    assert_eq!(rows, 3, "only the ident, cycle and tombstone rows should remain");
     env.restart(target);
     env.run_ms(2_000);
     assert!(env.node(target).peer(R1).is_none());
@@ -139,10 +110,7 @@ fn partitioned_leader_detects_removal_on_heartbeat() {
     env.isolated.clear();
     env.run_ms(1_000);
     assert!(env.node(old).peer(R1).is_none());
-    let row = env
-        .node(old)
-        .region_state(R1)
-        .expect("tombstone should exist");
+    let row = env.node(old).region_state(R1).expect("tombstone should exist");
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
     env.assert_consistent();
 }
@@ -170,29 +138,16 @@ fn partitioned_voter_detects_removal_on_campaign() {
 fn partitioned_learner_detects_removal() {
     let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
-    env.run_step(
-        R1,
-        OperatorStep::AddLearner {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddLearner { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     env.isolated.insert(StoreId::new(4));
-    env.run_step(
-        R1,
-        OperatorStep::RemovePeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     assert!(env.node(4).peer(R1).is_some());
     env.isolated.clear();
     env.run_ms(15_000);
     assert!(env.node(4).peer(R1).is_none());
-    let row = env
-        .node(4)
-        .region_state(R1)
-        .expect("tombstone should exist");
+    let row = env.node(4).region_state(R1).expect("tombstone should exist");
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
     env.write(R1, "b", "2");
     env.assert_consistent();
@@ -211,12 +166,7 @@ fn uninitialized_peer_expires_and_can_be_recreated() {
     assert!(env.node(4).peer(R1).is_none());
     assert_eq!(env.leader_of(R1), Some(leader), "leader should not change");
     env.assert_consistent();
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: peer_at(9, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(9, 4) });
     env.run_ms(1_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
     env.assert_consistent();
@@ -277,11 +227,7 @@ fn conf_change_that_would_lose_quorum_is_rejected() {
     assert_eq!(refused.get(&Refused::UnsafeChange), Some(&2));
     env.run_step(R1, OperatorStep::RemovePeer { peer: peer(dead) });
     env.run_ms(1_000);
-    assert_eq!(
-        env.region_on(leader, R1).peers.len(),
-        2,
-        "S{dead} not removed"
-    );
+    assert_eq!(env.region_on(leader, R1).peers.len(), 2, "S{dead} not removed");
     env.write(R1, "b", "2");
     env.assert_consistent();
 }
@@ -293,23 +239,15 @@ fn joint_change_replaces_multiple_peers() {
     let leader = env.wait_for_leader_of(R1);
     let target = if leader == 2 { 3 } else { 2 };
     let steps = vec![
-        OperatorStep::AddPeer {
-            peer: peer_at(7, 4),
-        },
-        OperatorStep::AddPeer {
-            peer: peer_at(8, 5),
-        },
+        OperatorStep::AddPeer { peer: peer_at(7, 4) },
+        OperatorStep::AddPeer { peer: peer_at(8, 5) },
         OperatorStep::RemovePeer { peer: peer(target) },
     ];
     env.run_admin(R1, AdminCommand::ChangeJointly(steps));
     env.run_ms(3_000);
     let leader = env.wait_for_leader_of(R1);
-    let stores: Vec<u64> = env
-        .region_on(leader, R1)
-        .peers
-        .iter()
-        .map(|peer| peer.store.get())
-        .collect();
+    let stores: Vec<u64> =
+        env.region_on(leader, R1).peers.iter().map(|peer| peer.store.get()).collect();
     assert!(!stores.contains(&target) && stores.contains(&4) && stores.contains(&5));
     let row = env.node(leader).region_state(R1).expect("row should exist");
     assert!(!row.conf_state.is_joint());
@@ -326,22 +264,12 @@ fn joint_change_replaces_multiple_peers() {
 fn learner_replicates_and_can_be_promoted() {
     let mut env = four_store_cluster(3);
     env.write(R1, "a", "1");
-    env.run_step(
-        R1,
-        OperatorStep::AddLearner {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddLearner { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     assert_eq!(env.keys_on(4, R1), ["a"]);
     let row = env.node(4).region_state(R1).expect("row should exist");
     assert_eq!(row.conf_state.learners, [PeerId::new(7)]);
-    env.run_step(
-        R1,
-        OperatorStep::PromoteLearner {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::PromoteLearner { peer: peer_at(7, 4) });
     env.run_ms(500);
     let row = env.node(4).region_state(R1).expect("row should exist");
     assert!(row.conf_state.learners.is_empty() && row.conf_state.is_voter(PeerId::new(7)));
@@ -353,10 +281,7 @@ fn learner_replicates_and_can_be_promoted() {
 
 #[test]
 fn lagging_store_gets_snapshot_after_compaction() {
-    let options = StoreOptions {
-        log_gc_entries: 10,
-        ..base_options()
-    };
+    let options = StoreOptions { log_gc_entries: 10, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "k1", "v");
     env.write(R1, "k2", "v");
@@ -421,15 +346,12 @@ fn heartbeat_reports_applied_split() {
     env.write(R1, "a", "1");
     env.run_ms(5_000);
     let versions = |env: &TestEnv| -> Vec<u64> {
-        let reported = env
-            .to_scheduler
-            .iter()
-            .filter_map(|(_, message)| match message {
-                ToScheduler::Region(heartbeat) if heartbeat.region.id == R1 => {
-                    Some(heartbeat.region.epoch.version)
-                }
-                _ => None,
-            });
+        let reported = env.to_scheduler.iter().filter_map(|(_, message)| match message {
+            ToScheduler::Region(heartbeat) if heartbeat.region.id == R1 => {
+                Some(heartbeat.region.epoch.version)
+            }
+            _ => None,
+        });
         reported.collect()
     };
     let before = versions(&env);
@@ -437,24 +359,16 @@ fn heartbeat_reports_applied_split() {
     env.split_region("m", &[11, 12, 13]);
     env.run_ms(5_000);
     let after = versions(&env);
-    assert!(
-        after.starts_with(&before) && after.last() == Some(&2),
-        "{after:?}"
-    );
+    assert!(after.starts_with(&before) && after.last() == Some(&2), "{after:?}");
 }
 
 /// Writes a value to each key in every column family.
 fn put_in_all_cfs(keys: &[&str], value: &str) -> Command {
     let families = |key| ColumnFamily::ALL.map(|cf| (cf, to_bytes(key)));
     let changes = keys.iter().flat_map(|key| families(*key));
-    let put = |(cf, key)| Change {
-        cf,
-        key,
-        value: Some(to_bytes(&format!("{value} in {}", cf.name()))),
-    };
-    Command::Batch {
-        changes: changes.map(put).collect(),
-    }
+    let put =
+        |(cf, key)| Change { cf, key, value: Some(to_bytes(&format!("{value} in {}", cf.name()))) };
+    Command::Batch { changes: changes.map(put).collect() }
 }
 
 #[test]
@@ -465,12 +379,7 @@ fn split_and_snapshot_keep_all_column_families() {
     env.split_region("m", &[11, 12, 13]);
     env.run_ms(500);
     env.run_admin(R2, AdminCommand::CompactLog { keep: 0 });
-    env.run_step(
-        R2,
-        OperatorStep::AddPeer {
-            peer: peer_at(14, 4),
-        },
-    );
+    env.run_step(R2, OperatorStep::AddPeer { peer: peer_at(14, 4) });
     env.run_ms(1_000);
     env.restart(4);
     env.run_ms(1_000);
@@ -516,10 +425,7 @@ fn epoch_not_match_error_lists_region_containing_key() {
 
 #[test]
 fn store_catches_up_after_missed_split() {
-    let options = StoreOptions {
-        log_gc_entries: 5,
-        ..base_options()
-    };
+    let options = StoreOptions { log_gc_entries: 5, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
@@ -574,11 +480,7 @@ fn early_vote_request_is_answered_after_split() {
 
 #[test]
 fn region_requests_split_at_size_limit() {
-    let options = StoreOptions {
-        region_max_bytes: 800,
-        region_split_bytes: 500,
-        ..base_options()
-    };
+    let options = StoreOptions { region_max_bytes: 800, region_split_bytes: 500, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
     for n in 100..190 {
         env.write(R1, &format!("k{n}"), "12345678");
@@ -588,11 +490,7 @@ fn region_requests_split_at_size_limit() {
         ToScheduler::AskSplit { region, key } => Some((region.clone(), key.clone())),
         _ => None,
     };
-    let (region, key) = env
-        .to_scheduler
-        .iter()
-        .find_map(split_request)
-        .expect("no AskSplit sent");
+    let (region, key) = env.to_scheduler.iter().find_map(split_request).expect("no AskSplit sent");
     // The size limit is 500 bytes and each pair has 12, so the 42nd pair exceeds it.
     assert_eq!(key, to_bytes("k141"));
     let leader = env.wait_for_leader_of(R1);
@@ -615,15 +513,9 @@ fn region_requests_split_at_size_limit() {
 
 #[test]
 fn session_dedup_survives_split_snapshot_and_restart() {
-    let options = StoreOptions {
-        log_gc_entries: 5,
-        ..base_options()
-    };
+    let options = StoreOptions { log_gc_entries: 5, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
-    let append = || Command::Append {
-        key: to_bytes("x"),
-        value: to_bytes("once"),
-    };
+    let append = || Command::Append { key: to_bytes("x"), value: to_bytes("once") };
     let first = env.call_with_session(R1, append(), Some((5, 1)));
     assert_eq!(first, Ok(CommandResult::Append));
     let lagging = if env.leader_of(R1) == Some(3) { 2 } else { 3 };
@@ -639,10 +531,7 @@ fn session_dedup_survives_split_snapshot_and_restart() {
         env.restart(n);
     }
     env.run_ms(2_000);
-    let to = env
-        .region_on(lagging, R2)
-        .peer_on(StoreId::new(lagging))
-        .expect("peer should exist");
+    let to = env.region_on(lagging, R2).peer_on(StoreId::new(lagging)).expect("peer should exist");
     env.run_admin(R2, AdminCommand::TransferLeader { to: to.id });
     env.run_ms(500);
     assert_eq!(env.leader_of(R2), Some(lagging));
@@ -659,10 +548,7 @@ fn session_dedup_survives_split_snapshot_and_restart() {
 #[test]
 fn read_index_and_lease_reads_bypass_log() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
-        let options = StoreOptions {
-            read_mode,
-            ..base_options()
-        };
+        let options = StoreOptions { read_mode, ..base_options() };
         let mut env = TestEnv::with_options(3, 3, options);
         env.wait_for_leader_of(R1);
         env.write(R1, "a", "1");
@@ -682,10 +568,7 @@ fn read_index_and_lease_reads_bypass_log() {
 
 #[test]
 fn raft_facts_are_emitted_while_split_write_is_pending() {
-    let options = StoreOptions {
-        read_mode: ReadMode::Lease,
-        ..base_options()
-    };
+    let options = StoreOptions { read_mode: ReadMode::Lease, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
@@ -699,20 +582,11 @@ fn raft_facts_are_emitted_while_split_write_is_pending() {
     env.settle_until(|env| env.node(leader).peer(R2).is_some());
     assert!(env.node(leader).pending_write().is_some());
     let before = env.facts.len();
-    let read = Request {
-        epoch: env.region_on(leader, R1).epoch,
-        ..request(1_000, get("a"))
-    };
+    let read = Request { epoch: env.region_on(leader, R1).epoch, ..request(1_000, get("a")) };
     env.deliver(leader, Input::Request(read));
-    let reported: Vec<_> = env.facts[before..]
-        .iter()
-        .map(|(_, fact)| &fact.body)
-        .collect();
+    let reported: Vec<_> = env.facts[before..].iter().map(|(_, fact)| &fact.body).collect();
     let read_facts = reported.iter().filter(|fact| {
-        matches!(
-            fact,
-            FactBody::Raft(RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. })
-        )
+        matches!(fact, FactBody::Raft(RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. }))
     });
     assert_eq!(read_facts.count(), 2, "{reported:?}");
     env.run_ms(100);
@@ -737,9 +611,7 @@ fn raft_state_size_limit_triggers_local_compaction() {
         assert!(bytes <= 8_000, "{bytes} bytes on S{n}");
         assert!(view.truncated.index.get() > 20);
         let rows = env.node(n).disk.rows();
-        let logs = rows
-            .keys()
-            .filter(|key| key.table() == types::disk::Table::RaftLog);
+        let logs = rows.keys().filter(|key| key.table() == types::disk::Table::RaftLog);
         assert!(logs.count() < 20);
     }
     env.assert_consistent();
@@ -754,10 +626,7 @@ fn split_with_stale_child_peer_deletes_child_data() {
     env.wait_for_leader_of(R1);
     let later = StoreMessage {
         region: R2,
-        epoch: RegionEpoch {
-            conf_ver: 9,
-            version: 2,
-        },
+        epoch: RegionEpoch { conf_ver: 9, version: 2 },
         from: peer_at(98, 3),
         to: peer_at(99, 4),
         range: Some((to_bytes("m"), to_bytes(""))),
@@ -765,19 +634,11 @@ fn split_with_stale_child_peer_deletes_child_data() {
             from: PeerId::new(98),
             to: PeerId::new(99),
             term: Term::new(7),
-            body: MessageBody::Heartbeat {
-                commit: LogIndex::ZERO,
-                round: 0,
-            },
+            body: MessageBody::Heartbeat { commit: LogIndex::ZERO, round: 0 },
         }),
     };
     env.deliver(4, Input::Message(later));
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     // The put and the split arrive together, so the key is not yet flushed when the split applies.
     env.isolated.insert(StoreId::new(4));

@@ -23,10 +23,7 @@ fn base_options() -> StoreOptions {
 }
 
 fn peer_at(id: u64, store: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
 fn removal_notice(region: &Region, id: u64) -> Input {
@@ -63,25 +60,16 @@ impl TestEnv {
     fn stale_notice_count(&self, n: u64) -> u64 {
         let store = self.nodes[n as usize - 1].store.as_ref();
         let refused = store.expect("store should be up").refusal_counts();
-        refused
-            .get(&Refused::StaleSchedulerMessage)
-            .copied()
-            .unwrap_or(0)
+        refused.get(&Refused::StaleSchedulerMessage).copied().unwrap_or(0)
     }
 
     fn assert_tombstone(&mut self, n: u64) {
         assert!(self.node(n).peer(R1).is_none());
-        let row = self
-            .node(n)
-            .region_state(R1)
-            .expect("tombstone should exist");
+        let row = self.node(n).region_state(R1).expect("tombstone should exist");
         assert!(matches!(row.state, PeerState::Tombstone { .. }));
         assert_eq!(self.node(n).raft_state(), None);
         let rows = self.node(n).disk.rows().size();
-        assert_eq!(
-            rows, 3,
-            "only the ident, cycle and tombstone rows should remain"
-        );
+        assert_eq!(rows, 3, "only the ident, cycle and tombstone rows should remain");
         self.assert_consistent();
     }
 }
@@ -97,12 +85,7 @@ fn cluster_with_orphaned_voter() -> (TestEnv, u64, Region) {
     let others: Vec<u64> = (1..=3).filter(|n| *n != removed_id).collect();
     env.replace_peer(others[0], peer_at(7, 4));
     env.replace_peer(others[1], peer_at(8, 5));
-    env.run_step(
-        R1,
-        OperatorStep::RemovePeer {
-            peer: peer(removed_id),
-        },
-    );
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(removed_id) });
     env.run_ms(500);
     let leader = env.wait_for_leader_of(R1);
     let latest = env.region_on(leader, R1);
@@ -115,19 +98,12 @@ fn cluster_with_orphaned_voter() -> (TestEnv, u64, Region) {
 #[test]
 fn orphaned_voter_is_destroyed_via_scheduler() {
     let (mut env, removed_id, latest) = cluster_with_orphaned_voter();
-    let view = env
-        .node(removed_id)
-        .peer(R1)
-        .expect("peer should still exist");
+    let view = env.node(removed_id).peer(R1).expect("peer should still exist");
     let (region, epoch) = (R1, view.region.epoch);
     let peer = peer(removed_id);
     assert_eq!(
         env.last_validation_request(removed_id),
-        Some(ToScheduler::ValidatePeer {
-            region,
-            epoch,
-            peer
-        })
+        Some(ToScheduler::ValidatePeer { region, epoch, peer })
     );
     env.deliver(removed_id, removal_notice(&latest, removed_id));
     env.run_ms(500);
@@ -137,12 +113,7 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
     env.assert_tombstone(removed_id);
     env.write(R1, "b", "2");
     // A new peer of the same region can later be added to the same store.
-    env.run_step(
-        R1,
-        OperatorStep::AddPeer {
-            peer: peer_at(9, removed_id),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddPeer { peer: peer_at(9, removed_id) });
     env.run_ms(1_000);
     assert_eq!(env.keys_on(removed_id, R1), ["a", "b"]);
     env.assert_consistent();
@@ -151,11 +122,7 @@ fn orphaned_voter_is_destroyed_via_scheduler() {
 #[test]
 fn removal_notice_requires_newer_config_excluding_peer() {
     let (mut env, removed_id, latest) = cluster_with_orphaned_voter();
-    let own = env
-        .node(removed_id)
-        .peer(R1)
-        .expect("peer should exist")
-        .region;
+    let own = env.node(removed_id).peer(R1).expect("peer should exist").region;
     let mut same_conf_ver = latest.clone();
     same_conf_ver.epoch.conf_ver = own.epoch.conf_ver;
     same_conf_ver.epoch.version += 1;
@@ -189,9 +156,7 @@ fn removed_peer_helps_elect_leader_before_it_is_destroyed() {
     env.isolated.insert(StoreId::new(cut_off));
     let request = AdminRequest {
         region: R1,
-        command: AdminCommand::Step(OperatorStep::RemovePeer {
-            peer: peer(removed_id),
-        }),
+        command: AdminCommand::Step(OperatorStep::RemovePeer { peer: peer(removed_id) }),
     };
     let change = env.node(leader).view().last.index.next();
     // Drop the messages that would let the followers learn that the change is committed.
@@ -221,18 +186,10 @@ fn removed_peer_helps_elect_leader_before_it_is_destroyed() {
 #[test]
 fn peer_with_leader_ignores_removal_notice() {
     // Use the etcd dialect so that the reconnecting peer does not depose the leader.
-    let options = StoreOptions {
-        dialect: Preset::Etcd.dialect(),
-        ..base_options()
-    };
+    let options = StoreOptions { dialect: Preset::Etcd.dialect(), ..base_options() };
     let mut env = TestEnv::with_options(4, 3, options);
     env.write(R1, "a", "1");
-    env.run_step(
-        R1,
-        OperatorStep::AddLearner {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddLearner { peer: peer_at(7, 4) });
     env.to_scheduler.clear();
     env.run_ms(STALE_CHECK_MS);
     let leader = env.wait_for_leader_of(R1);
@@ -262,20 +219,10 @@ fn peer_with_leader_ignores_removal_notice() {
 fn isolated_learner_is_destroyed_via_scheduler() {
     let mut env = TestEnv::with_options(4, 3, base_options());
     env.write(R1, "a", "1");
-    env.run_step(
-        R1,
-        OperatorStep::AddLearner {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::AddLearner { peer: peer_at(7, 4) });
     env.run_ms(1_000);
     env.isolated.insert(StoreId::new(4));
-    env.run_step(
-        R1,
-        OperatorStep::RemovePeer {
-            peer: peer_at(7, 4),
-        },
-    );
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer_at(7, 4) });
     env.run_ms(STALE_CHECK_MS);
     assert!(env.last_validation_request(4).is_some());
     let leader = env.wait_for_leader_of(R1);
@@ -293,22 +240,10 @@ fn removed_leader_is_destroyed_via_scheduler() {
     let removed_id = env.wait_for_leader_of(R1);
     env.isolated.insert(StoreId::new(removed_id));
     env.run_ms(3_000);
-    env.run_step(
-        R1,
-        OperatorStep::RemovePeer {
-            peer: peer(removed_id),
-        },
-    );
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(removed_id) });
     env.run_ms(STALE_CHECK_MS);
-    let old = env
-        .node(removed_id)
-        .peer(R1)
-        .expect("peer should still exist");
-    assert_eq!(
-        old.role,
-        Role::Leader,
-        "isolated leader should not step down"
-    );
+    let old = env.node(removed_id).peer(R1).expect("peer should still exist");
+    assert_eq!(old.role, Role::Leader, "isolated leader should not step down");
     let leader = env.wait_for_leader_of(R1);
     let latest = env.region_on(leader, R1);
     env.isolated.clear();
@@ -357,21 +292,13 @@ fn raft_message(
         from,
         to,
         range: None,
-        body: PeerMessage::Raft(Message {
-            from: from.id,
-            to: to.id,
-            term: Term::new(term),
-            body,
-        }),
+        body: PeerMessage::Raft(Message { from: from.id, to: to.id, term: Term::new(term), body }),
     }
 }
 
 fn pre_vote_request() -> MessageBody {
     let position = LogPosition::default();
-    MessageBody::PreVote {
-        last: position,
-        commit: position,
-    }
+    MessageBody::PreVote { last: position, commit: position }
 }
 
 #[test]
@@ -387,15 +314,9 @@ fn destroyed_peer_sends_no_tombstone_to_current_members() {
     env.run_ms(1_000);
     env.isolated.clear();
     let now = env.region_on(leader, R1).epoch;
-    let later = |by| RegionEpoch {
-        conf_ver: now.conf_ver + by,
-        ..now
-    };
+    let later = |by| RegionEpoch { conf_ver: now.conf_ver + by, ..now };
     let term = env.node(leader).view().hard_state.term.get();
-    let heartbeat = MessageBody::Heartbeat {
-        commit: LogIndex::ZERO,
-        round: 0,
-    };
+    let heartbeat = MessageBody::Heartbeat { commit: LogIndex::ZERO, round: 0 };
     // An uninitialized peer receives a tombstone message.
     let mut message = raft_message(peer(leader), empty, later(1), term, heartbeat);
     message.range = Some((to_bytes(""), to_bytes("")));
@@ -427,10 +348,7 @@ fn last_peer_gets_commit_index_from_removed_peer() {
     // The TinyKV dialect requests votes, and the etcd dialect requests pre-votes.
     for preset in [Preset::TinyKv, Preset::Etcd] {
         let dialect = preset.dialect();
-        assert_last_peer_recovers(StoreOptions {
-            dialect,
-            ..base_options()
-        });
+        assert_last_peer_recovers(StoreOptions { dialect, ..base_options() });
     }
 }
 
@@ -439,14 +357,9 @@ fn assert_last_peer_recovers(options: StoreOptions) {
     env.write(R1, "a", "1");
     let leader = env.wait_for_leader_of(R1);
     let removed_id = 3 - leader;
-    let step = OperatorStep::RemovePeer {
-        peer: peer(removed_id),
-    };
+    let step = OperatorStep::RemovePeer { peer: peer(removed_id) };
     let command = AdminCommand::Step(step);
-    let request = AdminRequest {
-        region: R1,
-        command,
-    };
+    let request = AdminRequest { region: R1, command };
     env.deliver(leader, Input::Admin(request));
     env.settle_until(|env| env.region_on(leader, R1).peers.len() == 1);
     // The leader crashes before persisting the change, but after the other peer has applied it.
@@ -467,11 +380,9 @@ fn assert_last_peer_recovers(options: StoreOptions) {
 fn tombstone_needs_matching_peer_and_newer_epoch() {
     let mut env = TestEnv::new(3);
     env.write(R1, "a", "1");
-    for (to, conf_ver, survives) in [
-        (peer(2), 1, true),
-        (peer_at(9, 2), 2, true),
-        (peer(2), 2, false),
-    ] {
+    for (to, conf_ver, survives) in
+        [(peer(2), 1, true), (peer_at(9, 2), 2, true), (peer(2), 2, false)]
+    {
         let mut message = TestEnv::store_message(1, 2, 0, MessageBody::TimeoutNow);
         let committed = LogPosition::default();
         message.to = to;

@@ -52,15 +52,10 @@ fn default_options() -> StoreOptions {
 
 #[test]
 fn every_replica_serves_reads_in_every_mode() {
-    for (preset, read_mode) in Preset::ALL
-        .into_iter()
-        .flat_map(|it| ReadMode::ALL.map(|mode| (it, mode)))
+    for (preset, read_mode) in
+        Preset::ALL.into_iter().flat_map(|it| ReadMode::ALL.map(|mode| (it, mode)))
     {
-        let options = StoreOptions {
-            dialect: preset.dialect(),
-            read_mode,
-            ..default_options()
-        };
+        let options = StoreOptions { dialect: preset.dialect(), read_mode, ..default_options() };
         let (mut env, _) = cluster_with(4, options);
         env.run_step(R1, OperatorStep::AddLearner { peer: peer(4) });
         env.run_ms(2_000);
@@ -70,11 +65,7 @@ fn every_replica_serves_reads_in_every_mode() {
         for store in 1..=replicas {
             for command in [follower_get("x"), stale_get("x")] {
                 let result = env.call(store, command).result;
-                assert_eq!(
-                    result,
-                    Ok(found("old")),
-                    "{preset:?} {read_mode:?} S{store}"
-                );
+                assert_eq!(result, Ok(found("old")), "{preset:?} {read_mode:?} S{store}");
             }
         }
         assert_eq!(env.node(1).view().last, last, "reads must bypass the log");
@@ -84,20 +75,10 @@ fn every_replica_serves_reads_in_every_mode() {
 #[test]
 fn follower_read_works_before_first_entry_of_term() {
     let dialect = Preset::Mit6824.dialect();
-    let mut env = TestEnv::with_options(
-        3,
-        3,
-        StoreOptions {
-            dialect,
-            ..default_options()
-        },
-    );
+    let mut env = TestEnv::with_options(3, 3, StoreOptions { dialect, ..default_options() });
     let follower = 1 + env.wait_for_leader_of(R1) % 3;
     let id = env.submit(follower, follower_get("x"));
-    assert_eq!(
-        wait_for_reply(&mut env, id),
-        Ok(CommandResult::Get { value: None })
-    );
+    assert_eq!(wait_for_reply(&mut env, id), Ok(CommandResult::Get { value: None }));
 }
 
 #[test]
@@ -107,10 +88,7 @@ fn isolated_replica_serves_only_stale_reads() {
     env.write(R1, "x", "new");
     assert_eq!(env.call(follower, stale_get("x")).result, Ok(found("old")));
     let id = env.submit(follower, follower_get("x"));
-    assert_eq!(
-        wait_for_reply(&mut env, id),
-        not_ready(NotReady::NoReadIndex)
-    );
+    assert_eq!(wait_for_reply(&mut env, id), not_ready(NotReady::NoReadIndex));
 }
 
 #[test]
@@ -142,10 +120,7 @@ fn follower_read_rechecks_epoch_after_split() {
     env.node(follower).disk_stalls = false;
     env.complete_write(follower);
     let result = wait_for_reply(&mut env, id);
-    assert!(
-        matches!(result, Err(ReplyError::EpochNotMatch { .. })),
-        "{result:?}"
-    );
+    assert!(matches!(result, Err(ReplyError::EpochNotMatch { .. })), "{result:?}");
 }
 
 #[test]
@@ -160,10 +135,7 @@ fn store_without_initialized_peer_rejects_reads() {
     let heartbeat = env.first_heartbeat(peer(4));
     env.deliver(4, Input::Message(heartbeat));
     for command in [follower_get("x"), stale_get("x")] {
-        assert_eq!(
-            env.call(4, command).result,
-            not_ready(NotReady::AwaitingSnapshot)
-        );
+        assert_eq!(env.call(4, command).result, not_ready(NotReady::AwaitingSnapshot));
     }
 }
 
@@ -192,10 +164,7 @@ fn stale_read_is_rejected_during_snapshot_install() {
 
 #[test]
 fn reads_in_hibernating_region_cause_no_election() {
-    let options = StoreOptions {
-        hibernate_above: 1,
-        ..default_options()
-    };
+    let options = StoreOptions { hibernate_above: 1, ..default_options() };
     let (mut env, follower) = cluster_with(3, options);
     env.split_region("y", &[11, 12, 13]);
     env.run_ms(5_000);
@@ -203,10 +172,7 @@ fn reads_in_hibernating_region_cause_no_election() {
     assert!(before.is_hibernating);
     for (seq, command, wakes) in [(1, stale_get("x"), false), (2, follower_get("x"), true)] {
         let epoch = before.region.epoch;
-        let request = Request {
-            epoch,
-            ..request(seq, command)
-        };
+        let request = Request { epoch, ..request(seq, command) };
         let id = request.id;
         env.deliver(follower, Input::Request(request));
         let view = env.node(follower).peer(R1).expect("no peer");
@@ -214,8 +180,5 @@ fn reads_in_hibernating_region_cause_no_election() {
         assert_eq!(wait_for_reply(&mut env, id), Ok(found("old")));
     }
     let after = env.node(follower).peer(R1).expect("no peer");
-    assert_eq!(
-        (after.hard_state, after.is_hibernating),
-        (before.hard_state, true)
-    );
+    assert_eq!((after.hard_state, after.is_hibernating), (before.hard_state, true));
 }

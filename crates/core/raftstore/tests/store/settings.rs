@@ -37,12 +37,8 @@ fn timeouts_and_tick_length_change_at_runtime() {
     env.write(R1, "a", "1");
     let before = env.node(1).view();
     assert!((10..20).contains(&before.election.1), "{before:?}");
-    let slow = StoreOptions {
-        tick_us: 7_000,
-        heartbeat_ticks: 3,
-        election_ticks: 40,
-        ..base_options()
-    };
+    let slow =
+        StoreOptions { tick_us: 7_000, heartbeat_ticks: 3, election_ticks: 40, ..base_options() };
     set_options(&mut env, slow);
     let view = env.node(1).view();
     assert_eq!(view.heartbeat.1, 3);
@@ -57,10 +53,7 @@ fn timeouts_and_tick_length_change_at_runtime() {
     }
     let term = env.node(last).view().hard_state.term;
     let samples = sample_timeouts(&mut env, last);
-    assert!(
-        samples.iter().all(|ticks| (40..80).contains(ticks)),
-        "{samples:?}"
-    );
+    assert!(samples.iter().all(|ticks| (40..80).contains(ticks)), "{samples:?}");
     let elections = env.node(last).view().hard_state.term.get() - term.get();
     let expected = 200_000 / 560..=200_000 / 280;
     assert!(expected.contains(&elections), "{elections}");
@@ -68,10 +61,7 @@ fn timeouts_and_tick_length_change_at_runtime() {
 
 #[test]
 fn timing_changes_are_ignored_with_lease_reads() {
-    let leased = StoreOptions {
-        read_mode: ReadMode::Lease,
-        ..base_options()
-    };
+    let leased = StoreOptions { read_mode: ReadMode::Lease, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, leased);
     env.write(R1, "a", "1");
     let other = StoreOptions {
@@ -94,10 +84,7 @@ fn timing_changes_are_ignored_with_lease_reads() {
 
 #[test]
 fn fixed_membership_rejects_conf_changes() {
-    let mit = StoreOptions {
-        dialect: Preset::Mit6824.dialect(),
-        ..base_options()
-    };
+    let mit = StoreOptions { dialect: Preset::Mit6824.dialect(), ..base_options() };
     let mut env = TestEnv::with_options(4, 3, mit);
     env.write(R1, "a", "1");
     for command in [
@@ -106,10 +93,7 @@ fn fixed_membership_rejects_conf_changes() {
         AdminCommand::ChangeJointly(vec![OperatorStep::RemovePeer { peer: peer(2) }]),
     ] {
         for n in 1..=3 {
-            let request = AdminRequest {
-                region: R1,
-                command: command.clone(),
-            };
+            let request = AdminRequest { region: R1, command: command.clone() };
             env.deliver(n, Input::Admin(request));
         }
         env.run_ms(500);
@@ -123,10 +107,7 @@ fn fixed_membership_rejects_conf_changes() {
 fn dialect_changes_are_ignored_at_runtime() {
     let mut env = TestEnv::with_options(4, 3, base_options());
     env.write(R1, "a", "1");
-    let mit = StoreOptions {
-        dialect: Preset::Mit6824.dialect(),
-        ..base_options()
-    };
+    let mit = StoreOptions { dialect: Preset::Mit6824.dialect(), ..base_options() };
     set_options(&mut env, mit);
     env.run_step(R1, OperatorStep::AddPeer { peer: peer(4) });
     assert!(env.region_on(1, R1).epoch.conf_ver > 1);
@@ -134,11 +115,7 @@ fn dialect_changes_are_ignored_at_runtime() {
 
 #[test]
 fn peers_start_with_configured_timeouts() {
-    let slow = StoreOptions {
-        heartbeat_ticks: 3,
-        election_ticks: 40,
-        ..base_options()
-    };
+    let slow = StoreOptions { heartbeat_ticks: 3, election_ticks: 40, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, slow);
     let view = env.node(1).view();
     assert!((40..80).contains(&view.election.1), "{view:?}");
@@ -159,10 +136,7 @@ fn peers_start_with_configured_timeouts() {
 #[test]
 fn peers_start_with_injected_raft_rules() {
     static NO_CAMPAIGN: Rules = Rules {
-        raft: &raft::Rules {
-            may_campaign: |_| false,
-            ..raft::CORRECT
-        },
+        raft: &raft::Rules { may_campaign: |_| false, ..raft::CORRECT },
         ..raftstore::CORRECT
     };
     let mut env = TestEnv::new(1);
@@ -176,21 +150,15 @@ fn peers_start_with_injected_raft_rules() {
 /// The peer may have renewed the leader's lease just before it crashed.
 #[test]
 fn restarted_peer_ignores_vote_requests_with_lease_reads() {
-    let leased = StoreOptions {
-        read_mode: ReadMode::Lease,
-        ..base_options()
-    };
+    let leased = StoreOptions { read_mode: ReadMode::Lease, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, leased);
     env.write(R1, "a", "1");
     env.run_ms(1_000);
     let voter = env.wait_for_leader_of(R1) % 3 + 1;
     env.restart(voter);
     let before = env.node(voter).view();
-    let body = MessageBody::RequestVote {
-        last: before.last,
-        transfer: false,
-        commit: before.truncated,
-    };
+    let body =
+        MessageBody::RequestVote { last: before.last, transfer: false, commit: before.truncated };
     let term = before.hard_state.term;
     let message = TestEnv::store_message(voter % 3 + 1, voter, term.get() + 1, body);
     env.deliver(voter, Input::Message(message));

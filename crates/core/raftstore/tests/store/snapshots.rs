@@ -27,11 +27,7 @@ mod released_range;
 const LAGGING_STORE: u64 = 3;
 
 fn small_chunk_options() -> StoreOptions {
-    StoreOptions {
-        log_gc_entries: 10,
-        snapshot_chunk_bytes: 100,
-        ..config(1, 1, 1).options
-    }
+    StoreOptions { log_gc_entries: 10, snapshot_chunk_bytes: 100, ..config(1, 1, 1).options }
 }
 
 /// How often each chunk was sent, and the total bytes sent.
@@ -45,10 +41,9 @@ type ChunkCounts = Rc<RefCell<Sent>>;
 
 fn as_chunk(message: &StoreMessage) -> Option<(u32, &Bytes)> {
     match &message.body {
-        PeerMessage::Transfer {
-            message: TransferMessage::Chunk { nth, bytes, .. },
-            ..
-        } => Some((*nth, bytes)),
+        PeerMessage::Transfer { message: TransferMessage::Chunk { nth, bytes, .. }, .. } => {
+            Some((*nth, bytes))
+        }
         _ => None,
     }
 }
@@ -141,10 +136,7 @@ impl TestEnv {
                 return;
             }
         }
-        panic!(
-            "S{LAGGING_STORE} did not catch up: {:?}",
-            self.snapshot_state(LAGGING_STORE)
-        );
+        panic!("S{LAGGING_STORE} did not catch up: {:?}", self.snapshot_state(LAGGING_STORE));
     }
 
     fn assert_snapshot_installed(&mut self) {
@@ -164,23 +156,11 @@ fn chunks_are_persisted_until_installed() {
     let seen = env.count_chunks(|before, _| before < 3);
     let (last, of) = env.receive_chunks(3);
     assert!(of > 10, "{of} chunks");
-    assert_eq!(
-        env.snapshot_row_count(LAGGING_STORE),
-        4,
-        "expected header + 3 chunks"
-    );
+    assert_eq!(env.snapshot_row_count(LAGGING_STORE), 4, "expected header + 3 chunks");
     let leader = env.wait_for_leader_of(R1);
-    let sending = SnapshotState::Sending {
-        last,
-        chunks: of,
-        receivers: 1,
-    };
+    let sending = SnapshotState::Sending { last, chunks: of, receivers: 1 };
     assert_eq!(env.snapshot_state(leader), sending);
-    assert_eq!(
-        env.keys_on(LAGGING_STORE, R1),
-        ["k000"],
-        "old data should remain"
-    );
+    assert_eq!(env.keys_on(LAGGING_STORE, R1), ["k000"], "old data should remain");
     env.intercept = None;
     env.reconnect_and_catch_up();
     assert!(seen.borrow().chunks.keys().all(|nth| *nth <= 3));
@@ -196,11 +176,7 @@ fn snapshot_stays_in_applying_state_until_last_batch() {
     for _ in 0..400 {
         env.run_ms(10);
         env.complete_write(LAGGING_STORE);
-        let state = env
-            .node(LAGGING_STORE)
-            .region_state(R1)
-            .expect("peer should exist")
-            .state;
+        let state = env.node(LAGGING_STORE).region_state(R1).expect("peer should exist").state;
         let moved = match env.snapshot_state(LAGGING_STORE) {
             SnapshotState::Applying { moved, .. } => Some(moved),
             _ => None,
@@ -209,11 +185,7 @@ fn snapshot_stays_in_applying_state_until_last_batch() {
     }
     env.node(LAGGING_STORE).disk_stalls = false;
     let applying = |(state, _): &&(PeerState, Option<u64>)| *state == PeerState::Applying;
-    let moved: Vec<u64> = states
-        .iter()
-        .filter(applying)
-        .filter_map(|at| at.1)
-        .collect();
+    let moved: Vec<u64> = states.iter().filter(applying).filter_map(|at| at.1).collect();
     assert!(moved.len() > 5, "{moved:?}");
     assert!(moved.is_sorted() && moved.last() == Some(&40), "{moved:?}");
     env.reconnect_and_catch_up();
@@ -223,10 +195,7 @@ fn snapshot_stays_in_applying_state_until_last_batch() {
 #[test]
 fn small_snapshot_is_sent_inline() {
     let mut env = cluster_with_lagging_store(20);
-    let unchunked = StoreOptions {
-        snapshot_chunk_bytes: 1 << 20,
-        ..small_chunk_options()
-    };
+    let unchunked = StoreOptions { snapshot_chunk_bytes: 1 << 20, ..small_chunk_options() };
     let leader = env.wait_for_leader_of(R1);
     env.deliver(leader, Input::Options(unchunked));
     let seen = env.count_chunks(|_, _| true);
@@ -298,10 +267,7 @@ fn receiver_resumes_after_restart() {
     env.receive_chunks(5);
     env.restart(LAGGING_STORE);
     let state = env.snapshot_state(LAGGING_STORE);
-    assert!(
-        matches!(state, SnapshotState::Receiving { got: 5, .. }),
-        "{state:?}"
-    );
+    assert!(matches!(state, SnapshotState::Receiving { got: 5, .. }), "{state:?}");
     let after = env.count_chunks(|_, _| true);
     env.reconnect_and_catch_up();
     assert_eq!(seen.borrow().chunks.keys().max(), Some(&5));
@@ -313,10 +279,8 @@ fn receiver_resumes_after_restart() {
 fn corrupt_chunk_is_rejected_and_refetched() {
     let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, message| {
-        if let PeerMessage::Transfer {
-            message: TransferMessage::Chunk { bytes, .. },
-            ..
-        } = &mut message.body
+        if let PeerMessage::Transfer { message: TransferMessage::Chunk { bytes, .. }, .. } =
+            &mut message.body
             && before == 2
         {
             *bytes = flip_bit(bytes);
@@ -338,10 +302,8 @@ fn flip_bit(bytes: &Bytes) -> Bytes {
 fn payload_checksum_detects_corrupt_chunk_with_valid_crc() {
     let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, message| {
-        if let PeerMessage::Transfer {
-            message: TransferMessage::Chunk { bytes, crc, .. },
-            ..
-        } = &mut message.body
+        if let PeerMessage::Transfer { message: TransferMessage::Chunk { bytes, crc, .. }, .. } =
+            &mut message.body
             && before == 2
         {
             *bytes = flip_bit(bytes);
@@ -393,19 +355,12 @@ fn former_leader_compacts_after_transfer_expires() {
     env.run_ms(200);
     let view = env.node(leader).view();
     assert!(view.truncated.index > last.index);
-    assert_eq!(
-        env.node(former).view().truncated,
-        last,
-        "compacted too early"
-    );
+    assert_eq!(env.node(former).view().truncated, last, "compacted too early");
     let (term, last) = (view.hard_state.term, view.last);
     let mut message = TestEnv::store_message(leader, former, 1, MessageBody::TimeoutNow);
     message.body = PeerMessage::Hibernate(HibernateMessage::Ask { term, last });
     env.deliver(former, Input::Message(message));
-    assert!(
-        !env.node(former).view().is_hibernating,
-        "hibernated too early"
-    );
+    assert!(!env.node(former).view().is_hibernating, "hibernated too early");
     env.run_ms(3_000);
     assert_eq!(env.node(former).view().truncated, view.truncated);
 }
@@ -413,9 +368,7 @@ fn former_leader_compacts_after_transfer_expires() {
 #[test]
 fn compaction_ignores_receiver_that_never_fetches() {
     let mut env = cluster_with_lagging_store(40);
-    env.intercept = Some(Box::new(|message| {
-        !matches!(message.body, PeerMessage::Transfer { .. })
-    }));
+    env.intercept = Some(Box::new(|message| !matches!(message.body, PeerMessage::Transfer { .. })));
     let (first, _) = env.receive_chunks(0);
     let leader = env.wait_for_leader_of(R1);
     for n in 0..40 {
@@ -460,17 +413,10 @@ fn unrelated_transfer_messages_are_ignored() {
     let (last, _) = env.receive_chunks(3);
     let leader = env.wait_for_leader_of(R1);
     let state = env.snapshot_state(LAGGING_STORE);
-    let other = LogPosition {
-        index: last.index.next(),
-        term: last.term,
-    };
+    let other = LogPosition { index: last.index.next(), term: last.term };
     let bytes = Bytes::from_static(&[7; 100]);
     let crc = crc32fast::hash(&bytes);
-    let ahead = TransferMessage::Chunk {
-        nth: 9,
-        bytes: bytes.clone(),
-        crc,
-    };
+    let ahead = TransferMessage::Chunk { nth: 9, bytes: bytes.clone(), crc };
     let next = TransferMessage::Chunk { nth: 3, bytes, crc };
     for (last, body) in [
         (other, next),
@@ -479,10 +425,7 @@ fn unrelated_transfer_messages_are_ignored() {
         (last, TransferMessage::Want { nth: 0, lost: 0 }),
     ] {
         let mut message = TestEnv::store_message(leader, LAGGING_STORE, 6, MessageBody::TimeoutNow);
-        message.body = PeerMessage::Transfer {
-            last,
-            message: body,
-        };
+        message.body = PeerMessage::Transfer { last, message: body };
         env.deliver(LAGGING_STORE, Input::Message(message));
         assert_eq!(env.snapshot_state(LAGGING_STORE), state);
     }
@@ -534,10 +477,7 @@ fn reelected_leader_resumes_same_snapshot() {
     );
     env.deliver(leader, Input::Message(vote_request));
     let campaign = types::store::AdminCommand::Campaign;
-    let request = types::store::AdminRequest {
-        region: R1,
-        command: campaign,
-    };
+    let request = types::store::AdminRequest { region: R1, command: campaign };
     env.deliver(leader, Input::Admin(request));
     env.run_ms(100);
     assert_eq!(env.leader_of(R1), Some(leader));
@@ -560,23 +500,15 @@ fn completed_snapshot_from_stale_term_is_dropped() {
         3 - leader,
         LAGGING_STORE,
         term.get() + 9,
-        MessageBody::Heartbeat {
-            commit: types::raft::LogIndex::ZERO,
-            round: 0,
-        },
+        MessageBody::Heartbeat { commit: types::raft::LogIndex::ZERO, round: 0 },
     );
     // The sender gets no Raft response until all chunks have arrived.
-    env.intercept = Some(Box::new(|message| {
-        !matches!(message.body, PeerMessage::Raft(_))
-    }));
+    env.intercept = Some(Box::new(|message| !matches!(message.body, PeerMessage::Raft(_))));
     env.deliver(LAGGING_STORE, Input::Message(later));
     env.run_ms(1_500);
     assert_eq!(env.snapshot_state(LAGGING_STORE), SnapshotState::Idle);
     assert_eq!(
-        (
-            env.snapshot_row_count(LAGGING_STORE),
-            env.keys_on(LAGGING_STORE, R1).len()
-        ),
+        (env.snapshot_row_count(LAGGING_STORE), env.keys_on(LAGGING_STORE, R1).len()),
         (0, 1)
     );
     env.intercept = None;
@@ -590,9 +522,7 @@ fn post_split_snapshot_replaces_partially_received_snapshot() {
     env.count_chunks(|before, _| before < 5);
     let (first, _) = env.receive_chunks(5);
     // All transfer messages are dropped, so the leader abandons the snapshot.
-    env.intercept = Some(Box::new(|message| {
-        !matches!(message.body, PeerMessage::Transfer { .. })
-    }));
+    env.intercept = Some(Box::new(|message| !matches!(message.body, PeerMessage::Transfer { .. })));
     env.split_region("k020", &[11, 12, 13]);
     env.run_ms(4_500);
     let second = match env.snapshot_state(LAGGING_STORE) {
@@ -615,19 +545,12 @@ fn post_split_snapshot_replaces_partially_received_snapshot() {
 #[test]
 fn two_stores_fetch_same_snapshot_concurrently() {
     let mut env = cluster_with_lagging_store(40);
-    let new_peer = PeerMeta {
-        id: PeerId::new(7),
-        store: StoreId::new(4),
-    };
+    let new_peer = PeerMeta { id: PeerId::new(7), store: StoreId::new(4) };
     env.intercept = Some(Box::new(|message| as_chunk(message).is_none()));
     env.run_step(R1, OperatorStep::AddPeer { peer: new_peer });
     let (last, of) = env.receive_chunks(0);
     let leader = env.wait_for_leader_of(R1);
-    let sending = SnapshotState::Sending {
-        last,
-        chunks: of,
-        receivers: 2,
-    };
+    let sending = SnapshotState::Sending { last, chunks: of, receivers: 2 };
     assert_eq!(env.snapshot_state(leader), sending);
     let seen = env.count_chunks(|before, _| before % 5 != 0);
     env.reconnect_and_catch_up();
@@ -649,10 +572,7 @@ fn delayed_parent_snapshot_keeps_child_range_intact() {
     env.intercept = Some(Box::new(hold_parent));
     env.isolated.clear();
     env.run_ms(3_000);
-    assert!(matches!(
-        env.snapshot_state(LAGGING_STORE),
-        SnapshotState::Receiving { got: 2, .. }
-    ));
+    assert!(matches!(env.snapshot_state(LAGGING_STORE), SnapshotState::Receiving { got: 2, .. }));
     env.intercept = None;
     env.reconnect_and_catch_up();
     env.run_ms(2_000);
@@ -665,20 +585,14 @@ fn delayed_parent_snapshot_keeps_child_range_intact() {
 fn overlapping_stale_snapshot_is_rejected_and_resent() {
     let mut env = cluster_with_lagging_store(40);
     env.reconnect_and_catch_up();
-    let new_peer = PeerMeta {
-        id: PeerId::new(7),
-        store: StoreId::new(4),
-    };
+    let new_peer = PeerMeta { id: PeerId::new(7), store: StoreId::new(4) };
     // The region splits while a snapshot of all its keys is being sent.
     let hold_parent = |message: &mut StoreMessage| {
         message.region != R1 || as_chunk(message).is_none_or(|(nth, _)| nth < 2)
     };
     env.intercept = Some(Box::new(hold_parent));
     env.run_step(R1, OperatorStep::AddPeer { peer: new_peer });
-    assert!(matches!(
-        env.snapshot_state(4),
-        SnapshotState::Receiving { got: 2, .. }
-    ));
+    assert!(matches!(env.snapshot_state(4), SnapshotState::Receiving { got: 2, .. }));
     env.split_region("k020", &[11, 12, 13, 14]);
     for _ in 0..100 {
         if env.node(4).peer(R2).is_none_or(|child| child.data_len < 20) {
@@ -689,14 +603,8 @@ fn overlapping_stale_snapshot_is_rejected_and_resent() {
     assert_eq!(env.refused_count(4, Refused::Overlap), 0);
     env.intercept = None;
     env.run_ms(5_000);
-    assert!(
-        env.refused_count(4, Refused::Overlap) > 0,
-        "stale snapshot not rejected"
-    );
-    assert_eq!(
-        (env.keys_on(4, R1).len(), env.keys_on(4, R2).len()),
-        (20, 20)
-    );
+    assert!(env.refused_count(4, Refused::Overlap) > 0, "stale snapshot not rejected");
+    assert_eq!((env.keys_on(4, R1).len(), env.keys_on(4, R2).len()), (20, 20));
     assert_eq!(&env.region_on(4, R1).end[..], b"k020");
     env.assert_snapshot_installed();
 }
@@ -727,10 +635,7 @@ fn audit_detects_corrupt_snapshot_row() {
     let mut env = cluster_with_lagging_store(40);
     env.count_chunks(|before, _| before < 3);
     env.receive_chunks(3);
-    let key = RowKey::Snapshot {
-        region: R1,
-        part: 2,
-    };
+    let key = RowKey::Snapshot { region: R1, part: 2 };
     let mut image = env.node(LAGGING_STORE).disk.image();
     let row = image.rows.iter_mut().find(|row| row.key == key);
     let row = row.expect("second chunk should be on disk");
@@ -755,8 +660,5 @@ fn raft_message_carries_only_snapshot_header() {
     env.reconnect_and_catch_up();
     assert!(!sizes.borrow().is_empty());
     assert!(sizes.borrow().iter().all(|size| *size < 100), "{sizes:?}");
-    assert_eq!(
-        env.read(R1, "k299").as_deref(),
-        Some("a value of some bytes")
-    );
+    assert_eq!(env.read(R1, "k299").as_deref(), Some("a value of some bytes"));
 }

@@ -38,10 +38,7 @@ impl MockCluster {
         let mut mock = Self {
             variant,
             cluster: Cluster::default(),
-            options: SchedulerOptions {
-                max_replicas,
-                ..passive_options()
-            },
+            options: SchedulerOptions { max_replicas, ..passive_options() },
             sizes: BTreeMap::new(),
         };
         for (id, size) in (1..).zip(sizes) {
@@ -52,24 +49,13 @@ impl MockCluster {
 
     fn put_store_with_size(&mut self, id: u64, size: u64) {
         self.sizes.insert(id, size);
-        let status = StoreStatus {
-            region_size: size,
-            regions: size / 10,
-            ..StoreStatus::default()
-        };
-        self.cluster.stores_mut().put(StoreInfo {
-            status,
-            ..StoreInfo::new(store(id), NOW)
-        });
+        let status =
+            StoreStatus { region_size: size, regions: size / 10, ..StoreStatus::default() };
+        self.cluster.stores_mut().put(StoreInfo { status, ..StoreInfo::new(store(id), NOW) });
     }
 
     fn update_store(&mut self, id: u64, change: impl Fn(&mut StoreInfo)) {
-        let mut info = self
-            .cluster
-            .stores()
-            .get(store(id))
-            .expect("store should exist")
-            .clone();
+        let mut info = self.cluster.stores().get(store(id)).expect("store should exist").clone();
         change(&mut info);
         self.cluster.stores_mut().put(info);
     }
@@ -87,10 +73,7 @@ impl MockCluster {
         let info = RegionInfo {
             leader: Some(peers[0]),
             approximate_size: 10,
-            pending: pending_on
-                .map(|on| PeerId::new(id * 100 + on))
-                .into_iter()
-                .collect(),
+            pending: pending_on.map(|on| PeerId::new(id * 100 + on)).into_iter().collect(),
             ..RegionInfo::without_heartbeat(region(id, (&range.0, &range.1), epoch(1, 1), &peers))
         };
         let saved: Vec<StoreInfo> = self.cluster.stores().iter().cloned().collect();
@@ -103,11 +86,7 @@ impl MockCluster {
     /// Runs the region balancer and checks its steps. Returns the region, the source store and the
     /// target store. The result must not depend on the RNG seed.
     fn run_balancer(&self) -> Option<(u64, u64, u64)> {
-        let ctx = PlanContext {
-            cluster: &self.cluster,
-            options: &self.options,
-            now: NOW,
-        };
+        let ctx = PlanContext { cluster: &self.cluster, options: &self.options, now: NOW };
         let operators = Operators::default();
         let plan = |seed| {
             let mut rng = Rng::new(seed);
@@ -120,19 +99,11 @@ impl MockCluster {
         let new = PeerId::new(9_999);
         let steps = steps::plan_move_peer(&ctx, info, planned.from, planned.to, new);
         let steps = steps.expect("move should be valid");
-        let added = PeerMeta {
-            id: new,
-            store: planned.to,
-        };
-        let removed = info
-            .region
-            .peer_on(planned.from)
-            .expect("source store should have a replica");
+        let added = PeerMeta { id: new, store: planned.to };
+        let removed =
+            info.region.peer_on(planned.from).expect("source store should have a replica");
         assert_eq!(steps.first(), Some(&OperatorStep::AddPeer { peer: added }));
-        assert_eq!(
-            steps.last(),
-            Some(&OperatorStep::RemovePeer { peer: removed })
-        );
+        assert_eq!(steps.last(), Some(&OperatorStep::RemovePeer { peer: removed }));
         match &steps[1..steps.len() - 1] {
             [] => assert_ne!(info.leader, Some(removed)),
             [OperatorStep::TransferLeader { to }] => {

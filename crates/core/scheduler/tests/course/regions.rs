@@ -24,9 +24,7 @@ use crate::{
 /// Three regions with three peers each. Each region is led by a different store.
 fn three_regions() -> Vec<RegionInfo> {
     let build = |i: u64| {
-        let peers: Vec<PeerMeta> = (0..3)
-            .map(|j| peer(i * 3 + j + 1, (i + j) % 3 + 1))
-            .collect();
+        let peers: Vec<PeerMeta> = (0..3).map(|j| peer(i * 3 + j + 1, (i + j) % 3 + 1)).collect();
         let (start, end) = (i.to_string(), (i + 1).to_string());
         RegionInfo {
             leader: Some(peers[0]),
@@ -96,10 +94,7 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
 fn cluster_with_regions(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, regions) = (Cluster::default(), three_regions());
     for count in 1..=regions.len() {
-        assert_eq!(
-            variant.report_region(&mut cluster, &regions[count - 1]),
-            Ok(())
-        );
+        assert_eq!(variant.report_region(&mut cluster, &regions[count - 1]), Ok(()));
         assert_cluster_matches(&cluster, &regions[..count]);
     }
     (cluster, regions)
@@ -196,12 +191,7 @@ pub(crate) fn region_remove_pending_peer(variant: Variant) {
 
 pub(crate) fn region_remove_peers(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, |info| info.region.peers.truncate(1));
-    assert!(
-        cluster
-            .map()
-            .iter()
-            .all(|info| info.region.peers.len() == 1)
-    );
+    assert!(cluster.map().iter().all(|info| info.region.peers.len() == 1));
     assert!(cluster.stores().iter().all(|it| it.status.regions == 1));
 }
 
@@ -211,11 +201,7 @@ pub(crate) fn region_add_back_peers(variant: Variant) {
         assert_each_accepted(variant, |info| info.region.peers.truncate(1));
     let original = |id: RegionId| originals.iter().find(|it| it.id() == id);
     change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
-        info.region.peers = original(info.id())
-            .expect("region should exist")
-            .region
-            .peers
-            .clone();
+        info.region.peers = original(info.id()).expect("region should exist").region.peers.clone();
     });
     assert_eq!(regions, originals);
     assert!(cluster.stores().iter().all(|it| it.status.regions == 3));
@@ -230,12 +216,7 @@ pub(crate) fn region_change_leader(variant: Variant) {
 
 pub(crate) fn region_change_approximate_size(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, |info| info.approximate_size = 144);
-    assert!(
-        cluster
-            .map()
-            .iter()
-            .all(|info| info.approximate_size == 144)
-    );
+    assert!(cluster.map().iter().all(|info| info.approximate_size == 144));
     let full = |it: &StoreInfo| (it.status.region_size, it.status.leader_size) == (432, 144);
     assert!(cluster.stores().iter().all(full));
 }
@@ -254,10 +235,7 @@ pub(crate) fn region_get_regions(variant: Variant) {
     let (cluster, regions) = assert_each_accepted(variant, |_| {});
     assert!(cluster.map().iter().eq(&regions));
     assert!(cluster.map().iter_in_key_order().eq(&regions));
-    assert_eq!(
-        cluster.map().find(b"15").map(RegionInfo::id),
-        Some(regions[1].id())
-    );
+    assert_eq!(cluster.map().find(b"15").map(RegionInfo::id), Some(regions[1].id()));
     assert_eq!(cluster.map().find(b"3"), None);
 }
 
@@ -283,13 +261,8 @@ pub(crate) fn region_get_stores_info(variant: Variant) {
     });
     assert_eq!(cluster.stores().iter().count(), 3);
     for known in cluster.stores().iter() {
-        let expected = StoreStatus {
-            regions: 3,
-            leaders: 1,
-            pending: 1,
-            region_size: 30,
-            leader_size: 10,
-        };
+        let expected =
+            StoreStatus { regions: 3, leaders: 1, pending: 1, region_size: 30, leader_size: 10 };
         assert_eq!(known.status, expected);
     }
 }
@@ -372,10 +345,7 @@ fn merge_regions(regions: &[Region], next: &mut u64) -> Vec<Region> {
 fn report_and_check_regions(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
     let assert_found = |cluster: &Cluster, region: &Region| {
         let found = |key: &[u8]| cluster.map().find(key).map(RegionInfo::id);
-        assert_eq!(
-            cluster.map().get(region.id).map(|it| &it.region),
-            Some(region)
-        );
+        assert_eq!(cluster.map().get(region.id).map(|it| &it.region), Some(region));
         assert_eq!(found(&region.start), Some(region.id));
         if !region.end.is_empty() {
             assert_ne!(found(&region.end), Some(region.id));
@@ -407,11 +377,7 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
     }
     assert_eq!(regions.len(), 1);
     for round in 0..14 {
-        let transform = if round % 2 == 0 {
-            split_regions
-        } else {
-            merge_regions
-        };
+        let transform = if round % 2 == 0 { split_regions } else { merge_regions };
         regions = transform(&regions, &mut next);
         report_and_check_regions(variant, &mut cluster, &regions);
     }
@@ -442,37 +408,20 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
     let build = |at: u64| {
         let range = (key(at), key(at + 1));
         let peers = [peer(1_000 + at, at % 3 + 1)];
-        heartbeat(&region(
-            10_000 + at,
-            (&range.0, &range.1),
-            epoch(1, 1),
-            &peers,
-        ))
+        heartbeat(&region(10_000 + at, (&range.0, &range.1), epoch(1, 1), &peers))
     };
     // Send the heartbeats in shuffled order and in batches of varying size.
     let mut order: Vec<u64> = (0..COUNT).map(|at| at * 1_013 % COUNT).collect();
     let mut size = 1;
     while !order.is_empty() {
         let batch = order.split_off(order.len().saturating_sub(size));
-        rig.deliver(
-            batch
-                .into_iter()
-                .map(|at| heartbeat_input(&build(at)))
-                .collect(),
-        );
+        rig.deliver(batch.into_iter().map(|at| heartbeat_input(&build(at))).collect());
         size = size % 97 + 1;
     }
-    assert!(
-        rig.scheduler.refusal_counts().is_empty(),
-        "{:?}",
-        rig.scheduler.refusal_counts()
-    );
+    assert!(rig.scheduler.refusal_counts().is_empty(), "{:?}", rig.scheduler.refusal_counts());
     let map = rig.scheduler.cluster().map();
     assert_eq!(map.len() as u64, COUNT);
-    let ids: Vec<u64> = map
-        .iter_in_key_order()
-        .map(|info| info.id().get())
-        .collect();
+    let ids: Vec<u64> = map.iter_in_key_order().map(|info| info.id().get()).collect();
     assert!(ids.into_iter().eq(10_000..10_000 + COUNT));
     let regions = |id| map.store_status(store(id)).regions;
     assert_eq!(regions(1) + regions(2) + regions(3), COUNT);

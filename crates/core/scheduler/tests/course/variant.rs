@@ -93,10 +93,7 @@ macro_rules! bugs {
 macro_rules! with_rule {
     ($rule:ident: $wrong:expr) => {
         Variant::with_rules({
-            static RULES: Rules = Rules {
-                $rule: $wrong,
-                ..CORRECT
-            };
+            static RULES: Rules = Rules { $rule: $wrong, ..CORRECT };
             &RULES
         })
     };

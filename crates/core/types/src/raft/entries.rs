@@ -44,11 +44,7 @@ impl Entries {
         }
         // The cast cannot truncate: the length fits in a `u32`, and both positions are within it.
         let at = |position: usize| self.start + position as u32;
-        Self {
-            shared: self.shared.clone(),
-            start: at(range.start),
-            end: at(range.end),
-        }
+        Self { shared: self.shared.clone(), start: at(range.start), end: at(range.end) }
     }
 }
 
@@ -56,11 +52,7 @@ impl Entries {
     /// Returns the entries that remain after skipping the first `count`.
     #[must_use]
     pub fn skip_first(self, count: usize) -> Self {
-        if count == 0 {
-            self
-        } else {
-            self.slice(count..self.len())
-        }
+        if count == 0 { self } else { self.slice(count..self.len()) }
     }
 }
 
@@ -84,11 +76,7 @@ impl AsRef<[Entry]> for Entries {
 impl From<Arc<[Entry]>> for Entries {
     fn from(shared: Arc<[Entry]>) -> Self {
         let end = u32::try_from(shared.len()).expect("too many entries");
-        Self {
-            shared: (end > 0).then_some(shared),
-            start: 0,
-            end,
-        }
+        Self { shared: (end > 0).then_some(shared), start: 0, end }
     }
 }
 

@@ -22,10 +22,9 @@ impl JointCount {
             let add = |(yes, all), voter: &PeerId| (yes + u32::from(agrees(*voter)), all + 1);
             voters.iter().fold((0, 0), add)
         };
-        members.is_joint().then(|| Self {
-            old: count(&members.outgoing),
-            new: count(&members.voters),
-        })
+        members
+            .is_joint()
+            .then(|| Self { old: count(&members.outgoing), new: count(&members.voters) })
     }
 }
 
@@ -283,15 +282,9 @@ pub enum CommitEvidence {
         joint: Option<JointCount>,
     },
     /// The leader sent its commit index, and the log matches the leader's up to `matched`.
-    Leader {
-        leader_commit: LogIndex,
-        matched: LogIndex,
-    },
+    Leader { leader_commit: LogIndex, matched: LogIndex },
     /// A vote request or response referred to a committed entry that is also in this peer's log.
-    Vote {
-        from: PeerId,
-        committed: LogPosition,
-    },
+    Vote { from: PeerId, committed: LogPosition },
     /// The peer restarted and loaded the commit index from its disk.
     Restart,
 }

@@ -25,10 +25,7 @@ impl ConfState {
     #[must_use]
     pub fn from_voters(mut voters: Vec<PeerId>) -> Self {
         sort::ascending(&mut voters);
-        Self {
-            voters,
-            ..Self::default()
-        }
+        Self { voters, ..Self::default() }
     }
 
     /// Whether decisions need a majority of the old and of the new voters (paper, section 6).
@@ -96,10 +93,7 @@ impl ConfChange {
     /// Creates a change with a single step.
     #[must_use]
     pub fn single(change: SingleChange) -> Self {
-        Self {
-            changes: vec![change],
-            ..Self::default()
-        }
+        Self { changes: vec![change], ..Self::default() }
     }
 
     /// Creates the change that makes the group leave its joint configuration.

@@ -62,10 +62,7 @@ impl Settings {
         let vote_ms = 2 * request_ms + 2 * one_way_ms * u64::from(rounds - 1);
         // The link must be able to send a heartbeat and an append in each heartbeat interval.
         let is_saturated = 2 * transmit_ms >= self.tick_ms * self.heartbeat_ticks;
-        let too_slow = ElectionWarning::TooSlow {
-            vote_ms,
-            timeout_ms,
-        };
+        let too_slow = ElectionWarning::TooSlow { vote_ms, timeout_ms };
         if vote_ms >= timeout_ms || is_saturated {
             return Some(too_slow);
         }
@@ -110,9 +107,8 @@ fn probability_pow(probability: u64, exponent: u64) -> u64 {
 /// probability `each`.
 fn binomial_tail_probability(needed: u64, count: u64, each: u64) -> u64 {
     let exactly = |successes: u64| {
-        let combinations = (0..successes).fold(1, |combinations, nth| {
-            combinations * (count - nth) / (nth + 1)
-        });
+        let combinations =
+            (0..successes).fold(1, |combinations, nth| combinations * (count - nth) / (nth + 1));
         combinations
             * (probability_pow(each, successes)
                 * probability_pow(PPM_SCALE - each, count - successes)
@@ -145,11 +141,7 @@ mod tests {
             &[("bytes_per_ms", "10")],
             &[("tick_ms", "200")],
         ] {
-            assert_eq!(
-                election_warning_with_overrides(overrides),
-                None,
-                "{overrides:?}"
-            );
+            assert_eq!(election_warning_with_overrides(overrides), None, "{overrides:?}");
         }
     }
 
@@ -169,19 +161,9 @@ mod tests {
         let link = election_warning_with_overrides(&[("bytes_per_ms", "1")]);
         assert!(matches!(link, Some(TooSlow { .. })));
         let lossy = election_warning_with_overrides(&[("loss_permille", "1000")]);
-        assert_eq!(
-            lossy,
-            Some(TooLossy {
-                loss_permille: 1_000
-            })
-        );
+        assert_eq!(lossy, Some(TooLossy { loss_permille: 1_000 }));
         let long_timeout =
             election_warning_with_overrides(&[("tick_ms", "1000"), ("election_ticks", "60")]);
-        assert_eq!(
-            long_timeout,
-            Some(TimeoutTooLong {
-                timeout_ms: 120_000
-            })
-        );
+        assert_eq!(long_timeout, Some(TimeoutTooLong { timeout_ms: 120_000 }));
     }
 }

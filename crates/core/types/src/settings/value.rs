@@ -43,22 +43,12 @@ pub(super) struct Domain {
 /// Returns the domain of a numeric setting: the integers from `min` to `max`, inclusive.
 pub(super) const fn range(min: u64, max: u64, unit: &'static str) -> Domain {
     let names = &[];
-    Domain {
-        unit,
-        min,
-        max,
-        names,
-    }
+    Domain { unit, min, max, names }
 }
 
 /// Returns the domain of a setting whose options are the values of `T`.
 pub(super) const fn choice<T: Choice>() -> Domain {
-    Domain {
-        unit: "",
-        min: 0,
-        max: T::NAMES.len() as u64 - 1,
-        names: T::NAMES,
-    }
+    Domain { unit: "", min: 0, max: T::NAMES.len() as u64 - 1, names: T::NAMES }
 }
 
 /// A type that can be used as a setting's value.

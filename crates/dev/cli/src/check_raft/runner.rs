@@ -35,9 +35,8 @@ impl Runner {
         command.args(["--input-type=module", "--eval", LAUNCHER_SCRIPT, "--"]);
         command.arg(dir).arg(program);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut process = command
-            .spawn()
-            .context("cannot start `node`: install Node 20 or later")?;
+        let mut process =
+            command.spawn().context("cannot start `node`: install Node 20 or later")?;
         let (Some(mut stdin), Some(mut output)) = (process.stdin.take(), process.stdout.take())
         else {
             bail!("cannot connect to Node's stdin or stdout");
@@ -52,11 +51,7 @@ impl Runner {
             }
         });
         let response = responses.recv_timeout(STARTUP_TIMEOUT);
-        let runner = Self {
-            process,
-            stdin,
-            responses,
-        };
+        let runner = Self { process, stdin, responses };
         let name = program.display();
         let Ok(FromRunner::Opened(opened)) = response else {
             // Node has already printed the reason to stderr.

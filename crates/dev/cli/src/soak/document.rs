@@ -7,10 +7,7 @@ use cluster::ENGINE_VERSION;
 use simulator::soak::Totals;
 
 pub(super) fn format_table(totals: &Totals) -> String {
-    let mut text = format!(
-        "profile {}, engine version {ENGINE_VERSION}\n",
-        totals.profile
-    );
+    let mut text = format!("profile {}, engine version {ENGINE_VERSION}\n", totals.profile);
     text += &format_row(totals.seeds, "seeds");
     text += &format_row(totals.events, "events");
     text += &format_row(totals.virtual_us / 1_000_000, "virtual seconds");
@@ -19,17 +16,12 @@ pub(super) fn format_table(totals: &Totals) -> String {
         let (median, leader_permille) =
             (activity.median_acknowledged(), activity.leader_permille());
         text += &format_row(median, format!("operations in the median {run} run"));
-        text += &format_row(
-            leader_permille,
-            format!("‰ of the time with a leader in {run} runs"),
-        );
+        text += &format_row(leader_permille, format!("‰ of the time with a leader in {run} runs"));
     }
     text += &format_row(totals.failures.len(), "violations");
     let unknown = &totals.unknown;
-    text += &format_row(
-        unknown.len(),
-        format!("inconclusive history checks, in seeds {unknown:?}"),
-    );
+    text +=
+        &format_row(unknown.len(), format!("inconclusive history checks, in seeds {unknown:?}"));
     text += &format_row(totals.excused_seeds, "seeds with expected unavailability");
     text += &format_section("causes of unavailability", &totals.excused);
     text += &format_section("faults that had an effect", &totals.faults);

@@ -14,9 +14,7 @@ use crate::progress::Progress;
 /// Runs every seed and returns the totals. Failures are printed as they occur, in seed order.
 pub(super) fn run_seeds(options: &Soak) -> Totals {
     let seeds = &options.seeds;
-    let jobs = options
-        .jobs
-        .or_else(|| thread::available_parallelism().ok());
+    let jobs = options.jobs.or_else(|| thread::available_parallelism().ok());
     let next = AtomicU64::new(seeds.start);
     let mut totals = Totals::new(options.profile);
     let progress = Progress::new(seeds.end - seeds.start);
@@ -46,10 +44,8 @@ pub(super) fn run_seeds(options: &Soak) -> Totals {
             waiting.insert(report.seed, report);
             while let Some(report) = waiting.remove(&next_seed) {
                 for failure in &report.failures {
-                    progress.println(&format!(
-                        "{failure}\n  {}",
-                        failure.repro_command(options.rule)
-                    ));
+                    progress
+                        .println(&format!("{failure}\n  {}", failure.repro_command(options.rule)));
                     for step in failure.trace.iter().filter(|_| options.trace) {
                         progress.println(&format!("    {step}"));
                     }

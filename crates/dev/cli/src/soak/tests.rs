@@ -51,22 +51,12 @@ fn injected_bug_requires_compatible_profile() {
         let supported: Vec<&str> = supported.split(", ").collect();
         for &profile in Profile::VARIANTS {
             let result = ensure_profile_supports(profile, &bug);
-            assert_eq!(
-                result.is_ok(),
-                supported.contains(&profile.to_string().as_str()),
-                "{name}"
-            );
+            assert_eq!(result.is_ok(), supported.contains(&profile.to_string().as_str()), "{name}");
             if let Err(error) = result {
-                assert!(
-                    error.to_string().ends_with(&supported.join(", ")),
-                    "{error}"
-                );
+                assert!(error.to_string().ends_with(&supported.join(", ")), "{error}");
             }
         }
     }
     let error = parse_bug_name("no_such_rule").expect_err("must fail");
-    assert!(
-        error.to_string().contains("docs/reference/pitfalls.md"),
-        "{error}"
-    );
+    assert!(error.to_string().contains("docs/reference/pitfalls.md"), "{error}");
 }

@@ -18,19 +18,15 @@ use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
 
 /// The Protocol Buffers compiler, required to build raft-rs.
-const PROTOC: SystemPackage = SystemPackage {
-    programs: &["protoc"],
-    packages: &["protobuf-compiler"],
-};
+const PROTOC: SystemPackage =
+    SystemPackage { programs: &["protoc"], packages: &["protobuf-compiler"] };
 
 /// Builds the benchmark program with the given Cargo arguments.
 type Build = fn(&[&str], &mut Steps) -> Result<Program>;
 
 /// The platforms that the benchmarks run on, in table order.
-const PLATFORMS: [(&str, Build); 2] = [
-    ("native", Program::build_native),
-    ("wasm", Program::build_wasm),
-];
+const PLATFORMS: [(&str, Build); 2] =
+    [("native", Program::build_native), ("wasm", Program::build_wasm)];
 
 /// The table rows as `(name, case, reference, operation)`.
 const BENCHMARK_ROWS: [(&str, &str, &str, &str); 6] = [

@@ -28,10 +28,7 @@ pub(super) enum Program {
 impl Program {
     /// Builds the executable. `cargo_args` are passed to Cargo.
     pub(super) fn build_native(cargo_args: &[&str], steps: &mut Steps) -> Result<Self> {
-        compile(
-            exec::cargo().args(["build", "--bins"]).args(cargo_args),
-            steps,
-        )?;
+        compile(exec::cargo().args(["build", "--bins"]).args(cargo_args), steps)?;
         Ok(Self::Native(exec::target_dir().join("release/core-bench")))
     }
 
@@ -41,10 +38,7 @@ impl Program {
         let mut cargo = exec::cargo();
         // Only Node needs the library to be built as a `cdylib`.
         cargo.args(["rustc", "--lib", "--crate-type", "cdylib"]);
-        compile(
-            cargo.args(["--target", WASM_TARGET]).args(cargo_args),
-            steps,
-        )?;
+        compile(cargo.args(["--target", WASM_TARGET]).args(cargo_args), steps)?;
         let dir = exec::target_dir().join("bench-programs");
         let mut bindgen = tools.bindgen_command("release/core_bench.wasm", "nodejs", &dir)?;
         steps.run_command("bind-core-bench", &mut bindgen)?;

@@ -109,9 +109,7 @@ impl Trunk {
         compile.args(PROGRAM_AND_TEST_PACKAGE_ARGS);
         steps.run_command("hooks", compile.args(["--bin", "hooks"]))?;
         let dir = exec::report_dir("page/hooks")?;
-        let mut bindgen = self
-            .tools
-            .bindgen_command("quick/hooks.wasm", "web", &dir)?;
+        let mut bindgen = self.tools.bindgen_command("quick/hooks.wasm", "web", &dir)?;
         steps.run_command("bind-hooks", &mut bindgen)
     }
 }
@@ -124,10 +122,7 @@ pub(crate) fn compile_programs(profile: Profile, steps: &mut Steps) -> Result<()
         Profile::Release => "release",
     };
     let mut cargo = cargo_build_command(name);
-    steps.run_command(
-        &format!("compile-{name}"),
-        cargo.args(["--package", "programs"]),
-    )
+    steps.run_command(&format!("compile-{name}"), cargo.args(["--package", "programs"]))
 }
 
 fn cargo_build_command(profile: &str) -> Command {
@@ -178,10 +173,7 @@ pub(crate) fn post_process_page() -> Result<()> {
         // Make the modules of a first visit compress better.
         for name in STARTUP_MODULES {
             let module = locals::renumber(files.bytes(name)?);
-            files.add(
-                name,
-                module.with_context(|| format!("cannot parse {name}"))?,
-            );
+            files.add(name, module.with_context(|| format!("cannot parse {name}"))?);
         }
     }
     files.add_raftkit()?;

@@ -15,14 +15,8 @@ const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
 const MANIFEST_FILE: &str = "files.json";
 /// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
-const UNCACHED_PREFIXES: [&str; 6] = [
-    "docs/",
-    "embed.",
-    "examples/",
-    "offline.js",
-    "own-raft",
-    "raftkit.go",
-];
+const UNCACHED_PREFIXES: [&str; 6] =
+    ["docs/", "embed.", "examples/", "offline.js", "own-raft", "raftkit.go"];
 
 #[derive(Serialize)]
 struct Manifest<'a> {
@@ -70,10 +64,7 @@ mod tests {
             page.add(name, text.as_bytes().to_vec());
         }
         page.add_offline_manifest().expect("failed to add manifest");
-        let first = page
-            .get(MANIFEST_FILE)
-            .expect("manifest should exist")
-            .to_vec();
+        let first = page.get(MANIFEST_FILE).expect("manifest should exist").to_vec();
         page.add_offline_manifest().expect("failed to add manifest");
         assert_eq!(
             page.get(MANIFEST_FILE),
@@ -96,20 +87,14 @@ mod tests {
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
         assert_eq!(manifest["page"], abc);
-        assert_eq!(
-            manifest["files"],
-            serde_json::json!({ "scenarios/a.toml": abc })
-        );
+        assert_eq!(manifest["files"], serde_json::json!({ "scenarios/a.toml": abc }));
     }
 
     #[test]
     fn build_id_changes_with_any_file() {
         let build = |page, script| {
             let manifest = build_manifest(&[("index.html", page), ("app.js", script)]);
-            manifest["build"]
-                .as_str()
-                .expect("missing build ID")
-                .to_owned()
+            manifest["build"].as_str().expect("missing build ID").to_owned()
         };
         let first = build("a", "b");
         assert_eq!(first, build("a", "b"));

@@ -36,10 +36,8 @@ impl Files {
     /// Merges the Go files of `crates/lab/raftkit` into a single source file.
     fn bundle_go_sources(&self) -> Result<String> {
         let is_code = |name: &&str| name.ends_with(".go") && !name.ends_with("_test.go");
-        let (builder, packages): (Vec<&str>, Vec<&str>) = self
-            .names()
-            .filter(is_code)
-            .partition(|name| name.starts_with(BUILDER_DIR));
+        let (builder, packages): (Vec<&str>, Vec<&str>) =
+            self.names().filter(is_code).partition(|name| name.starts_with(BUILDER_DIR));
         let main =
             Source::parse(self.text(MAIN_FILE)?).context("main.go is not in package main")?;
         let mut imports = BTreeSet::from_iter(main.imports);
@@ -81,11 +79,7 @@ impl<'a> Source<'a> {
             },
         };
         let imports = imports.lines().map(str::trim);
-        Some(Self {
-            comment,
-            imports: imports.filter(|line| !line.is_empty()).collect(),
-            code,
-        })
+        Some(Self { comment, imports: imports.filter(|line| !line.is_empty()).collect(), code })
     }
 }
 
@@ -104,16 +98,10 @@ mod tests {
                 "// Usage.\npackage main\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\n\
                  func main() {}\n",
             ),
-            (
-                "builder/a.go",
-                "package main\n\nimport \"fmt\"\n\nvar a = fmt.Sprint()\n",
-            ),
+            ("builder/a.go", "package main\n\nimport \"fmt\"\n\nvar a = fmt.Sprint()\n"),
             ("builder/a_test.go", "package main\n\nimport \"testing\"\n"),
             ("builder/testdata/b.go", "package b\n"),
-            (
-                DISK_LOADER_FILE,
-                "package main\n\nimport \"path\"\n\nfunc init() {}\n",
-            ),
+            (DISK_LOADER_FILE, "package main\n\nimport \"path\"\n\nfunc init() {}\n"),
             ("sync/sync.go", "package sync\n"),
         ] {
             files.add(name, text.into());
@@ -125,10 +113,7 @@ mod tests {
              func init() {\n\tkitFiles[\"sync/sync.go\"] = `package sync\n`\n}\n"
         );
         files.add("sync/sync.go", "package `sync`\n".into());
-        assert!(
-            files.bundle_go_sources().is_err(),
-            "backquotes must be rejected"
-        );
+        assert!(files.bundle_go_sources().is_err(), "backquotes must be rejected");
     }
 
     /// Writes the bundle for this working tree and returns its path.
@@ -144,10 +129,7 @@ mod tests {
     fn bundle_has_usage_header_and_packages() {
         let text = std::fs::read_to_string(write_bundle()).expect("failed to read the bundle");
         let (comment, code) = text.split_once("\n\n").expect("missing header comment");
-        assert!(
-            comment.lines().all(|line| line.starts_with("//")),
-            "{comment}"
-        );
+        assert!(comment.lines().all(|line| line.starts_with("//")), "{comment}");
         assert!(
             comment.contains("go run raftkit.go ./raft") && comment.contains("Nothing in your")
         );

@@ -58,18 +58,9 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist_dir))?;
     let site = Site::new(page, &earlier)?;
     let dir = exec::report_dir("release-files")?;
-    steps.run("archive and package", |_| {
-        write_release(&site.files()?, &dir)
-    })?;
-    let engines: Vec<String> = site
-        .engine_versions()
-        .map(|engine| format!("e{engine}"))
-        .collect();
-    println!(
-        "release {VERSION} with {} is in {}",
-        engines.join(", "),
-        dir.display()
-    );
+    steps.run("archive and package", |_| write_release(&site.files()?, &dir))?;
+    let engines: Vec<String> = site.engine_versions().map(|engine| format!("e{engine}")).collect();
+    println!("release {VERSION} with {} is in {}", engines.join(", "), dir.display());
     Ok(())
 }
 

@@ -79,16 +79,10 @@ impl Site {
                 );
                 files.add(&name, page);
             }
-            files.add(
-                &format!("e{missing}/embed.js"),
-                self.read_newest_engine_file("embed.js")?,
-            );
+            files.add(&format!("e{missing}/embed.js"), self.read_newest_engine_file("embed.js")?);
         }
         files.add("package.json", package_json().into_bytes());
-        files.add(
-            checksums::FILE_NAME,
-            checksums::generate(&files).into_bytes(),
-        );
+        files.add(checksums::FILE_NAME, checksums::generate(&files).into_bytes());
         Ok(files)
     }
 
@@ -119,11 +113,8 @@ impl Site {
     /// Renders the template for page `name`. `purpose` is the HTML attribute that selects what
     /// `front.js` does: `data-forward` redirects, and `data-gone` reports a missing engine version.
     fn render_redirect_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
-        let engines: Vec<String> = self
-            .engine_versions()
-            .rev()
-            .map(|engine| engine.to_string())
-            .collect();
+        let engines: Vec<String> =
+            self.engine_versions().rev().map(|engine| engine.to_string()).collect();
         let root = match name.matches('/').count() {
             0 => "./".to_owned(),
             depth => "../".repeat(depth),

@@ -51,10 +51,7 @@ fn placeholder_is_used_only_for_missing_engine_version() {
     let without = build_site(fake_page(15, ""), &[build_site(fake_page(14, ""), &[])]);
     assert!(read_text(&without, "e13/index.html").contains(r#"data-gone="13""#));
     assert!(without.get("e13/embed.js").is_some());
-    let with = build_site(
-        fake_page(15, ""),
-        &[build_site(fake_page(13, "old"), &[]), without],
-    );
+    let with = build_site(fake_page(15, ""), &[build_site(fake_page(13, "old"), &[]), without]);
     assert_eq!(read_text(&with, "e13/embed.js"), "embed.js 13 old");
     assert!(read_text(&with, "versions.json").contains("[13,14,15]"));
 }
@@ -67,10 +64,7 @@ fn rejects_engine_downgrade() {
 
 #[test]
 fn archive_and_npm_package_have_same_files() {
-    let (site, dir) = (
-        build_site(fake_page(14, ""), &[]),
-        create_empty_test_dir("same"),
-    );
+    let (site, dir) = (build_site(fake_page(14, ""), &[]), create_empty_test_dir("same"));
     write_release(&site, &dir).expect("failed to write release");
     let packed = checksums::read_verified(&dir).expect("checksums should match");
     assert_eq!(packed.names().count(), 2);
@@ -78,10 +72,7 @@ fn archive_and_npm_package_have_same_files() {
         let read = archive::read(&dir.join(name)).expect(name);
         let is_content = |(name, _): &(&str, &[u8])| *name != checksums::FILE_NAME;
         let (read, site) = (read.iter(), site.iter());
-        assert!(
-            read.filter(is_content).eq(site.filter(is_content)),
-            "{name}"
-        );
+        assert!(read.filter(is_content).eq(site.filter(is_content)), "{name}");
     }
 }
 
@@ -92,13 +83,10 @@ fn corrupt_archive_error_includes_file_name() {
         ("e13/embed.js", "changed", "e13/embed.js does not match"),
         (checksums::FILE_NAME, &outside, "invalid line"),
     ] {
-        let (mut site, dir) = (
-            build_site(fake_page(13, ""), &[]),
-            create_empty_test_dir("damaged"),
-        );
+        let (mut site, dir) =
+            (build_site(fake_page(13, ""), &[]), create_empty_test_dir("damaged"));
         site.add(name, content.into());
-        site.write(&dir.join(PACKAGE_NAME))
-            .expect("failed to create site");
+        site.write(&dir.join(PACKAGE_NAME)).expect("failed to create site");
         let read = archive::pack(&dir).and_then(|archive| archive::read(&archive));
         let error = format!("{:#}", read.expect_err(reason));
         assert!(error.contains(reason), "{error}");

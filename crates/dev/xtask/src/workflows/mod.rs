@@ -32,21 +32,14 @@ struct Workflow {
 }
 
 fn parse_workflow(workflow: &[u8]) -> Workflow {
-    let dir = Steps::new().run("parser", |progress| {
-        WORKFLOW_PARSER.ensure_installed(progress)
-    });
+    let dir = Steps::new().run("parser", |progress| WORKFLOW_PARSER.ensure_installed(progress));
     let mut node = exec::command("node");
     node.arg("crates/dev/xtask/src/workflows/read.mjs");
-    node.arg(
-        dir.expect("failed to install the parser")
-            .join(WORKFLOW_PARSER.program),
-    );
+    node.arg(dir.expect("failed to install the parser").join(WORKFLOW_PARSER.program));
     let node = node.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
     let mut node = node.expect("failed to start Node");
     let written = node.stdin.take().map(|mut input| input.write_all(workflow));
-    written
-        .expect("stdin should be piped")
-        .expect("failed to write to Node");
+    written.expect("stdin should be piped").expect("failed to write to Node");
     let output = node.wait_with_output().expect("failed to wait for Node");
     serde_json::from_slice(&output.stdout).expect("parser output should be valid JSON")
 }
@@ -59,19 +52,14 @@ fn read_repo_file(name: &str) -> String {
 fn check_command(line: &str) -> Result<(), String> {
     let Some(arguments) = line.strip_prefix("cargo xtask ") else {
         let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
-        let is_known = is_ours
-            || EXTERNAL_COMMANDS
-                .iter()
-                .any(|prefix| line.starts_with(prefix));
+        let is_known = is_ours || EXTERNAL_COMMANDS.iter().any(|prefix| line.starts_with(prefix));
         return is_known.then_some(()).ok_or("unknown command".to_owned());
     };
     let args: Vec<&str> = line.split_whitespace().skip(1).collect();
     Options::try_parse_from(&args).map_err(|error| error.to_string())?;
     let ci_command = format!("\ncargo xtask {} ", args[1]);
     let is_tested = read_repo_file(".ci/run").contains(&ci_command);
-    is_tested
-        .then_some(())
-        .ok_or(format!(".ci/run has no command like `{arguments}`"))
+    is_tested.then_some(()).ok_or(format!(".ci/run has no command like `{arguments}`"))
 }
 
 #[test]

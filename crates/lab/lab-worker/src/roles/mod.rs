@@ -1,9 +1,6 @@
 //! The web workers of *Run your own Raft* and of the log checker.
 
-#![allow(
-    clippy::float_arithmetic,
-    reason = "browsers report times and file sizes as floats"
-)]
+#![allow(clippy::float_arithmetic, reason = "browsers report times and file sizes as floats")]
 
 mod kit;
 mod pool;

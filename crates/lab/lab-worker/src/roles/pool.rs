@@ -93,14 +93,8 @@ impl Pool {
         earlier: Option<&Self>,
         emit: impl Fn(Event) + 'static,
     ) -> Self {
-        let state = State {
-            earlier: earlier.cloned(),
-            ..State::default()
-        };
-        let inner = Rc::new(Inner {
-            emit: Box::new(emit),
-            state: RefCell::new(state),
-        });
+        let state = State { earlier: earlier.cloned(), ..State::default() };
+        let inner = Rc::new(Inner { emit: Box::new(emit), state: RefCell::new(state) });
         let opening = Rc::clone(&inner);
         let compiled = WebAssembly::compile(&Uint8Array::from(limit_memory(file).as_slice()));
         spawn_local(async move {
@@ -192,11 +186,8 @@ impl State {
     /// Terminates and requeues the search's matching runs. A run that the page requested continues,
     /// because the page is still waiting for it.
     fn cancel_runs(&mut self, matches: impl Fn(Schedule) -> bool) {
-        let is_canceled = |worker: &mut Worker| {
-            worker
-                .run
-                .is_some_and(|it| !it.is_shown && matches(it.schedule))
-        };
+        let is_canceled =
+            |worker: &mut Worker| worker.run.is_some_and(|it| !it.is_shown && matches(it.schedule));
         for worker in self.workers.extract_if(.., is_canceled) {
             if let (Some(run), Some(search)) = (worker.run, &mut self.search) {
                 search.requeue(run.schedule);
@@ -269,11 +260,7 @@ impl Inner {
             }
         });
         client.send_value(&module);
-        state.workers.push(Worker {
-            client,
-            id,
-            run: None,
-        });
+        state.workers.push(Worker { client, id, run: None });
         if state.watchdog.is_none() {
             let inner = Rc::downgrade(self);
             state.watchdog = Some(Interval::new(WATCHDOG_INTERVAL_MS, move || {

@@ -86,9 +86,7 @@ fn read_range(file: &Blob, from: f64, to: f64) -> Vec<u8> {
 fn read_line(logs: &[Blob], place: Place) -> Vec<u8> {
     let from = place.at as f64;
     let log = logs.get(usize::from(place.file));
-    log.map_or_else(Vec::new, |log| {
-        read_range(log, from, from + f64::from(place.length))
-    })
+    log.map_or_else(Vec::new, |log| read_range(log, from, from + f64::from(place.length)))
 }
 
 fn send_report(percent: u8, check: &LogCheck, logs: &[Blob]) {

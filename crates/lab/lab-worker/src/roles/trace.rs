@@ -207,10 +207,7 @@ impl Worker {
     }
 
     fn on_pool_event(&mut self, load: u32, event: PoolEvent) {
-        let is_shown = self
-            .pool
-            .as_ref()
-            .is_some_and(|(_, pool_load)| *pool_load == load);
+        let is_shown = self.pool.as_ref().is_some_and(|(_, pool_load)| *pool_load == load);
         match event {
             _ if load != self.load && !is_shown => {}
             PoolEvent::Opened(program, module) => {

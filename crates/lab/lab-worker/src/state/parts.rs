@@ -55,19 +55,11 @@ pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
             Some('D') => Some("part-snapshots"),
             _ => None,
         };
-        parts.push(Part {
-            name: name.to_owned(),
-            title,
-            tests: vec![nth],
-        });
+        parts.push(Part { name: name.to_owned(), title, tests: vec![nth] });
     }
     parts.sort_by_key(|part| part.name.is_empty());
     if let Some(added) = added {
-        parts.push(Part {
-            name: "+".to_owned(),
-            title: Some("part-beyond"),
-            tests: vec![added],
-        });
+        parts.push(Part { name: "+".to_owned(), title: Some("part-beyond"), tests: vec![added] });
     }
     parts
 }
@@ -102,10 +94,7 @@ mod tests {
             ..Program::default()
         };
         let part = |part: Part| (part.name, part.title, part.tests);
-        group_tests_by_part(&program)
-            .into_iter()
-            .map(part)
-            .collect()
+        group_tests_by_part(&program).into_iter().map(part).collect()
     }
 
     #[test]

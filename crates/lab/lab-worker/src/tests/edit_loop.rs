@@ -87,8 +87,5 @@ fn bug_is_listed_as_new_only_after_rebuild() {
     load_build(&mut state, search);
     let status = tests_page(&state).earlier.remove(0);
     let name = english_locale().format_arg(&status.name);
-    assert_eq!(
-        (&*status.state, &*name),
-        ("new", "A server panics · raft.go:4")
-    );
+    assert_eq!((&*status.state, &*name), ("new", "A server panics · raft.go:4"));
 }

@@ -23,9 +23,7 @@ pub(super) fn client_panel(program: &Program, shown: &ShownRun) -> Option<Panel>
     let can_act = program.is_interactive && !stores.is_empty();
     let now = shown.stage_us.filter(|_| can_act)?;
     let all = shown.stores.operations.iter().rev();
-    let started = all
-        .filter(|op| op.started_us <= now)
-        .take(MAX_OPERATIONS_SHOWN);
+    let started = all.filter(|op| op.started_us <= now).take(MAX_OPERATIONS_SHOWN);
     Some(Panel::Client(Client {
         panic: panic_line(shown, now),
         stores,
@@ -55,10 +53,7 @@ fn operation_view(op: &Operation, now: u64) -> view::Operation {
     let sent = op.attempts.partition_point(|(us, _)| *us <= now);
     if let Some((_, store)) = op.attempts[..sent].last() {
         let store = server_name(*store).into();
-        details.push(tr(
-            "stores-sent",
-            [("store", store), ("count", sent.into())],
-        ));
+        details.push(tr("stores-sent", [("store", store), ("count", sent.into())]));
     }
     details.push(match end {
         Some(end) => format!("{} ms", end.us.saturating_sub(op.started_us) / 1_000).into(),

@@ -16,10 +16,7 @@ type Row<'a> = (&'a DiskRow, bool);
 pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     let (store, now) = shown.server.zip(shown.stage_us)?;
     let rows = shown.disks.rows_at(store, now)?;
-    let title = [
-        ("store", server_name(store).into()),
-        ("time", format_seconds(now).into()),
-    ];
+    let title = [("store", server_name(store).into()), ("time", format_seconds(now).into())];
     let first = (shown.first_row as usize).min(rows.len().saturating_sub(MAX_DISK_ROWS));
     Some(Panel::Disk(Disk {
         store,
@@ -27,11 +24,7 @@ pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
         states: state_rows(&rows),
         count: rows.len() as u32,
         first: first as u32,
-        rows: rows[first..]
-            .iter()
-            .take(MAX_DISK_ROWS)
-            .map(row_view)
-            .collect(),
+        rows: rows[first..].iter().take(MAX_DISK_ROWS).map(row_view).collect(),
     }))
 }
 

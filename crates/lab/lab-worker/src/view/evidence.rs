@@ -17,9 +17,7 @@ const LATE_MESSAGE_US: u64 = 100_000;
 
 pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
     view::Evidence {
-        role: evidence
-            .role
-            .map(|(term, leads)| (term, leads.map(role_label))),
+        role: evidence.role.map(|(term, leads)| (term, leads.map(role_label))),
         label: main_fact_label(evidence),
         facts: build_facts(evidence, us),
     }
@@ -48,11 +46,7 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     let log = match (&evidence.old_log, &evidence.log) {
         (Some(old), Some(new)) => {
             let arrow = Span::Plain("→".into());
-            vec![
-                entries_span(old, MAX_TERMS_SHOWN),
-                arrow,
-                entries_span(new, MAX_TERMS_SHOWN),
-            ]
+            vec![entries_span(old, MAX_TERMS_SHOWN), arrow, entries_span(new, MAX_TERMS_SHOWN)]
         }
         (None, Some(log)) if *log != TermRuns::default() => {
             vec![entries_span(log, MAX_TERMS_SHOWN)]
@@ -67,19 +61,11 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
         Some(Effect::Applies(all, nth)) => {
             add("fact-applies", &subjects, apply_msg_spans(all, *nth));
         }
-        Some(item) => add(
-            "fact-does",
-            &subjects,
-            vec![Span::Plain(effect_label(item))],
-        ),
+        Some(item) => add("fact-does", &subjects, vec![Span::Plain(effect_label(item))]),
         None => {}
     }
     if let Some(item) = &evidence.sent {
-        add(
-            "fact-sends",
-            &[Subject::Sent],
-            message_spans(item, "fact-to", us),
-        );
+        add("fact-sends", &[Subject::Sent], message_spans(item, "fact-to", us));
     }
     facts
 }
@@ -162,12 +148,7 @@ fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) 
     spans.extend(responded.map(|us| time("fact-left", us)));
     let fields = message.fields.iter();
     spans.extend(fields.map(|(name, value)| field_span(name, None, value, false)));
-    spans.extend(
-        message
-            .entries
-            .iter()
-            .map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)),
-    );
+    spans.extend(message.entries.iter().map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)));
     spans
 }
 
@@ -226,22 +207,17 @@ fn effect_label(effect: &Effect) -> Text {
         Effect::HasNotSaved => t("fact-not-saved"),
         Effect::Counts(server, index) => {
             let server = server_name(*server).into();
-            tr(
-                "fact-counts",
-                [("server", server), ("index", number(index))],
-            )
+            tr("fact-counts", [("server", server), ("index", number(index))])
         }
         Effect::Applies(all, nth) => {
             with_label_prefix("fact-applies", apply_msg_label(all.get(*nth)))
         }
-        Effect::Writes(Some(index), rows) => tr(
-            "fact-writes",
-            [("index", number(index)), ("rows", number(rows))],
-        ),
+        Effect::Writes(Some(index), rows) => {
+            tr("fact-writes", [("index", number(index)), ("rows", number(rows))])
+        }
         Effect::Writes(None, rows) => tr("fact-writes-rows", [("rows", number(rows))]),
-        Effect::SavesRegion(conf, version) => tr(
-            "fact-region",
-            [("conf", number(conf)), ("version", number(version))],
-        ),
+        Effect::SavesRegion(conf, version) => {
+            tr("fact-region", [("conf", number(conf)), ("version", number(version))])
+        }
     }
 }

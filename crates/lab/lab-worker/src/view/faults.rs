@@ -15,10 +15,7 @@ const MAX_FAULTS_SHOWN: usize = 4;
 pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel> {
     let all = shown.actions.actions_until(shown.stage_us.unwrap_or(0));
     let step = |action: &TestAction| Step {
-        quote: action
-            .code
-            .as_ref()
-            .map(|code| quote_source(program, code, "", 0)),
+        quote: action.code.as_ref().map(|code| quote_source(program, code, "", 0)),
         ..new_step(describe_fault(&action.fault), Some(action.us), None)
     };
     let newest = all[all.len().saturating_sub(MAX_FAULTS_SHOWN)..].iter();

@@ -74,10 +74,9 @@ fn failure_status(failure: &Failure) -> FileStatus {
             (with_file("bad-run", file), t(advice))
         }
         Failure::NoKit => (t("kit-missing"), t("kit-missing-more")),
-        Failure::NoWorker(reason) => (
-            t("no-worker"),
-            tr("no-worker-more", [("reason", reason.as_str().into())]),
-        ),
+        Failure::NoWorker(reason) => {
+            (t("no-worker"), tr("no-worker-more", [("reason", reason.as_str().into())]))
+        }
     };
     FileStatus::Failed(title, advice)
 }
@@ -102,21 +101,11 @@ fn server_name(server: u32) -> String {
 }
 
 fn new_button(id: &'static str, icon: &'static str, label: Text, command: Command) -> Button {
-    Button {
-        id: id.into(),
-        icon: icon.into(),
-        label,
-        command,
-    }
+    Button { id: id.into(), icon: icon.into(), label, command }
 }
 
 fn new_status((state, icon): (&'static str, &'static str), name: Text, summary: Text) -> Status {
-    Status {
-        state: state.into(),
-        icon: icon.into(),
-        name,
-        summary,
-    }
+    Status { state: state.into(), icon: icon.into(), name, summary }
 }
 
 fn new_step(title: Text, us: Option<u64>, server: Option<u32>) -> Step {

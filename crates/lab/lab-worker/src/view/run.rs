@@ -59,12 +59,8 @@ fn new_card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Car
 fn base_run_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Panel>>) -> Run {
     let unsaved = |server| {
         let values = shown.fields.saved_differences_at(server, shown.stage_us?);
-        (!values.is_empty()).then(|| {
-            (
-                server,
-                values.iter().map(evidence::persisted_span).collect(),
-            )
-        })
+        (!values.is_empty())
+            .then(|| (server, values.iter().map(evidence::persisted_span).collect()))
     };
     let can_ask = kind != RunKind::Log && shown.stage_us.is_some();
     Run {
@@ -80,10 +76,7 @@ fn base_run_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option
 
 fn search_status_texts(build: &Build) -> Vec<Text> {
     let search = &build.search;
-    vec![
-        search::search_title(search).into(),
-        search::describe_remaining_time(search),
-    ]
+    vec![search::search_title(search).into(), search::describe_remaining_time(search)]
 }
 
 fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
@@ -151,15 +144,10 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let fallback = cause.zip(context).and_then(|(cause, context)| {
         let (code, label) = context.fallback_location(cause, program, shown.schedule)?;
         let quote = quote_source(program, &code, label, CONTEXT_LINES);
-        Some(Step {
-            quote: Some(quote),
-            ..new_step(t("run-related-code"), None, None)
-        })
+        Some(Step { quote: Some(quote), ..new_step(t("run-related-code"), None, None) })
     });
     steps.extend(fallback);
-    let consequences = context
-        .into_iter()
-        .flat_map(FailureContext::describe_consequences);
+    let consequences = context.into_iter().flat_map(FailureContext::describe_consequences);
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
@@ -202,9 +190,7 @@ fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
         let is_expanded = is_selected || step.code.as_ref() == cause.code();
         let around = if is_expanded { CONTEXT_LINES } else { 0 };
         let code = program.zip(step.code.as_ref());
-        let facts = step
-            .moment
-            .and_then(|nth| shown.evidence.get(nth)?.as_ref());
+        let facts = step.moment.and_then(|nth| shown.evidence.get(nth)?.as_ref());
         Step {
             is_proof: step.is_proof,
             is_selected,
@@ -288,10 +274,7 @@ fn session_view(build: &Build, shown: &ShownRun) -> Run {
         false => ("hand-title", "hand-title-more"),
     };
     let card = Card {
-        ending: Some(Remark {
-            text: Some(t(more)),
-            output: None,
-        }),
+        ending: Some(Remark { text: Some(t(more)), output: None }),
         ..new_card(Some("is-live"), None, t(title))
     };
     let panels = vec![
@@ -338,11 +321,7 @@ fn logged_run_view(shown: &ShownRun, log: &LoggedRun) -> Run {
             is_proof: true,
             is_selected: moment.us.is_some() && moment.us == shown.stage_us,
             lines: vec![moment.quote.text.clone()],
-            ..new_step(
-                Arg::join("pair-space", title),
-                moment.us,
-                Some(moment.server),
-            )
+            ..new_step(Arg::join("pair-space", title), moment.us, Some(moment.server))
         }
     };
     let name = |(number, name): (u32, &String)| format!("S{number} = {name}");

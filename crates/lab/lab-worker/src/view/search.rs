@@ -33,19 +33,13 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         program.is_tinykv().then(|| t("tinykv-files")),
         has_inconclusive.then(|| t("inconclusive-explained")),
     ];
-    let file = [
-        ("file", build.file.name.as_str().into()),
-        ("time", build.file.time.as_str().into()),
-    ];
+    let file =
+        [("file", build.file.name.as_str().into()), ("time", build.file.time.as_str().into())];
     let bugs = progress.bugs.iter().map(|one| bug_view(state, build, one));
     Tests {
         title: search_title(search).into(),
-        subtitle: (progress.virtual_ms > 0).then(|| {
-            tr(
-                "tests-time",
-                [("time", format_duration(progress.virtual_ms).into())],
-            )
-        }),
+        subtitle: (progress.virtual_ms > 0)
+            .then(|| tr("tests-time", [("time", format_duration(progress.virtual_ms).into())])),
         progress: (progress.runs, progress.planned),
         time_left: describe_remaining_time(search),
         control: search_control_button(search),
@@ -55,10 +49,7 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         bugs: bugs.collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
         notes: notes.into_iter().flatten().collect(),
-        parts: group_tests_by_part(program)
-            .iter()
-            .map(|one| part_view(build, one))
-            .collect(),
+        parts: group_tests_by_part(program).iter().map(|one| part_view(build, one)).collect(),
         can_start_servers: program.is_interactive,
         file: tr("file-built", file),
     }
@@ -175,14 +166,7 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (quotes, detail) = match cause {
         Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) if !waiting.is_empty() => {
             let waits = |one: &Waiting| quote_source(program, &one.code, one.title(), 0);
-            (
-                waiting
-                    .iter()
-                    .take(MAX_GOROUTINES_SHOWN)
-                    .map(waits)
-                    .collect(),
-                None,
-            )
+            (waiting.iter().take(MAX_GOROUTINES_SHOWN).map(waits).collect(), None)
         }
         // Omit the cause's detail text, because the view already shows the failure message from the
         // test or the Go runtime.
@@ -198,9 +182,7 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         output: Some(reason),
     });
     let (tests, more) = visible_items(state, Fold::Tests(schedule_id(bug.first)), &bug.tests);
-    let tests = tests
-        .iter()
-        .map(|bug_test| bug_test_view(state, build, bug, bug_test));
+    let tests = tests.iter().map(|bug_test| bug_test_view(state, build, bug, bug_test));
     view::Bug {
         key: format!("{}-{}", bug.first.test, bug.first.number),
         title: cause.kind().into(),
@@ -221,10 +203,7 @@ fn run_counts_for_test(build: &Build, test: usize) -> TestCount {
 
 fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) -> view::BugTest {
     let index = usize::from(bug_test.test);
-    let (key, runs) = match (
-        bug_test.runs.saturating_sub(bug_test.passed),
-        bug_test.passed,
-    ) {
+    let (key, runs) = match (bug_test.runs.saturating_sub(bug_test.passed), bug_test.passed) {
         (failed, 0) => ("bug-fails", failed),
         (0, passed) => ("bug-breaks", passed),
         (failed, _) => ("bug-both", failed),

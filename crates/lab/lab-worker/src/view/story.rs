@@ -21,9 +21,5 @@ pub(super) fn story_panel(shown: &ShownRun, story: &Story, label: Option<Text>) 
         text.push(cause.title().into());
         text.extend(cause.code().map(|code| code.place().into()));
     }
-    Panel::Story(view::Story {
-        title: story.title().into(),
-        steps: steps.collect(),
-        text,
-    })
+    Panel::Story(view::Story { title: story.title().into(), steps: steps.collect(), text })
 }

@@ -25,20 +25,12 @@ func (kv *KVServer) serve() {
 fn program() -> Program {
     let files = [
         ("raft.go", RAFT),
-        (
-            "config.go",
-            "func (cfg *config) one() {\n\tcfg.t.Fatalf(\"no\")\n}\n",
-        ),
-        (
-            "test_test.go",
-            "\nfunc TestA(t *testing.T) {\n\tcfg.one()\n}\n",
-        ),
+        ("config.go", "func (cfg *config) one() {\n\tcfg.t.Fatalf(\"no\")\n}\n"),
+        ("test_test.go", "\nfunc TestA(t *testing.T) {\n\tcfg.one()\n}\n"),
     ];
     Program {
         tests: vec!["TestA".to_owned()],
-        files: files
-            .map(|(name, text)| (name.to_owned(), text.to_owned()))
-            .into(),
+        files: files.map(|(name, text)| (name.to_owned(), text.to_owned())).into(),
         ..Program::default()
     }
 }
@@ -57,10 +49,7 @@ fn en(message: &i18n::Message) -> String {
 /// Describes the failure of a run and its location.
 fn describe(result: &RunResult) -> String {
     let cause = result.cause.as_ref().expect("run should fail");
-    match result
-        .context
-        .fallback_location(cause, &program(), result.schedule)
-    {
+    match result.context.fallback_location(cause, &program(), result.schedule) {
         Some((code, label)) => format!("{}:{} {}", code.file, code.line, en(&label)),
         None => en(&cause.summary_with_line()),
     }
@@ -78,10 +67,7 @@ fn panic_at(frames: &[(&str, &str)]) -> String {
 }
 
 fn student_panic() -> String {
-    panic_at(&[
-        ("raft.(*Raft).entry", "raft.go:9"),
-        ("raft.(*Raft).applier", "raft.go:3"),
-    ])
+    panic_at(&[("raft.(*Raft).entry", "raft.go:9"), ("raft.(*Raft).applier", "raft.go:3")])
 }
 
 #[test]
@@ -104,10 +90,7 @@ fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
     let output = fatal("raft.go:6", "assert", "raft.go:2 config.go:2") + "2024/01/01 failed\n";
     for number in [1, 2] {
         let result = run(number, &output);
-        assert_eq!(
-            describe(&result),
-            "A server exits with a fatal error (raft.go:2)"
-        );
+        assert_eq!(describe(&result), "A server exits with a fatal error (raft.go:2)");
         assert_eq!(result.reason.as_deref(), Some("2024/01/01 failed"));
         let code = result.cause.as_ref().and_then(crate::Cause::code);
         assert!(code.is_some_and(|code| code.callers.is_empty()));
@@ -117,15 +100,9 @@ fn student_fatal_call_is_a_crash_at_the_caller_of_assert() {
 #[test]
 fn tester_fatal_call_is_not_blamed_on_the_student() {
     let failed = fatal("config.go:2", "one", "test_test.go:3") + "--- FAIL: TestA\n";
-    assert_eq!(
-        describe(&run(1, &failed)),
-        "test_test.go:3 TestA (the test fails here)"
-    );
+    assert_eq!(describe(&run(1, &failed)), "test_test.go:3 TestA (the test fails here)");
     let exited = fatal("config.go:2", "one", "");
-    assert_eq!(
-        describe(&run(1, &exited)),
-        "config.go:2 one (the test fails here)"
-    );
+    assert_eq!(describe(&run(1, &exited)), "config.go:2 one (the test fails here)");
     let apply_error = fatal("raft.go:3", "applier", "") + "apply error: out of order\n";
     for output in [failed, exited, apply_error] {
         assert_eq!(run(2, &output).cause, None, "delays can cause this failure");
@@ -134,39 +111,24 @@ fn tester_fatal_call_is_not_blamed_on_the_student() {
 
 #[test]
 fn tester_panic_prefers_a_line_that_can_be_quoted() {
-    let scheduler = (
-        "tinykv/kv/test_raftstore.(*Scheduler).check",
-        "scheduler.go:376",
-    );
+    let scheduler = ("tinykv/kv/test_raftstore.(*Scheduler).check", "scheduler.go:376");
     let logger = ("tinykv/log.Panicf", "log_log.go:9");
     let alone = run(1, &panic_at(&[logger, scheduler]));
-    assert_eq!(
-        describe(&alone),
-        "scheduler.go:376 check (the test fails here)"
-    );
+    assert_eq!(describe(&alone), "scheduler.go:376 check (the test fails here)");
     let in_test = run(1, &panic_at(&[scheduler, ("raft.TestA", "test_test.go:3")]));
-    assert_eq!(
-        describe(&in_test),
-        "test_test.go:3 TestA (the test fails here)"
-    );
+    assert_eq!(describe(&in_test), "test_test.go:3 TestA (the test fails here)");
 }
 
 #[test]
 fn failed_assertion_is_located_from_its_message() {
     let result = run(1, "    test_test.go:3: term = 1, want 2\n--- FAIL: TestA\n");
-    assert_eq!(
-        describe(&result),
-        "test_test.go:3 TestA (the test fails here)"
-    );
+    assert_eq!(describe(&result), "test_test.go:3 TestA (the test fails here)");
 }
 
 #[test]
 fn hang_falls_back_to_the_test() {
     let result = RunResult::hung(Schedule { test: 0, number: 1 }, 0);
-    assert_eq!(
-        describe(&result),
-        "test_test.go:2 TestA (the test that was running)"
-    );
+    assert_eq!(describe(&result), "test_test.go:2 TestA (the test that was running)");
 }
 
 #[test]
@@ -182,10 +144,7 @@ fn panic_in_accessor_points_to_its_caller() {
     let stack = stack.replace("panic: oh", "panic: index out of range [7]");
     let cause = run(1, &(stack + parent)).cause.expect("run should fail");
     let code = cause.code().expect("panic should have a line");
-    assert_eq!(
-        (code.line, &code.callers[..]),
-        (3, &["raft.go:13".to_owned()][..])
-    );
+    assert_eq!((code.line, &code.callers[..]), (3, &["raft.go:13".to_owned()][..]));
 }
 
 const STALE_READ: &str = r#"{"us":101,"ask":1,"client":1,"call":"Put","key":"x","value":"a"}
@@ -204,10 +163,7 @@ const SECOND_RESPONSE: &str = r#"{"us":9,"responds":0,"flaw":"second","at":"raft
 
 #[test]
 fn stale_read_points_to_the_apply_loop() {
-    assert_eq!(
-        describe(&run(1, STALE_READ)),
-        "raft.go:12 serve (start looking here)"
-    );
+    assert_eq!(describe(&run(1, STALE_READ)), "raft.go:12 serve (start looking here)");
 }
 
 /// Returns the bugs that a search finds in runs with these outputs.
@@ -226,35 +182,19 @@ fn kinds(bugs: &[Bug]) -> Vec<String> {
 #[test]
 fn cause_is_ranked_above_a_consequence_that_was_found_first() {
     let early = "A store applies an entry before it is committed";
-    assert_eq!(
-        kinds(&search(&[EARLY_APPLY, TERM_DECREASES])),
-        [early, "A term decreases"]
-    );
+    assert_eq!(kinds(&search(&[EARLY_APPLY, TERM_DECREASES])), [early, "A term decreases"]);
     let both = [TERM_DECREASES, EARLY_APPLY, &student_panic()].concat();
     let bugs = search(&[EARLY_APPLY, TERM_DECREASES, &both, &both]);
     assert_eq!(kinds(&bugs), ["A term decreases", early]);
-    let related = |bug: &Bug| {
-        bug.related_failures(&bugs)
-            .iter()
-            .map(en)
-            .collect::<Vec<_>>()
-    };
+    let related = |bug: &Bug| bug.related_failures(&bugs).iter().map(en).collect::<Vec<_>>();
     let panic = "Followed by: A server panics (raft.go:9)".to_owned();
-    assert_eq!(
-        related(&bugs[0]),
-        [format!("Followed by: {early} (raft.go:3)"), panic]
-    );
+    assert_eq!(related(&bugs[0]), [format!("Followed by: {early} (raft.go:3)"), panic]);
     assert!(related(&bugs[1])[0].ends_with("first: A term decreases (raft.go:2)"));
 }
 
 #[test]
 fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
-    let bugs = search(&[
-        SECOND_RESPONSE,
-        &student_panic(),
-        STALE_READ,
-        TERM_DECREASES,
-    ]);
+    let bugs = search(&[SECOND_RESPONSE, &student_panic(), STALE_READ, TERM_DECREASES]);
     let expected = [
         "A term decreases",
         "A client reads stale data",
@@ -267,25 +207,15 @@ fn unrelated_bugs_are_ranked_by_distance_from_the_mistake() {
 #[test]
 fn bug_that_fails_earliest_part_is_ranked_first() {
     let program = Program {
-        tests: [
-            "TestOwn",
-            "TestC2C",
-            "TestB2AB",
-            "TestA2AA",
-            "TestGeneratedFaults2A",
-        ]
-        .map(str::to_owned)
-        .into(),
+        tests: ["TestOwn", "TestC2C", "TestB2AB", "TestA2AA", "TestGeneratedFaults2A"]
+            .map(str::to_owned)
+            .into(),
         ..program()
     };
     let mut search = Search::new(&program, None);
     let mut record = |test, output: &str, has_passed| {
         let (schedule, run) = (Schedule { test, number: 1 }, run(1, output));
-        let result = RunResult {
-            schedule,
-            has_passed,
-            ..run
-        };
+        let result = RunResult { schedule, has_passed, ..run };
         search.record(result, 1);
         kinds(&search.progress().bugs).swap_remove(0)
     };
@@ -307,12 +237,8 @@ fn rare_violation_is_not_the_cause_of_a_frequent_panic() {
     let both = [TERM_DECREASES, &panic].concat();
     let follows = |panics| {
         let bugs = search(&[vec![&*both], vec![&*panic; panics]].concat());
-        let bug = bugs
-            .iter()
-            .find(|it| !matches!(it.cause, crate::Cause::Rule(_)));
-        let related = bug
-            .expect("the panic should be a bug")
-            .related_failures(&bugs);
+        let bug = bugs.iter().find(|it| !matches!(it.cause, crate::Cause::Rule(_)));
+        let related = bug.expect("the panic should be a bug").related_failures(&bugs);
         !related.is_empty()
     };
     assert_eq!([2, 3].map(follows), [true, false]);
@@ -320,10 +246,7 @@ fn rare_violation_is_not_the_cause_of_a_frequent_panic() {
 
 #[test]
 fn bug_that_fails_earliest_test_of_a_part_is_ranked_first() {
-    let program = Program {
-        tests: ["TestA2B", "TestB2B"].map(str::to_owned).into(),
-        ..program()
-    };
+    let program = Program { tests: ["TestA2B", "TestB2B"].map(str::to_owned).into(), ..program() };
     let mut search = Search::new(&program, None);
     let mut record = |test, number, output: &str| {
         let mut result = run(number, output);
@@ -346,10 +269,7 @@ fn rpc_with_wrong_arguments_points_to_their_construction() {
         ..Program::default()
     };
     let message = "reflect: Call using *kv.PutArgs as type *kv.GetArgs".to_owned();
-    let cause = crate::Cause::Crash(crate::Crash::Panic {
-        message,
-        code: None,
-    });
+    let cause = crate::Cause::Crash(crate::Crash::Panic { message, code: None });
     let hint = super::Fallback::hint(&cause, &program);
     assert!(matches!(hint, Some(super::Fallback::Hint(code)) if code.line == 3));
     assert!(en(&cause.detail()).contains("method name"));
@@ -436,9 +356,7 @@ fn blocked_goroutine_explains_only_a_stall() {
              {{\"us\":{us},\"blocked\":0,\"state\":\"{state}\",\"at\":\"raft.go:3\"}}\n\
              --- FAIL: TestA\n"
         );
-        run(number, &output)
-            .cause
-            .map(|it| en(&it.summary_with_line()))
+        run(number, &output).cause.map(|it| en(&it.summary_with_line()))
     };
     let blocked = Some("A blocked goroutine stalls the cluster (raft.go:3)".to_owned());
     assert_eq!(kind(1, 5_000_000, "chan send"), blocked);
@@ -456,15 +374,9 @@ fn index_returned_twice_explains_failed_test() {
         let output = state + &start(1) + &start(second) + "--- FAIL: TestA\n";
         en(&run(1, &output).cause.expect("run should fail").kind())
     };
-    let (reused, failed) = (
-        "A leader gives two commands the same index",
-        "The test fails",
-    );
+    let (reused, failed) = ("A leader gives two commands the same index", "The test fails");
     let tinykv = (1, r#","peers":[1]"#);
-    assert_eq!(
-        [(1, ""), (2, ""), tinykv].map(kind),
-        [reused, failed, failed]
-    );
+    assert_eq!([(1, ""), (2, ""), tinykv].map(kind), [reused, failed, failed]);
 }
 
 #[test]
@@ -509,22 +421,13 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
         observer.read(b"    raft_test.go:9: state = 1, want 0\n");
         observer.read(b"    raft_test.go:12: msgs = [], want [1]\n--- FAIL: TestA\n");
         let result = observer.finish(&End::Exit(1), 0);
-        assert_eq!(
-            result.reason.as_deref(),
-            Some("raft_test.go:9: state = 1, want 0")
-        );
+        assert_eq!(result.reason.as_deref(), Some("raft_test.go:9: state = 1, want 0"));
         search.record(result, 1);
     }
     let describe = |bug: &Bug| {
-        let location = bug
-            .context
-            .fallback_location(&bug.cause, &program, bug.first);
+        let location = bug.context.fallback_location(&bug.cause, &program, bug.first);
         let function = location.map(|(code, _)| code.function).unwrap_or_default();
-        format!(
-            "{} ({function}, {})",
-            en(&bug.cause.kind()),
-            bug.tests.len()
-        )
+        format!("{} ({function}, {})", en(&bug.cause.kind()), bug.tests.len())
     };
     let bugs: Vec<_> = search.progress().bugs.iter().map(describe).collect();
     assert_eq!(
@@ -540,21 +443,12 @@ fn tinykv_unit_tests_are_grouped_and_ordered_by_topic() {
 
 /// Returns the bugs that a search finds in runs with this test, output and result.
 fn search_two_parts(runs: Vec<(u16, &str, bool)>) -> Vec<Bug> {
-    let program = Program {
-        tests: vec!["TestAgree2B".to_owned(), "TestSnapshot2D".to_owned()],
-        ..program()
-    };
+    let program =
+        Program { tests: vec!["TestAgree2B".to_owned(), "TestSnapshot2D".to_owned()], ..program() };
     let mut search = Search::new(&program, None);
     for (number, (test, output, has_passed)) in (1..).zip(runs) {
         let schedule = Schedule { test, number };
-        search.record(
-            RunResult {
-                schedule,
-                has_passed,
-                ..run(1, output)
-            },
-            1,
-        );
+        search.record(RunResult { schedule, has_passed, ..run(1, output) }, 1);
     }
     search.progress().bugs.clone()
 }
@@ -563,11 +457,7 @@ fn search_two_parts(runs: Vec<(u16, &str, bool)>) -> Vec<Bug> {
 fn bug_that_blocks_a_test_outranks_a_violation_that_is_mostly_harmless() {
     let (panic, both) = (student_panic(), [TERM_DECREASES, &student_panic()].concat());
     let mut runs = vec![(0, TERM_DECREASES, true); 3];
-    runs.extend([
-        (0, TERM_DECREASES, false),
-        (1, &both, false),
-        (1, &panic, false),
-    ]);
+    runs.extend([(0, TERM_DECREASES, false), (1, &both, false), (1, &panic, false)]);
     let bugs = &search_two_parts(runs);
     assert_eq!(kinds(bugs), ["A server panics", "A term decreases"]);
     assert!(bugs[0].related_failures(bugs).is_empty());
@@ -602,15 +492,11 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         observer.read(end.as_bytes());
         let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
         let all = result.cause.iter().chain(&result.context.consequences);
-        all.map(|it| en(&it.summary_with_line()))
-            .collect::<Vec<_>>()
+        all.map(|it| en(&it.summary_with_line())).collect::<Vec<_>>()
     };
     let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
     assert!(describe(&rules, "--- PASS: TestA\n").is_empty());
-    assert_eq!(
-        describe(&rules, failed),
-        ["A peer does not respond to a vote request (raft.go:2)"]
-    );
+    assert_eq!(describe(&rules, failed), ["A peer does not respond to a vote request (raft.go:2)"]);
     assert_eq!(
         describe(&["terms-old", "restart-peers"], &student_panic()),
         [
@@ -618,19 +504,13 @@ fn broken_rule_explains_only_a_failed_unit_test() {
             "A server panics (raft.go:9)"
         ]
     );
-    assert_eq!(
-        describe(&rules[..1], &student_panic()),
-        ["A server panics (raft.go:9)"]
-    );
+    assert_eq!(describe(&rules[..1], &student_panic()), ["A server panics (raft.go:9)"]);
     assert_eq!(describe(&["other"], failed), ["Unit test failed: voting"]);
 }
 
 #[test]
 fn crash_is_ranked_first_if_only_generated_runs_have_failed() {
-    let program = Program {
-        tests: vec!["TestGeneratedFaults2D".to_owned()],
-        ..program()
-    };
+    let program = Program { tests: vec!["TestGeneratedFaults2D".to_owned()], ..program() };
     let mut search = Search::new(&program, None);
     search.record(run(1, TERM_DECREASES), 1);
     search.record(run(3, &student_panic()), 1);
@@ -639,10 +519,7 @@ fn crash_is_ranked_first_if_only_generated_runs_have_failed() {
 
 #[test]
 fn failure_under_delays_blocks_no_test() {
-    let program = Program {
-        tests: ["TestA2B", "TestB2D"].map(str::to_owned).into(),
-        ..program()
-    };
+    let program = Program { tests: ["TestA2B", "TestB2D"].map(str::to_owned).into(), ..program() };
     let mut search = Search::new(&program, None);
     for (test, number, output) in [(0, 2, TERM_DECREASES), (1, 1, &student_panic())] {
         let mut result = run(number, output);

@@ -56,11 +56,7 @@ pub(crate) struct Driver {
 impl Driver {
     pub(crate) const fn new(plan: Plan) -> Self {
         Self {
-            story: Story {
-                plan,
-                steps: Vec::new(),
-                recovery_us: None,
-            },
+            story: Story { plan, steps: Vec::new(), recovery_us: None },
             starts: 0,
             done: 0,
             last_us: None,
@@ -183,9 +179,7 @@ impl Driver {
     /// `has_peer` unset, it looks for a server without a peer instead.
     fn nearest(&self, planned: StoreId, region: RegionId, has_peer: bool) -> Option<StoreId> {
         let (planned, (_, stores)) = (self.server(planned)?, self.members.get(&region)?);
-        let servers = self
-            .servers()
-            .filter(|it| stores.contains(&it.get()) == has_peer);
+        let servers = self.servers().filter(|it| stores.contains(&it.get()) == has_peer);
         servers.min_by_key(|it| (*it < planned, *it))
     }
 

@@ -75,12 +75,7 @@ impl Plan {
         script.extend(random_requests(part, &mut rng));
         script.extend(random_operations(part, servers, &mut rng));
         let (steps, _) = list_steps(&script, &[], VirtualTime::new(END_MS * US_PER_MS));
-        let run = Reproduction {
-            seed: number.into(),
-            stores: servers,
-            steps,
-            rest_us: None,
-        };
+        let run = Reproduction { seed: number.into(), stores: servers, steps, rest_us: None };
         Self::from_reproduction(part, &run, None)
     }
 
@@ -128,9 +123,7 @@ impl Plan {
 fn random_faults(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> {
     use FaultKind::{Crash, Duplicate, Latency, Loss, OneWay, Partition, Reorder};
     let can_crash = !matches!(part, Part::Election | Part::Log);
-    let optional = [
-        Partition, OneWay, Loss, Duplicate, Latency, Reorder, Crash, Crash,
-    ];
+    let optional = [Partition, OneWay, Loss, Duplicate, Latency, Reorder, Crash, Crash];
     let mut kinds = vec![Partition];
     kinds.extend(optional.into_iter().filter(|kind| match kind {
         Crash => can_crash && rng.chance(600),

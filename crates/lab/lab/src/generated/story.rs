@@ -34,10 +34,7 @@ impl Story {
     pub fn steps(&self) -> impl Iterator<Item = (u64, Message)> {
         let steps = self.steps.iter();
         let steps = steps.filter_map(|(us, action)| Some((*us, describe(action)?)));
-        steps.chain(
-            self.recovery_us
-                .map(|us| (us, Message::new("story-recovery"))),
-        )
+        steps.chain(self.recovery_us.map(|us| (us, Message::new("story-recovery"))))
     }
 
     /// The steps as numbered lines of text.

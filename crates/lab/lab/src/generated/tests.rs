@@ -16,9 +16,7 @@ fn program(fields: &str) -> Program {
 
 fn generated_parts(fields: &str) -> Vec<String> {
     let tests = program(fields).tests;
-    let parts = tests
-        .iter()
-        .filter_map(|it| it.strip_prefix(GENERATED_TEST_PREFIX));
+    let parts = tests.iter().filter_map(|it| it.strip_prefix(GENERATED_TEST_PREFIX));
     parts.map(str::to_owned).collect()
 }
 
@@ -77,11 +75,7 @@ impl Machine for FakeCluster {
     fn start(&mut self, settings: &Settings) {
         (self.now_us, self.orders, self.end) = (0, Vec::new(), None);
         let has_five = ("RAFTKIT_SERVERS".to_owned(), "5".to_owned());
-        let size = if settings.environment.contains(&has_five) {
-            5
-        } else {
-            3
-        };
+        let size = if settings.environment.contains(&has_five) { 5 } else { 3 };
         let start = |id| format!(r#"{{"us":0,"start":{id},"life":{},"of":{size}}}"#, id + 1);
         let leader = r#"{"us":0,"id":2,"life":3,"term":0,"leads":true}"#.to_owned();
         self.output = Vec::from_iter((0..size).map(start).chain([leader])).join("\n") + "\n";
@@ -118,12 +112,7 @@ const PERSISTENCE_TEST: u16 = 6;
 
 fn execute(machine: &mut FakeCluster, request: ToRunner) -> RunResult {
     let (program, on_progress) = (&program(MIT_TESTS), |_| {});
-    Executor {
-        machine,
-        program,
-        on_progress,
-    }
-    .execute(request)
+    Executor { machine, program, on_progress }.execute(request)
 }
 
 /// Runs 20 generated schedules of the persistence part.
@@ -132,10 +121,7 @@ fn search(is_buggy: bool, earlier: Option<&Search>) -> Search {
     let mut search = Search::new(&program, earlier.map(|it| (&program, it)));
     search.skip_tests((0..8).filter(|it| *it != PERSISTENCE_TEST).collect());
     search.set_planned_runs(20);
-    let mut machine = FakeCluster {
-        is_buggy,
-        ..FakeCluster::default()
-    };
+    let mut machine = FakeCluster { is_buggy, ..FakeCluster::default() };
     while let Some(schedule) = search.next_run() {
         let result = execute(&mut machine, search.request(schedule, false));
         search.record(result, 1);
@@ -147,20 +133,14 @@ fn search(is_buggy: bool, earlier: Option<&Search>) -> Search {
 fn search_shrinks_each_bug_without_counting_a_run() {
     let search = search(true, None);
     let progress = search.progress();
-    assert_eq!(
-        (progress.runs, progress.planned, progress.bugs.len()),
-        (20, 20, 1)
-    );
+    assert_eq!((progress.runs, progress.planned, progress.bugs.len()), (20, 20, 1));
     let story = progress.bugs[0].story().expect("the bug should be shrunk");
     let locale = log_check::locale(Lang::En);
     let steps = Vec::from_iter(story.steps().map(|(_, it)| locale.translate(&it)));
     assert_eq!((steps.len(), story.plan.servers), (3, 3), "{steps:?}");
     assert!(steps.contains(&"S2 crashes.".to_owned()), "{steps:?}");
     let shown = search.request(progress.bugs[0].shortest.1, true);
-    assert_eq!(
-        (shown.plan.as_ref(), shown.shrink),
-        (Some(&story.plan), false)
-    );
+    assert_eq!((shown.plan.as_ref(), shown.shrink), (Some(&story.plan), false));
 }
 
 #[test]
@@ -170,10 +150,7 @@ fn next_build_reruns_shrunk_plan_and_then_full_plan() {
     let mut new = Search::new(&program, Some((&program, &old)));
     let schedule = new.next_run().expect("a rerun should be planned");
     let rerun = |is_buggy| {
-        let mut machine = FakeCluster {
-            is_buggy,
-            ..FakeCluster::default()
-        };
+        let mut machine = FakeCluster { is_buggy, ..FakeCluster::default() };
         let result = execute(&mut machine, new.request(schedule, false));
         (result.has_passed, result.story.map(|story| story.plan))
     };
@@ -188,18 +165,9 @@ fn next_build_reruns_shrunk_plan_and_then_full_plan() {
 
 #[test]
 fn takeover_replays_the_plan_up_to_that_time() {
-    let schedule = Schedule {
-        test: PERSISTENCE_TEST,
-        number: 1,
-    };
+    let schedule = Schedule { test: PERSISTENCE_TEST, number: 1 };
     let mut machine = FakeCluster::default();
-    let result = execute(
-        &mut machine,
-        ToRunner {
-            schedule,
-            ..ToRunner::default()
-        },
-    );
+    let result = execute(&mut machine, ToRunner { schedule, ..ToRunner::default() });
     let (plan, us) = (result.story.map(|story| story.plan), 4_000_500);
     let begin = Begin::Test { schedule, plan, us };
     let mut live = Live::new(Box::new(FakeCluster::default()), program(MIT_TESTS), begin);
@@ -215,22 +183,15 @@ fn every_step_of_a_plan_is_described() {
     {
         let plan = Plan::generate(part, number);
         let (steps, recovery_us) = (plan.steps.clone(), None);
-        let story = Story {
-            plan,
-            steps,
-            recovery_us,
-        };
+        let story = Story { plan, steps, recovery_us };
         assert_eq!(story.steps().count(), story.steps.len());
     }
 }
 
 /// Returns the commands for `steps`, in a cluster whose region 7 is on two of three stores.
 fn orders_for_region(steps: Vec<(u64, Action)>) -> String {
-    let mut driver = Driver::new(Plan {
-        servers: 3,
-        steps,
-        ..Plan::generate(Part::TinykvRegions, 1)
-    });
+    let mut driver =
+        Driver::new(Plan { servers: 3, steps, ..Plan::generate(Part::TinykvRegions, 1) });
     let saved = |conf, stores| {
         let epoch = format!(r#""version":1,"conf":{conf},"removed":false"#);
         format!(r#"{{"us":0,"group":7,"region":1,{epoch},"stores":{stores}}}"#)
@@ -256,23 +217,14 @@ fn membership_change_targets_server_on_which_it_has_effect() {
     let requests = [
         OperatorRequest::AddPeer { region, store },
         OperatorRequest::RemovePeer { region, store },
-        OperatorRequest::RemovePeer {
-            region,
-            store: StoreId::new(3),
-        },
+        OperatorRequest::RemovePeer { region, store: StoreId::new(3) },
     ];
     let steps = requests.map(|request| (0, Action::Operator { request }));
     let orders = orders_for_region(steps.into());
-    let orders = orders
-        .lines()
-        .filter_map(|it| Some(it.split_once(" 0 default")?.0));
+    let orders = orders.lines().filter_map(|it| Some(it.split_once(" 0 default")?.0));
     assert_eq!(
         Vec::from_iter(orders),
-        [
-            "operation add 7 3",
-            "operation remove 7 2",
-            "operation remove 7 1"
-        ]
+        ["operation add 7 3", "operation remove 7 2", "operation remove 7 1"]
     );
 }
 

@@ -50,11 +50,7 @@ pub fn encode_order(
         Action::Set { name, value } if name == LOSS_SETTING => {
             format!("unreliable {}", u8::from(*value > 0))
         }
-        Action::Message {
-            id,
-            duplicate: false,
-            action,
-        } => {
+        Action::Message { id, duplicate: false, action } => {
             let rpc = rpc.ok_or(Misuse::NoSuchMessage { id: *id })?;
             match action {
                 MessageAction::Hold => format!("hold {rpc}"),
@@ -84,9 +80,9 @@ pub(super) fn check_servers(
         Action::Start { store } if is_running(store)? => Err(Misuse::AlreadyRunning { store }),
         Action::Crash { store } if !is_running(store)? => Err(Misuse::NotRunning { store }),
         // TinyKV's client reports a stopped store as the outcome of the operation.
-        Action::Submit {
-            via: Some(store), ..
-        } if !is_tinykv && !is_running(store)? => Err(Misuse::NotRunning { store }),
+        Action::Submit { via: Some(store), .. } if !is_tinykv && !is_running(store)? => {
+            Err(Misuse::NotRunning { store })
+        }
         _ => blocked_links(action)
             .into_iter()
             .try_for_each(|(from, to)| is_running(from).and(is_running(to)).map(drop)),
@@ -150,10 +146,7 @@ const fn delay_us(ms: u64) -> Result<u64, Misuse> {
 
 /// The error for a command, key or value of `bytes` bytes that the kit does not accept.
 pub(crate) const fn too_long(bytes: usize) -> Misuse {
-    Misuse::TooLong {
-        bytes: bytes as u64,
-        limit: MAX_COMMAND_LEN as u64,
-    }
+    Misuse::TooLong { bytes: bytes as u64, limit: MAX_COMMAND_LEN as u64 }
 }
 
 #[cfg(test)]
@@ -182,9 +175,7 @@ mod tests {
             },
             via: server.map(StoreId::new),
         };
-        let missing = |id| Misuse::NoSuchStore {
-            store: StoreId::new(id),
-        };
+        let missing = |id| Misuse::NoSuchStore { store: StoreId::new(id) };
         let (up, down) = (StoreId::new(0), StoreId::new(1));
         let (ms, limit) = (u64::MAX, MAX_DELAY_MS);
         for (action, error) in [
@@ -208,10 +199,7 @@ mod tests {
     #[test]
     fn cutting_links_restores_unlisted_links() {
         let encode = |action| encode_order(&action, false, 2, None).expect("links are valid");
-        assert_eq!(
-            encode(block(1, 0)),
-            "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n"
-        );
+        assert_eq!(encode(block(1, 0)), "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n");
         let groups = vec![vec![StoreId::new(0)], vec![StoreId::new(1)]];
         let lines = encode(Action::Partition { groups });
         assert_eq!(lines, "mend 0 0\ncut 0 1\ncut 1 0\nmend 1 1\n");

@@ -23,13 +23,9 @@ impl FakeMachine {
 impl Machine for FakeMachine {
     fn start(&mut self, settings: &Settings) {
         (self.now_us, self.output) = (0, Vec::new());
-        self.output
-            .extend(format!("{}\n", settings.arguments[1]).bytes());
+        self.output.extend(format!("{}\n", settings.arguments[1]).bytes());
         for server in 0..3 {
-            self.write(&format!(
-                "\"start\":{server},\"life\":{},\"of\":3",
-                server + 1
-            ));
+            self.write(&format!("\"start\":{server},\"life\":{},\"of\":3", server + 1));
         }
     }
 
@@ -65,11 +61,7 @@ impl Machine for FakeMachine {
     }
 }
 
-const SERVERS: Begin = Begin::Servers {
-    seed: 1,
-    servers: 3,
-    delay_us: 0,
-};
+const SERVERS: Begin = Begin::Servers { seed: 1, servers: 3, delay_us: 0 };
 
 fn start_servers(machine: FakeMachine) -> Live<FakeMachine> {
     Live::new(Box::new(machine), Program::default(), SERVERS)
@@ -103,10 +95,7 @@ fn rewind_replays_earlier_commands_and_discards_later_ones() {
     assert_eq!(live.submit(&crash(0), None), Ok(()));
     before += &run_until(&mut live, 8_000);
     let store = StoreId::new(0);
-    assert_eq!(
-        live.submit(&crash(0), None),
-        Err(Misuse::NotRunning { store })
-    );
+    assert_eq!(live.submit(&crash(0), None), Err(Misuse::NotRunning { store }));
     assert_eq!(live.submit(&start(0), None), Ok(()));
     before += &run_until(&mut live, 12_000);
     live.rewind(12_000);
@@ -116,24 +105,14 @@ fn rewind_replays_earlier_commands_and_discards_later_ones() {
     assert!(before.starts_with(&earlier) && earlier.contains("crash 0"));
     assert_eq!(live.submit(&set_latency(9), None), Ok(()));
     let other = run_until(&mut live, 12_000);
-    assert!(
-        other.contains("delay 9000") && !other.contains("restart"),
-        "{other}"
-    );
+    assert!(other.contains("delay 9000") && !other.contains("restart"), "{other}");
 }
 
 #[test]
 fn live_run_matches_search_run_until_takeover() {
-    let program = Program {
-        tests: vec!["TestPersist3C".to_owned()],
-        ..Program::default()
-    };
+    let program = Program { tests: vec!["TestPersist3C".to_owned()], ..Program::default() };
     let schedule = Schedule { test: 0, number: 1 };
-    let begin = Begin::Test {
-        plan: None,
-        schedule,
-        us: 250_000,
-    };
+    let begin = Begin::Test { plan: None, schedule, us: 250_000 };
     let mut live = Live::new(Box::<FakeMachine>::default(), program, begin);
     let begin = run_until(&mut live, 200_000);
     assert!(begin.contains("TestPersist3C"));
@@ -178,27 +157,18 @@ fn exited_program_rejects_commands() {
 fn stale_read_stops_run() {
     let script = vec![
         (1_500, r#""store":4,"up":true"#),
-        (
-            2_500,
-            r#""ask":1,"client":1,"call":"Put","key":"k","value":"new""#,
-        ),
+        (2_500, r#""ask":1,"client":1,"call":"Put","key":"k","value":"new""#),
         (3_500, r#""answer":1"#),
         (4_500, r#""ask":2,"client":1,"call":"Get","key":"k""#),
         (5_500, r#""answer":2,"value":"""#),
         (5_600, r#""operation":2,"outcome":"done""#),
     ];
-    let machine = FakeMachine {
-        script,
-        ..FakeMachine::default()
-    };
+    let machine = FakeMachine { script, ..FakeMachine::default() };
     let mut live = start_servers(machine);
     run_until(&mut live, 5_000);
     assert_eq!(live.stop_reason(), None);
     let store = StoreId::new(4);
-    assert_eq!(
-        live.submit(&start(4), None),
-        Err(Misuse::AlreadyRunning { store })
-    );
+    assert_eq!(live.submit(&start(4), None), Err(Misuse::AlreadyRunning { store }));
     run_until(&mut live, 9_000);
     let Some(Stopped::Broken(rule)) = live.stop_reason() else {
         panic!("expected the run to stop at a violation");

@@ -83,10 +83,7 @@ impl EarlierBug {
     }
 
     fn schedules(&self, result: Rerun) -> impl Iterator<Item = Schedule> {
-        let reruns = self
-            .reruns
-            .iter()
-            .filter(move |(_, other)| *other == result);
+        let reruns = self.reruns.iter().filter(move |(_, other)| *other == result);
         reruns.map(|(schedule, _)| *schedule)
     }
 
@@ -161,10 +158,7 @@ impl Progress {
         for old in self.earlier.iter().flatten() {
             let found = self.bugs.iter().position(|bug| old.matches(&bug.cause));
             let nth = found.unwrap_or_else(|| {
-                bugs.push(EarlierBug {
-                    reruns: Vec::new(),
-                    ..old.clone()
-                });
+                bugs.push(EarlierBug { reruns: Vec::new(), ..old.clone() });
                 bugs.len() - 1
             });
             let untested = [Rerun::Pending, Rerun::OtherBug].into_iter();
@@ -327,10 +321,7 @@ mod tests {
         let mut build = Build::new(SOURCE, Some(&failing_build()));
         build.run(0);
         let schedule = build.1.next_run().expect("a run should be planned");
-        let result = RunResult {
-            cause: None,
-            ..RunResult::hung(schedule, 1)
-        };
+        let result = RunResult { cause: None, ..RunResult::hung(schedule, 1) };
         build.1.record(result, 1);
         assert_eq!(build.report(), (vec![BugStatus::Inconclusive(1)], 0));
     }

@@ -18,11 +18,7 @@ pub struct DiskRow {
 impl DiskRow {
     /// Converts a traced row. Returns `None` if the row records a deletion.
     pub(super) fn from_row((key, value, size): &Row<'_>) -> Option<Self> {
-        Some(Self {
-            key: from_hex(key).into(),
-            value: from_hex((*value)?).into(),
-            size: *size,
-        })
+        Some(Self { key: from_hex(key).into(), value: from_hex((*value)?).into(), size: *size })
     }
 
     /// Whether the value is complete, as opposed to truncated.
@@ -46,13 +42,7 @@ pub struct DiskHistory {
 impl DiskHistory {
     /// Records the database writes in a trace event, if any.
     pub fn apply(&mut self, timed: &Timed<'_>) {
-        let Line::DiskWrite {
-            store,
-            is_raft,
-            ref rows,
-            is_whole,
-        } = timed.line
-        else {
+        let Line::DiskWrite { store, is_raft, ref rows, is_whole } = timed.line else {
             return;
         };
         let keys = self.stores.entry(store).or_default();
@@ -98,10 +88,7 @@ mod tests {
             let text = |(row, _): &(&DiskRow, bool)| [&row.key[..], &row.value].concat();
             String::from_utf8(rows.iter().flat_map(text).collect()).expect("output should be UTF-8")
         };
-        assert_eq!(
-            [0, 1, 2, 3, 4, 5].map(at),
-            ["", "b1", "ab1", "ab2c3", "ac3", "a"]
-        );
+        assert_eq!([0, 1, 2, 3, 4, 5].map(at), ["", "b1", "ab1", "ab2c3", "ac3", "a"]);
         assert_eq!(history.rows_at(1, 5), None);
     }
 }

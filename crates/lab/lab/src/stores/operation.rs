@@ -32,10 +32,9 @@ struct Fields<'a> {
 /// Encodes an action.
 pub(crate) fn encode(action: &Action) -> Result<String, Misuse> {
     let fields = match action {
-        Action::Submit { command, via } => Fields {
-            store: via.map_or(0, StoreId::get),
-            ..client_fields(command)?
-        },
+        Action::Submit { command, via } => {
+            Fields { store: via.map_or(0, StoreId::get), ..client_fields(command)? }
+        }
         Action::Operator { request } => scheduler_fields(request)?,
         Action::Admin { store, request }
             if matches!(request.command, AdminCommand::CompactLog { .. }) =>
@@ -53,9 +52,7 @@ pub(crate) fn encode(action: &Action) -> Result<String, Misuse> {
     }
     let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
     let (cf, key, value) = (fields.cf.name(), hex(fields.key), hex(fields.value));
-    Ok(format!(
-        "{verb} {region} {store} {other} {cf} {key} {value}"
-    ))
+    Ok(format!("{verb} {region} {store} {other} {cf} {key} {value}"))
 }
 
 fn client_fields(command: &Command) -> Result<Fields<'_>, Misuse> {
@@ -63,22 +60,10 @@ fn client_fields(command: &Command) -> Result<Fields<'_>, Misuse> {
         Command::Put { cf, key, value } => ("put", cf, key, value, 0),
         Command::Get { cf, key } => ("get", cf, key, &[], 0),
         Command::Delete { cf, key } => ("delete", cf, key, &[], 0),
-        Command::Scan {
-            cf,
-            start,
-            end,
-            limit,
-        } => ("scan", cf, start, end, *limit),
+        Command::Scan { cf, start, end, limit } => ("scan", cf, start, end, *limit),
         _ => return Err(Misuse::OwnServers),
     };
-    Ok(Fields {
-        verb,
-        other: other.into(),
-        cf: *cf,
-        key,
-        value,
-        ..Fields::default()
-    })
+    Ok(Fields { verb, other: other.into(), cf: *cf, key, value, ..Fields::default() })
 }
 
 fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, Misuse> {
@@ -86,10 +71,9 @@ fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, Misuse> {
         OperatorRequest::AddPeer { region, store } => region_fields("add", *region, *store),
         OperatorRequest::RemovePeer { region, store } => region_fields("remove", *region, *store),
         OperatorRequest::TransferLeader { region, to } => region_fields("transfer", *region, *to),
-        OperatorRequest::MovePeer { region, from, to } => Fields {
-            other: to.get(),
-            ..region_fields("move", *region, *from)
-        },
+        OperatorRequest::MovePeer { region, from, to } => {
+            Fields { other: to.get(), ..region_fields("move", *region, *from) }
+        }
         OperatorRequest::Split { region, key } => Fields {
             key: key.as_deref().unwrap_or_default(),
             ..region_fields("split", *region, StoreId::ZERO)
@@ -99,12 +83,7 @@ fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, Misuse> {
 }
 
 fn region_fields(verb: &str, region: RegionId, store: StoreId) -> Fields<'_> {
-    Fields {
-        verb,
-        region: region.get(),
-        store: store.get(),
-        ..Fields::default()
-    }
+    Fields { verb, region: region.get(), store: store.get(), ..Fields::default() }
 }
 
 /// Decodes an action, or returns `None` if the text is invalid.
@@ -116,9 +95,7 @@ pub(super) fn decode(text: &str) -> Option<Action> {
     let number = |word: &str| word.parse().ok().filter(|number| *number <= MAX_SAFE);
     let (region, store) = (RegionId::new(number(region)?), StoreId::new(number(store)?));
     let other: u64 = number(other)?;
-    let cf = ColumnFamily::ALL
-        .into_iter()
-        .find(|family| family.name() == cf)?;
+    let cf = ColumnFamily::ALL.into_iter().find(|family| family.name() == cf)?;
     let (key, value) = (from_hex(key).into(), from_hex(value).into());
     let via = Some(store).filter(|store| store.get() > 0);
     let client = |command| Action::Submit { command, via };
@@ -127,20 +104,15 @@ pub(super) fn decode(text: &str) -> Option<Action> {
         "put" => client(Command::Put { cf, key, value }),
         "get" => client(Command::Get { cf, key }),
         "delete" => client(Command::Delete { cf, key }),
-        "scan" => client(Command::Scan {
-            cf,
-            start: key,
-            end: value,
-            limit: other.try_into().ok()?,
-        }),
+        "scan" => {
+            client(Command::Scan { cf, start: key, end: value, limit: other.try_into().ok()? })
+        }
         "add" => scheduler(OperatorRequest::AddPeer { region, store }),
         "remove" => scheduler(OperatorRequest::RemovePeer { region, store }),
         "transfer" => scheduler(OperatorRequest::TransferLeader { region, to: store }),
-        "move" => scheduler(OperatorRequest::MovePeer {
-            region,
-            from: store,
-            to: StoreId::new(other),
-        }),
+        "move" => {
+            scheduler(OperatorRequest::MovePeer { region, from: store, to: StoreId::new(other) })
+        }
         "split" => scheduler(OperatorRequest::Split {
             region,
             key: Some(key).filter(|key| !key.is_empty()),
@@ -181,15 +153,10 @@ mod tests {
     #[test]
     fn unsupported_action_is_rejected() {
         let submit = |command| encode(&Action::Submit { command, via: None });
-        let get = |key: Vec<u8>| Command::Get {
-            cf: ColumnFamily::Default,
-            key: key.into(),
-        };
+        let get = |key: Vec<u8>| Command::Get { cf: ColumnFamily::Default, key: key.into() };
         assert_eq!(submit(get(Vec::new())), Err(Misuse::EmptyKey));
         assert_eq!(submit(get(vec![7; 101])), Err(too_long(101)));
-        let batch = Command::Batch {
-            changes: Vec::new(),
-        };
+        let batch = Command::Batch { changes: Vec::new() };
         assert_eq!(submit(batch), Err(Misuse::OwnServers));
     }
 }

@@ -90,8 +90,7 @@ impl Group {
         if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
             if self.servers[id].old[nth].record_line_and_detect_activity(claim, is_other) {
-                self.ambiguity
-                    .get_or_insert(Ambiguity::SameName { server: id });
+                self.ambiguity.get_or_insert(Ambiguity::SameName { server: id });
             }
             return false;
         }

@@ -88,10 +88,10 @@ impl Group {
 
     /// Checks log matching (R3): the entries of a term start at the same index in every log.
     fn check_term_start(&mut self, span: TermSpan, line: LogLine) {
-        let start = self.term_starts.entry(span.term).or_insert(TermStart {
-            first: None,
-            known: (span.from, line),
-        });
+        let start = self
+            .term_starts
+            .entry(span.term)
+            .or_insert(TermStart { first: None, known: (span.from, line) });
         let other = match start.first {
             Some((first, _)) if first > span.from || span.starts_term && first != span.from => {
                 start.first
@@ -151,16 +151,7 @@ impl Group {
                 (last.to, last.line, last.line_term) = (to, line, line_term);
             } else {
                 let (from, term) = (next, span.term);
-                self.committed.insert(
-                    at,
-                    Committed {
-                        from,
-                        to,
-                        term,
-                        line,
-                        line_term,
-                    },
-                );
+                self.committed.insert(at, Committed { from, to, term, line, line_term });
                 at += 1;
             }
             next = to + 1;
@@ -217,9 +208,7 @@ impl Group {
 
     /// Checks leader completeness (R4): a leader has every entry that an earlier leader committed.
     fn check_leader_completeness(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {
-        let after = self
-            .leader_commits
-            .partition_point(|known| known.term < term);
+        let after = self.leader_commits.partition_point(|known| known.term < term);
         let known = self.leader_commits[..after].last().copied();
         let (Some(known), Some(last)) = (known, claim.last) else {
             return;
@@ -254,9 +243,7 @@ impl Group {
     }
 
     fn record_leader_commit(&mut self, term: u64, commit: u64, line: LogLine) {
-        let at = self
-            .leader_commits
-            .partition_point(|known| known.term <= term);
+        let at = self.leader_commits.partition_point(|known| known.term <= term);
         let before = self.leader_commits[..at].last();
         if before.is_some_and(|known| known.commit >= commit) {
             return;

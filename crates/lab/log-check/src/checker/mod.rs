@@ -136,11 +136,7 @@ pub(crate) struct Group {
 
 impl Group {
     pub(crate) fn new(name: &[u8]) -> Self {
-        Self {
-            name: name.into(),
-            is_single_group: !name.is_empty(),
-            ..Self::default()
-        }
+        Self { name: name.into(), is_single_group: !name.is_empty(), ..Self::default() }
     }
 
     /// Checks the server state that one log line reports. Returns `false` if all servers have
@@ -174,12 +170,7 @@ impl Group {
 
     /// Refers to the line at `place`, which the current incarnation of `server` wrote.
     fn line_of(&self, server: usize, place: Place) -> LogLine {
-        LogLine {
-            server,
-            incarnation: self.servers[server].starts,
-            place,
-            grade: Grade::Definite,
-        }
+        LogLine { server, incarnation: self.servers[server].starts, place, grade: Grade::Definite }
     }
 
     fn check_claim(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {
@@ -215,10 +206,7 @@ impl Group {
         let known = self.servers.iter().position(|server| *server.name == *name);
         known.or_else(|| {
             (self.servers.len() < MAX_SERVERS).then(|| {
-                self.servers.push(Server {
-                    name: name.into(),
-                    ..Server::default()
-                });
+                self.servers.push(Server { name: name.into(), ..Server::default() });
                 self.servers.len() - 1
             })
         })
@@ -255,9 +243,7 @@ impl Group {
             Some(_) => {}
         }
         let vote = self.vote_in_term(term, line);
-        if let Some(Vote {
-            to, line: voted, ..
-        }) = vote.filter(|vote| !vote.is_leftover)
+        if let Some(Vote { to, line: voted, .. }) = vote.filter(|vote| !vote.is_leftover)
             && to != line.server
             && self.servers[to].is_known
         {
@@ -297,30 +283,18 @@ impl Group {
         };
         let is_granted = |vote: &Vote| self.servers[vote.to].is_known && !vote.is_leftover;
         let Some(before) = before.filter(is_granted) else {
-            self.record_first_vote(Vote {
-                term,
-                to,
-                is_leftover,
-                line,
-            });
+            self.record_first_vote(Vote { term, to, is_leftover, line });
             return;
         };
         if !self.servers[to].is_known {
             let to = before.to;
             // Clearing a vote is only a possible violation. It becomes a definite one if the server
             // then votes for another candidate.
-            let line = LogLine {
-                grade: Grade::Possible,
-                ..line
-            };
+            let line = LogLine { grade: Grade::Possible, ..line };
             self.report_line_pair(Anomaly::VoteForgotten { term, to }, before.line, line);
             return;
         }
-        let anomaly = Anomaly::VotedTwice {
-            term,
-            to: before.to,
-            then: to,
-        };
+        let anomaly = Anomaly::VotedTwice { term, to: before.to, then: to };
         self.report_line_pair(anomaly, before.line, line);
     }
 
@@ -387,9 +361,7 @@ impl Group {
     /// Whether both lines of `finding` are known to come from the same Raft group.
     pub(crate) fn is_within_one_group(&self, finding: &Finding) -> bool {
         let (one, other) = finding.servers;
-        let is_before = self
-            .state_lost_at
-            .is_none_or(|place| finding.places.1 < place);
+        let is_before = self.state_lost_at.is_none_or(|place| finding.places.1 < place);
         is_before && self.are_in_same_group(one, other)
     }
 

@@ -64,10 +64,7 @@ impl Group {
             return;
         }
         // The logged value itself may be wrong, so this is only a possible violation.
-        let line = LogLine {
-            grade: Grade::Possible,
-            ..line
-        };
+        let line = LogLine { grade: Grade::Possible, ..line };
         match before {
             Some(state) if state.last.is_some() && state.commit > state.last => {}
             // The log is unchanged, so the commit index advanced too far.

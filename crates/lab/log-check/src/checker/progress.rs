@@ -38,10 +38,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub(super) fn record_claim(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
-        let now = LineStamp {
-            us: claim.us,
-            place,
-        };
+        let now = LineStamp { us: claim.us, place };
         self.end = now;
         if self.terms.last() != claim.term.as_ref() {
             self.terms.extend(claim.term.filter(|term| *term > 0));

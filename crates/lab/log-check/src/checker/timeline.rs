@@ -162,28 +162,17 @@ mod tests {
     use super::*;
 
     fn place_at(line: u32) -> Place {
-        Place {
-            line,
-            ..Place::default()
-        }
+        Place { line, ..Place::default() }
     }
 
     fn line_at(server: usize, number: u32) -> LogLine {
-        LogLine {
-            server,
-            incarnation: 0,
-            place: place_at(number),
-            grade: crate::Grade::Definite,
-        }
+        LogLine { server, incarnation: 0, place: place_at(number), grade: crate::Grade::Definite }
     }
 
     fn build_timeline(lines: u32, has_finding: bool) -> Timeline {
         let mut timeline = Timeline::default();
         for number in 1..=lines {
-            let claim = Claim {
-                term: Some(number.into()),
-                ..Claim::default()
-            };
+            let claim = Claim { term: Some(number.into()), ..Claim::default() };
             // The second server logs only once.
             let server = usize::from(number == 2);
             timeline.record_claim(line_at(server, number), None, &claim, has_finding);
@@ -202,21 +191,14 @@ mod tests {
         assert_eq!(term(&long, 0, 5_000), Some(5_000));
         assert_eq!((term(&long, 0, 3), term(&long, 1, 3)), (None, Some(2)));
         let found = build_timeline(5_000, true);
-        assert_eq!(
-            (term(&found, 0, 3), term(&found, 0, 5_000)),
-            (Some(3), None)
-        );
+        assert_eq!((term(&found, 0, 3), term(&found, 0, 5_000)), (Some(3), None));
     }
 
     #[test]
     fn skips_unchanged_states() {
         let mut timeline = Timeline::default();
         for leads in [Some(false), None, Some(true), None, Some(true)] {
-            let claim = Claim {
-                term: Some(3),
-                leads,
-                ..Claim::default()
-            };
+            let claim = Claim { term: Some(3), leads, ..Claim::default() };
             timeline.record_claim(line_at(0, 0), None, &claim, false);
         }
         let roles = timeline.changes.iter().map(|one| one.state.is_leader());

@@ -9,11 +9,7 @@ use super::{Group, MAX_SERVERS, Vote};
 impl Group {
     /// Creates a group of `size` servers, each named after its index.
     pub(crate) fn for_trace(size: usize) -> Self {
-        let mut group = Self {
-            is_single_group: true,
-            is_traced: true,
-            ..Self::default()
-        };
+        let mut group = Self { is_single_group: true, is_traced: true, ..Self::default() };
         group.grow_to(size);
         group
     }
@@ -30,12 +26,7 @@ impl Group {
     pub(crate) fn record_grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
         let line = self.line_of(server, place);
         match self.vote_in_term(term, line) {
-            None => self.record_first_vote(Vote {
-                term,
-                to,
-                is_leftover: false,
-                line,
-            }),
+            None => self.record_first_vote(Vote { term, to, is_leftover: false, line }),
             Some(before) if before.to != to => {
                 // Votes are recorded when the response arrives, and responses can be reordered.
                 let (to, then) = match before.line.place <= place {

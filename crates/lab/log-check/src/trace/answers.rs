@@ -192,12 +192,7 @@ fn explain_versioned_read<'a>(
     others: &'a [&'a ClientRequest],
 ) -> Proof<'a> {
     let is_done = |req: &&&ClientRequest| req.outcome == Outcome::Done;
-    let earlier = || {
-        others
-            .iter()
-            .filter(|req| req.is_before(wrong))
-            .filter(is_done)
-    };
+    let earlier = || others.iter().filter(|req| req.is_before(wrong)).filter(is_done);
     let missed = earlier().filter(|req| req.call == Call::Put && req.version >= Some(version));
     if let Some(missed) = most_recent_request(missed) {
         return Some((Flaw::MissesPut, missed));
@@ -219,10 +214,7 @@ fn find_rejected_put<'a>(
     read: &ClientRequest,
     all: &[&'a ClientRequest],
 ) -> Option<&'a ClientRequest> {
-    let before = read
-        .version
-        .filter(|_| read.call == Call::Get)?
-        .checked_sub(1)?;
+    let before = read.version.filter(|_| read.call == Call::Get)?.checked_sub(1)?;
     let is_writer = |req: &&&ClientRequest| {
         req.call == Call::Put && req.version == Some(before) && req.text == read.text
     };
@@ -239,11 +231,7 @@ fn explain_versioned_put<'a>(
     version: u64,
     others: &'a [&'a ClientRequest],
 ) -> Proof<'a> {
-    let puts = || {
-        others
-            .iter()
-            .filter(|req| req.call == Call::Put && req.can_write())
-    };
+    let puts = || others.iter().filter(|req| req.call == Call::Put && req.can_write());
     let at = |version| puts().filter(move |req| req.version == Some(version));
     if wrong.outcome == Outcome::Done {
         let done = at(version).filter(|req| req.outcome == Outcome::Done);
@@ -256,14 +244,9 @@ fn explain_versioned_put<'a>(
     };
     let earlier = others.iter().filter(|req| req.is_before(wrong));
     let known = most_recent_request(
-        earlier
-            .filter(|req| req.outcome == Outcome::Done)
-            .filter(proves_version),
+        earlier.filter(|req| req.outcome == Outcome::Done).filter(proves_version),
     )?;
-    at(version)
-        .next()
-        .is_none()
-        .then_some((Flaw::PutFits, known))
+    at(version).next().is_none().then_some((Flaw::PutFits, known))
 }
 
 fn contains_bytes(text: &[u8], part: &[u8]) -> bool {
@@ -348,14 +331,8 @@ impl InvalidResponse {
             Flaw::Unwritten => ("summary-client-unwritten", "advice-client-match-request"),
             Flaw::RefusedPut => ("summary-client-rejected", "advice-client-return-maybe"),
             Flaw::TwoPuts => ("summary-client-two-puts", "advice-client-compare-version"),
-            Flaw::PutFits => (
-                "summary-client-valid-put-rejected",
-                "advice-client-compare-version",
-            ),
-            Flaw::NoOrder => (
-                "summary-client-not-linearizable",
-                "advice-client-match-request",
-            ),
+            Flaw::PutFits => ("summary-client-valid-put-rejected", "advice-client-compare-version"),
+            Flaw::NoOrder => ("summary-client-not-linearizable", "advice-client-match-request"),
         }
     }
 }

@@ -37,10 +37,7 @@ impl Cluster {
                         (Anomaly::OldSnapshot { index, commit }, step)
                     } else {
                         let index = last;
-                        (
-                            Anomaly::AppliedBeforeSnapshot { index, snapshot },
-                            service.step,
-                        )
+                        (Anomaly::AppliedBeforeSnapshot { index, snapshot }, service.step)
                     };
                     let steps = (service.step, second);
                     service.reordered = Some((anomaly, steps));
@@ -67,9 +64,7 @@ impl Cluster {
         let old = *service;
         service.snapshot_at_apply = snapshot;
         (service.last, service.step) = (Some(index), step);
-        service
-            .delivered_snapshot
-            .take_if(|delivered_snapshot| index > *delivered_snapshot);
+        service.delivered_snapshot.take_if(|delivered_snapshot| index > *delivered_snapshot);
         if std::mem::take(&mut service.has_unknown) && !starts_at_one {
             return;
         }
@@ -114,10 +109,7 @@ impl Cluster {
         let snapshot = self.servers[id].snapshot_index();
         match snapshot >= next && snapshot < index {
             true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
-            false => Anomaly::AppliedGap {
-                index: next,
-                next: index,
-            },
+            false => Anomaly::AppliedGap { index: next, next: index },
         }
     }
 
@@ -154,10 +146,7 @@ impl Cluster {
         }
         let anomaly = match index > next {
             true => self.classify_gap(id, next, index),
-            false => Anomaly::AppliedAgain {
-                index,
-                last: next.saturating_sub(1),
-            },
+            false => Anomaly::AppliedAgain { index, last: next.saturating_sub(1) },
         };
         self.report_violation(anomaly, (service.step, service.step), (id, id));
     }
@@ -198,9 +187,7 @@ impl Cluster {
         (applied, commit): (u64, u64),
         steps: (u32, u32),
     ) {
-        let term = self.servers[id]
-            .current()
-            .and_then(|now| now.log.term(applied));
+        let term = self.servers[id].current().and_then(|now| now.log.term(applied));
         if let Some(term) = term
             && self.replica_count_if_minority(id, applied, term).is_some()
         {

@@ -122,9 +122,7 @@ impl Cluster {
     /// running incarnation.
     fn running_server_index(&mut self, id: u32, incarnation: u64) -> Option<usize> {
         let id = self.get_or_insert_server(id)?;
-        self.servers[id]
-            .observe_incarnation(incarnation)
-            .then_some(id)
+        self.servers[id].observe_incarnation(incarnation).then_some(id)
     }
 
     /// Returns the number of distinct terms seen.
@@ -153,22 +151,13 @@ impl Cluster {
                 self.on_request(ends, request, text);
             }
             Line::Progress { rpc, ref step } => self.on_rpc_progress(rpc, step, text),
-            Line::Start {
-                server,
-                incarnation,
-                size,
-                ..
-            } => {
+            Line::Start { server, incarnation, size, .. } => {
                 let id = self.get_or_insert_server(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
                 self.on_start(id, incarnation, text);
                 self.servers[id].is_uninitialized = size == 0;
             }
-            Line::Crash {
-                server,
-                incarnation,
-                ..
-            } => {
+            Line::Crash { server, incarnation, .. } => {
                 let id = self.get_or_insert_server(server)?;
                 if self.servers[id].incarnation == incarnation {
                     self.check_state(id);
@@ -177,28 +166,15 @@ impl Cluster {
                     self.progress.on_stop(id, self.now);
                 }
             }
-            Line::Command {
-                server,
-                index,
-                term,
-                ..
-            } => {
+            Line::Command { server, index, term, .. } => {
                 let id = self.get_or_insert_server(server)?;
                 self.on_proposal(id, (index, term));
             }
-            Line::Applied {
-                server,
-                incarnation,
-                message,
-            } => {
+            Line::Applied { server, incarnation, message } => {
                 let id = self.running_server_index(server, incarnation)?;
                 self.on_applied(id, message, text);
             }
-            Line::Saved {
-                server,
-                incarnation,
-                disk,
-            } => {
+            Line::Saved { server, incarnation, disk } => {
                 let id = self.running_server_index(server, incarnation)?;
                 self.on_state_persisted(id, disk);
             }
@@ -217,25 +193,14 @@ impl Cluster {
                 service.snapshot = service.snapshot.max(index);
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
-            Line::UnsavedSnapshot {
-                server,
-                index,
-                saved,
-                function,
-            } => self.on_unsaved_snapshot(server, (index, saved), function),
+            Line::UnsavedSnapshot { server, index, saved, function } => {
+                self.on_unsaved_snapshot(server, (index, saved), function)
+            }
             Line::StaleMatch {
-                server,
-                incarnation,
-                term,
-                follower,
-                request_term,
-                index,
-                ..
+                server, incarnation, term, follower, request_term, index, ..
             } => {
-                let (id, follower) = (
-                    self.get_or_insert_server(server)?,
-                    self.get_or_insert_server(follower)?,
-                );
+                let (id, follower) =
+                    (self.get_or_insert_server(server)?, self.get_or_insert_server(follower)?);
                 // Entries in a snapshot are already committed, so a stale match index within the
                 // snapshot is harmless.
                 let snapshot = self.servers[id].snapshot_index();
@@ -245,11 +210,7 @@ impl Cluster {
                     self.on_stale_match((id, follower), (term, request_term), text);
                 }
             }
-            Line::Timer {
-                server,
-                incarnation,
-                causes,
-            } => {
+            Line::Timer { server, incarnation, causes } => {
                 let id = self.running_server_index(server, incarnation)?;
                 self.on_timer_reset(id, causes.function, text);
             }
@@ -259,13 +220,8 @@ impl Cluster {
             }
             Line::Kit(ref names) => self.has_commit_field = names.get(Field::Commit).is_some(),
             Line::Shift { .. } => self.discard_index_state(),
-            Line::Link {
-                from, to, is_up, ..
-            } => {
-                let link = (
-                    self.get_or_insert_server(from)?,
-                    self.get_or_insert_server(to)?,
-                );
+            Line::Link { from, to, is_up, .. } => {
+                let link = (self.get_or_insert_server(from)?, self.get_or_insert_server(to)?);
                 if is_up {
                     self.cut.remove(&link);
                 } else {
@@ -284,9 +240,7 @@ impl Cluster {
                 (self.servers[id].is_removed, self.servers[id].saved_applied) = (true, 0);
                 self.progress.on_stop(id, self.now);
             }
-            Saved::Applied {
-                index: Some(index), ..
-            } => self.on_applied_persisted(id, index),
+            Saved::Applied { index: Some(index), .. } => self.on_applied_persisted(id, index),
             _ => {}
         }
     }
@@ -358,10 +312,7 @@ impl Cluster {
         let voted = self.decode_vote(now.vote);
         let server = &mut self.servers[id];
         server.unverified.clear_verified(&now, voted);
-        server
-            .promises
-            .entry
-            .take_if(|(index, term, _)| !now.has_entry(*index, *term));
+        server.promises.entry.take_if(|(index, term, _)| !now.has_entry(*index, *term));
         // If the running server cleared its vote, stop tracking that vote, so that a later restart
         // is not blamed for losing it.
         let changes = |old: &Observation| (old.term, old.vote) != (now.term, now.vote);
@@ -594,12 +545,7 @@ impl Cluster {
         servers: (usize, usize),
     ) -> Violation {
         let mut logs = self.servers.iter().filter_map(|it| it.state.as_ref());
-        Violation {
-            anomaly,
-            steps,
-            servers,
-            has_snapshot: logs.any(|now| now.log.first() > 0),
-        }
+        Violation { anomaly, steps, servers, has_snapshot: logs.any(|now| now.log.first() > 0) }
     }
 
     /// Handles a command proposed to server `id`. Uses the index and term that the student's
@@ -622,9 +568,7 @@ impl Cluster {
     /// Compares `last`, the last log index that server `id` itself reported, with its traced log. A
     /// match confirms that any out-of-order terms in that log are real.
     pub(super) fn confirm_last_index(&mut self, id: usize, last: Option<u64>) {
-        let unordered = self.servers[id]
-            .current()
-            .and_then(|now| now.unordered_last);
+        let unordered = self.servers[id].current().and_then(|now| now.unordered_last);
         self.has_unordered_logs |= unordered.is_some() && unordered == last;
     }
 
@@ -633,8 +577,7 @@ impl Cluster {
     fn discard_index_state(&mut self) {
         self.rules.reset_indexes();
         (self.is_confirmed, self.conformance) = ([false; 2], Conformance::default());
-        self.violations
-            .retain(|violation| !violation.anomaly.depends_on_indexes());
+        self.violations.retain(|violation| !violation.anomaly.depends_on_indexes());
         for server in &mut self.servers {
             (server.log_end, server.rollback) = (None, None);
             server.promises.entry = None;
@@ -650,8 +593,7 @@ impl Cluster {
             let uses_indexes = |anomaly: Anomaly| {
                 anomaly.depends_on_indexes() || matches!(anomaly, Anomaly::CommitDecreased { .. })
             };
-            self.violations
-                .retain(|violation| !uses_indexes(violation.anomaly));
+            self.violations.retain(|violation| !uses_indexes(violation.anomaly));
         }
     }
 
@@ -696,17 +638,10 @@ impl Cluster {
             let size = self.group_size(id) as u64;
             let stale = self.find_stale_response(id, index, term);
             let anomaly = match stale {
-                Some(StaleResponse { of, .. }) => Anomaly::CommittedAfterOldAnswer {
-                    index,
-                    holders,
-                    size,
-                    of,
-                },
-                None => Anomaly::CommittedByFew {
-                    index,
-                    holders,
-                    size,
-                },
+                Some(StaleResponse { of, .. }) => {
+                    Anomaly::CommittedAfterOldAnswer { index, holders, size, of }
+                }
+                None => Anomaly::CommittedByFew { index, holders, size },
             };
             let first = stale.map_or(step, |response| response.step);
             self.report_violation(anomaly, (first, step), (id, id));
@@ -762,8 +697,5 @@ impl Cluster {
 /// Converts a step number (the number of a buffered trace line) to the [`Place`] by which the state
 /// checker identifies that line.
 fn step_to_place(step: u32) -> Place {
-    Place {
-        line: step,
-        ..Place::default()
-    }
+    Place { line: step, ..Place::default() }
 }

@@ -72,9 +72,7 @@ impl Rejections {
             return None;
         }
         if self.count == 0 || self.previous != message.previous {
-            let steps_back = self
-                .previous
-                .and_then(|it| it.checked_sub(message.previous?));
+            let steps_back = self.previous.and_then(|it| it.checked_sub(message.previous?));
             self.backoff_steps = match steps_back {
                 // Skipping a whole term also moves back by one entry if that term has only one.
                 Some(1) => self.backoff_steps + u64::from(self.previous_term == term),
@@ -151,10 +149,7 @@ impl Conformance {
         &self,
         term: u64,
     ) -> impl Iterator<Item = (usize, &Rejections)> + Clone {
-        let current = self
-            .replication
-            .iter()
-            .filter(move |(_, it)| it.term == term);
+        let current = self.replication.iter().filter(move |(_, it)| it.term == term);
         current.map(|(follower, it)| (*follower, &it.rejections))
     }
 }
@@ -190,10 +185,7 @@ impl Cluster {
         // Unrelated races on different servers must not add up. For damage to a log, only the first
         // occurrence matters.
         let is_shared = deviation.is_needless_election() || deviation.corrupts_logs();
-        let (kind, server) = (
-            discriminant(&deviation),
-            (!is_shared).then_some(moment.server),
-        );
+        let (kind, server) = (discriminant(&deviation), (!is_shared).then_some(moment.server));
         let is_same = |it: &Streak| discriminant(&it.deviation) == kind && it.server == server;
         let is_over = |it: &Streak| self.now.saturating_sub(it.last_us) > STREAK_GAP_US;
         streaks.retain(|it| it.deviation.corrupts_logs() || !is_over(it));
@@ -203,13 +195,7 @@ impl Cluster {
             let kind = ViolationKind::Deviation(deviation, (moment.server, other as u32));
             let mut first = TraceViolation::new(kind, vec![moment]);
             (first.blamed, first.call) = (Some(0), call.to_owned());
-            streaks.push(Streak {
-                deviation,
-                server,
-                first,
-                count: 1,
-                last_us: self.now,
-            });
+            streaks.push(Streak { deviation, server, first, count: 1, last_us: self.now });
         }
     }
 
@@ -268,9 +254,7 @@ impl Cluster {
                     .take_if(|_| !message.is_empty && message.kind == Kind::Append);
             }
             if let Some(previous) = message.previous.filter(|_| !message.is_empty) {
-                self.conformance
-                    .has_paper_indexes
-                    .get_or_insert(previous == 0);
+                self.conformance.has_paper_indexes.get_or_insert(previous == 0);
             }
             return;
         }
@@ -302,9 +286,7 @@ impl Cluster {
             incarnation: self.servers[to].incarnation,
             term: now.term,
             term_step: self.servers[to].term_step,
-            commit: now
-                .commit
-                .filter(|_| self.has_commits && self.has_commit_field),
+            commit: now.commit.filter(|_| self.has_commits && self.has_commit_field),
             snapshot: now.snapshot_index(),
             previous_term: previous.and_then(|index| now.log.term(index)),
             last: now.last,
@@ -326,17 +308,11 @@ impl Cluster {
             false => message.at_arrival = Some(state),
         }
         let must_adopt = is_response && (is_from_leader || is_vote && !state.has_leader);
-        let term = message
-            .term
-            .filter(|term| must_adopt && *term > state.term)?;
+        let term = message.term.filter(|term| must_adopt && *term > state.term)?;
         let arrival = message.handler_moment(Event::HasOwnTerm { term: state.term });
         let from = message.from;
         self.check_newer_term(to);
-        self.servers[to].newer_term.get_or_insert(NewerTerm {
-            term,
-            from,
-            arrival,
-        });
+        self.servers[to].newer_term.get_or_insert(NewerTerm { term, from, arrival });
         Some(())
     }
 
@@ -346,12 +322,7 @@ impl Cluster {
         let own = server.current().map_or(u64::MAX, |now| now.term);
         let is_due = |it: &mut NewerTerm| self.now - it.arrival.us > MIN_TIMEOUT_US;
         let newer = server.newer_term.take_if(is_due);
-        if let Some(NewerTerm {
-            term,
-            from,
-            arrival,
-        }) = newer.filter(|it| it.term > own)
-        {
+        if let Some(NewerTerm { term, from, arrival }) = newer.filter(|it| it.term > own) {
             self.record_deviation(Deviation::IgnoresTerm { term, own }, from, arrival, "");
         }
     }
@@ -362,17 +333,10 @@ impl Cluster {
         let (before, after) = message.at_arrival.zip(message.at_response)?;
         let is_current = self.servers[from].current()?.term == term;
         if let Some(newer) = reply.term().filter(|it| *it > term && is_current) {
-            let event = Event::HasAnswer {
-                from: to as u32,
-                term: Some(term),
-            };
+            let event = Event::HasAnswer { from: to as u32, term: Some(term) };
             let code = message.code.clone().map(Code::into_caller);
             let arrival = Moment::proof(self.now, from as u32, code, event);
-            let newer = NewerTerm {
-                term: newer,
-                from: to,
-                arrival,
-            };
+            let newer = NewerTerm { term: newer, from: to, arrival };
             self.servers[from].newer_term.get_or_insert(newer);
         }
         if message.kind == Kind::Snapshot && is_current && after.term == term {
@@ -394,10 +358,7 @@ impl Cluster {
                     None => self.conformance.proposal.is_none() && after.last.is_none(),
                 };
                 (is_free && !has_lease && is_up_to_date).then_some(())?;
-                (
-                    Deviation::RejectsVote { term },
-                    Event::RefusesVote { to: from as u32 },
-                )
+                (Deviation::RejectsVote { term }, Event::RefusesVote { to: from as u32 })
             }
             Kind::Append => {
                 if is_current && after.term == term {
@@ -408,10 +369,7 @@ impl Cluster {
                     true => Event::Accepts { to: from },
                     false => Event::Refuses { from, previous },
                 };
-                (
-                    self.check_follower(message, is_success, (before, after))?,
-                    event,
-                )
+                (self.check_follower(message, is_success, (before, after))?, event)
             }
             _ => return None,
         };
@@ -423,9 +381,7 @@ impl Cluster {
     /// repeat an index if a proposal is dropped.
     pub(super) fn check_proposal(&mut self, id: usize, index: u64, term: u64) {
         let proposal = (id, index, term);
-        let is_tinykv = self.servers[id]
-            .current()
-            .is_some_and(|now| now.members.is_some());
+        let is_tinykv = self.servers[id].current().is_some_and(|now| now.members.is_some());
         if self.conformance.proposal.replace(proposal) == Some(proposal) && !is_tinykv {
             let code = Code::from_function("Start");
             let moment = Moment::proof(self.now, id as u32, code, Event::Leads { term });
@@ -475,10 +431,7 @@ impl Cluster {
             after.step == before.step || self.steps.get(after.step)?.before == before.step;
         let has_stored = message.accepted.is_some() && is_alone;
         if has_stored && term < before.term {
-            return Some(Deviation::AcceptsStaleTerm {
-                term,
-                own: before.term,
-            });
+            return Some(Deviation::AcceptsStaleTerm { term, own: before.term });
         }
         let (index, last) = (u64::try_from(message.previous?).ok()?, message.last?);
         // etcd answers an append below the commit index without looking at its entries.
@@ -487,45 +440,28 @@ impl Cluster {
         }
         let is_new = !message.is_empty && after.has_last == Some(false);
         if !is_success {
-            let is_match = [before, after]
-                .iter()
-                .all(|it| it.has_previous == Some(true));
+            let is_match = [before, after].iter().all(|it| it.has_previous == Some(true));
             return (is_new && is_match && before.term == term)
                 .then_some(Deviation::RejectsMatch { index });
         }
         if has_stored && before.has_previous == Some(false) {
-            return Some(Deviation::AcceptsMismatch {
-                index,
-                term: message.log_term?,
-            });
+            return Some(Deviation::AcceptsMismatch { index, term: message.log_term? });
         }
         if let (Some(old), Some(new)) = (before.last, after.last)
             && has_stored
             && before.has_previous.is_some()
             && new > old.max(last)
         {
-            return Some(Deviation::MisplacesEntries {
-                index: last,
-                last: new,
-            });
+            return Some(Deviation::MisplacesEntries { index: last, last: new });
         }
         // Removing an entry is left to the invariants, which know the line that truncated the log.
         if is_new && is_alone && before.has_last == Some(false) {
-            return Some(Deviation::OmitsEntry {
-                index: last,
-                term: message.entry_term?,
-            });
+            return Some(Deviation::OmitsEntry { index: last, term: message.entry_term? });
         }
         let commit = message.leader_commit?.min(last);
-        let own = after
-            .commit
-            .filter(|own| *own < commit && after.has_previous == Some(true));
+        let own = after.commit.filter(|own| *own < commit && after.has_previous == Some(true));
         // Some followers commit in another goroutine, so give them until the next append.
-        let stale = &mut self
-            .conformance
-            .replication
-            .get_mut(&message.to)?
-            .stale_commit;
+        let stale = &mut self.conformance.replication.get_mut(&message.to)?.stale_commit;
         let own = std::mem::replace(stale, own).filter(|earlier| Some(*earlier) == own)?;
         Some(Deviation::IgnoresCommit { commit, own })
     }
@@ -533,24 +469,17 @@ impl Cluster {
     /// Checks the sender of an append.
     fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
         let index = message.previous.and_then(|it| u64::try_from(it).ok());
-        let leader = self.servers[message.from]
-            .current()
-            .filter(|now| now.is_leader())?;
+        let leader = self.servers[message.from].current().filter(|now| now.is_leader())?;
         // The state line can lag behind the request, and the log can change before the reply.
-        let earlier = || {
-            self.steps
-                .state(message.sender_step)
-                .map(|it| Observation::new(&it, 0, 0))
-        };
+        let earlier =
+            || self.steps.state(message.sender_step).map(|it| Observation::new(&it, 0, 0));
         let lacks = |index, term: Option<u64>| {
             let lacks = |state: &Observation| self.holds(state, index, term) == Some(false);
             term.filter(|_| lacks(leader) && earlier().is_some_and(|it| lacks(&it)))
         };
         let wrong_previous = lacks(index, message.log_term).filter(|_| !is_success);
         let wrong_entry = lacks(message.last, message.entry_term);
-        let missing = after
-            .last
-            .filter(|_| message.is_empty && after.last < leader.last);
+        let missing = after.last.filter(|_| message.is_empty && after.last < leader.last);
         let missing = missing.filter(|_| earlier().is_some_and(|it| after.last < it.last));
         let event = Event::Sends { term: leader.term };
         let replication = self.conformance.replication.get_mut(&message.to)?;
@@ -578,9 +507,7 @@ impl Cluster {
     /// Checks whether server `id`, whose previous state was `old`, needed to start an election.
     /// TinyKV's traces omit heartbeats, and its tests cover the timers directly.
     pub(super) fn check_campaign(&mut self, id: usize, old: &Observation) -> Option<()> {
-        let now = self.servers[id]
-            .current()
-            .filter(|now| now.members.is_none())?;
+        let now = self.servers[id].current().filter(|now| now.members.is_none())?;
         let (deviation, leader) = match old.is_leader() {
             true => (Deviation::LeaderCampaigns { term: old.term }, id),
             false => self.find_needless_timeout(id, old.term)?,

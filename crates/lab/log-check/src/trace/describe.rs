@@ -63,10 +63,7 @@ impl Moment {
                 }
                 None => message!("event-rejects", from = server_name(from)),
             },
-            Event::Saves {
-                violation,
-                is_first,
-            } => violation.event_title(is_first),
+            Event::Saves { violation, is_first } => violation.event_title(is_first),
             Event::Client(ref exchange) => return exchange.title(id),
             Event::Shard(step) => return step.title(id),
         };
@@ -130,11 +127,7 @@ impl Stall {
                 message!("stall-worker-blocked", store = server_name(store))
             }
             StallKind::WinnerInactive { candidate, term } => {
-                message!(
-                    "stall-winner-inactive",
-                    candidate = server_name(candidate),
-                    term
-                )
+                message!("stall-winner-inactive", candidate = server_name(candidate), term)
             }
             StallKind::Unserved(ref outage) => outage.title(),
             StallKind::Lagging(ref lagging) => lagging.title(),
@@ -151,23 +144,16 @@ impl Stall {
         };
         match self.kind {
             StallKind::NoCandidate => message!("stall-no-candidate"),
-            StallKind::VotersNeverCampaign {
-                candidate,
-                times,
-                ref voters,
-            } => with_servers("stall-voters-never-campaign", voters)
-                .with("candidate", server_name(candidate))
-                .with("times", times),
+            StallKind::VotersNeverCampaign { candidate, times, ref voters } => {
+                with_servers("stall-voters-never-campaign", voters)
+                    .with("candidate", server_name(candidate))
+                    .with("times", times)
+            }
             StallKind::NoWinner { ref by, terms } => {
                 with_servers("stall-no-winner", by).with("terms", terms)
             }
             StallKind::LeadersChange { .. } => message!("stall-leaders-detail"),
-            StallKind::LeaderRefused {
-                ref by,
-                previous,
-                times,
-                ..
-            } => match previous {
+            StallKind::LeaderRefused { ref by, previous, times, .. } => match previous {
                 Some(index) => {
                     with_servers("stall-same-previous", by).with("previous", index.to_string())
                 }
@@ -181,23 +167,14 @@ impl Stall {
                 true => message!("stall-commit-stays", commit),
                 false => with_servers("stall-accepted-only", by).with("commit", commit),
             },
-            StallKind::NotApplied {
-                applied, commit, ..
-            } => message!("stall-not-applied-detail", commit, applied),
-            StallKind::WorkerWaits {
-                ref state,
-                ref calls,
-                ..
-            } => message!(
-                blocked_worker_message_key(state, calls),
-                state = state.as_str()
-            ),
+            StallKind::NotApplied { applied, commit, .. } => {
+                message!("stall-not-applied-detail", commit, applied)
+            }
+            StallKind::WorkerWaits { ref state, ref calls, .. } => {
+                message!(blocked_worker_message_key(state, calls), state = state.as_str())
+            }
             StallKind::WinnerInactive { candidate, term } => {
-                message!(
-                    "stall-sends-nothing",
-                    candidate = server_name(candidate),
-                    term
-                )
+                message!("stall-sends-nothing", candidate = server_name(candidate), term)
             }
             StallKind::NeedsRemoved { candidate, removed } => {
                 let (candidate, removed) = (server_name(candidate), server_name(removed));

@@ -144,17 +144,13 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
     }
     let lines = Lines::new(trace);
     let names = lines.field_names();
-    let compares_logs = moments
-        .iter()
-        .any(|it| matches!(it.event, Event::LogEnds { .. }));
+    let compares_logs = moments.iter().any(|it| matches!(it.event, Event::LogEnds { .. }));
     let mut shown_arrivals: Vec<Position> = Vec::new();
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
         let mut evidence = reader.read_evidence(&moment.event);
         // If two events were triggered by the same message, show that message only once.
-        evidence
-            .received
-            .take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
+        evidence.received.take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
         shown_arrivals.extend(reader.arrival);
         match moment.event {
             Event::LogEnds { .. } => evidence.subject = Subject::Log,
@@ -173,8 +169,7 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
             && moments[nth - 1].server == moments[nth].server
         {
             let request = |it: &TracedMessage| (it.is_response, it.other, it.requested_us);
-            one.sent
-                .take_if(|sent| Some(request(sent)) == next.sent.as_ref().map(request));
+            one.sent.take_if(|sent| Some(request(sent)) == next.sent.as_ref().map(request));
         }
     }
     all
@@ -262,11 +257,7 @@ impl<'a> Reader<'a> {
             source,
             arrival: None,
         };
-        let all = |source| {
-            lines
-                .range_at_time(moment.us)
-                .map(move |place| reader((place, source)))
-        };
+        let all = |source| lines.range_at_time(moment.us).map(move |place| reader((place, source)));
         let wanted = event_source(&moment.event);
         let mut matching = all(wanted).filter(Reader::matches_source);
         // If no line shows the change, fall back to any state line of the server at that time, and
@@ -297,13 +288,7 @@ impl<'a> Reader<'a> {
                 matches!(step, Step::Returned(_) | Step::Responded | Step::Unsaved)
                     && request.is_some_and(|(_, request)| request.to == self.server)
             }
-            (
-                Source::ReceivedResponse,
-                Some(Line::Progress {
-                    step: Step::Returned(_),
-                    ..
-                }),
-            )
+            (Source::ReceivedResponse, Some(Line::Progress { step: Step::Returned(_), .. }))
             | (Source::Request, Some(Line::Request(_)))
             | (Source::StaleMatch, Some(Line::StaleMatch { .. }))
             | (Source::Timer, Some(Line::Timer { .. }))
@@ -376,9 +361,7 @@ impl<'a> Reader<'a> {
             Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
             _ => {
                 let responded = lines.rpc_answered_after(self.place, self.server);
-                evidence.sent = responded
-                    .as_ref()
-                    .map(|it| self.response_to(it, it.request.from));
+                evidence.sent = responded.as_ref().map(|it| self.response_to(it, it.request.from));
                 let arrival = responded.and_then(|rpc| rpc.arrived.filter(|at| *at <= self.place));
                 self.arrival = arrival.or_else(|| lines.arrival_before(self.place, self.server));
             }
@@ -417,12 +400,7 @@ impl<'a> Reader<'a> {
         let change = |field: Field| {
             let (from, to) = (before.format_field(field)?, format_new_value(field, now)?);
             let name = self.names.display_name(field).to_owned();
-            (from != to).then_some(Change {
-                name,
-                from,
-                to,
-                is_subject: field == subject,
-            })
+            (from != to).then_some(Change { name, from, to, is_subject: field == subject })
         };
         evidence.changes = fields.into_iter().filter_map(change).collect();
         evidence.subject = match subject {
@@ -436,9 +414,7 @@ impl<'a> Reader<'a> {
         Some(match self.lines.line(self.place)? {
             Line::Start { .. } => Effect::Starts,
             Line::Timer { .. } => Effect::RestartsTimer,
-            Line::StaleMatch {
-                follower, index, ..
-            } => Effect::Counts(store_of(follower), index),
+            Line::StaleMatch { follower, index, .. } => Effect::Counts(store_of(follower), index),
             Line::Applied { incarnation, .. } => {
                 let (lines, place) = (self.lines, self.place);
                 let earlier = lines.applied_messages((0..place).rev(), self.server, incarnation);
@@ -500,24 +476,15 @@ fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
 fn log_to_term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
     let log = state.known_log()?;
     // A peer's log starts with a term 0 placeholder for its snapshot.
-    let runs: Vec<_> = log
-        .reported_spans()
-        .filter(|(.., term)| *term > 0)
-        .collect();
-    let snapshot = runs
-        .first()
-        .map_or(log.last, |(first, ..)| first.saturating_sub(1));
+    let runs: Vec<_> = log.reported_spans().filter(|(.., term)| *term > 0).collect();
+    let snapshot = runs.first().map_or(log.last, |(first, ..)| first.saturating_sub(1));
     Some(TermRuns { snapshot, runs })
 }
 
 fn build_traced_request(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
     let fields = &request.fields;
-    let has_entries = fields
-        .iter()
-        .any(|(_, value)| matches!(value, Value::Entries(_)));
-    let previous = fields
-        .prev_log_index()
-        .and_then(|it| u64::try_from(it).ok());
+    let has_entries = fields.iter().any(|(_, value)| matches!(value, Value::Entries(_)));
+    let previous = fields.prev_log_index().and_then(|it| u64::try_from(it).ok());
     let entries = previous.filter(|_| has_entries).map(|mut last| {
         let run = |(count, term): (u64, u64)| {
             let first = last.saturating_add(1);

@@ -177,17 +177,13 @@ impl ExplanationBuilder<'_> {
     /// this is the event in which it stepped down. Otherwise it is the event in which it entered
     /// `term`.
     fn add_non_leader_moment(&mut self, number: u32, term: u64) {
-        let deposed = self
-            .steps
-            .first_step_where(number, |state| state.leads == Some(false));
+        let deposed = self.steps.first_step_where(number, |state| state.leads == Some(false));
         let before = self.steps.state(self.prev_state_step(deposed));
         if before.is_some_and(|state| state.is_leader()) {
             let by = self.triggering_message(deposed);
             self.add_proof(deposed, Event::StepsDown { by }, Field::Leads);
         } else {
-            let entered = self
-                .steps
-                .first_step_where(number, |state| state.term == term);
+            let entered = self.steps.first_step_where(number, |state| state.term == term);
             let by = self.triggering_message(entered);
             self.add_proof(entered, Event::EntersTerm { term, by }, Field::Term);
         }
@@ -258,18 +254,13 @@ impl ExplanationBuilder<'_> {
                 self.blamed = decreased;
             }
             Anomaly::OldSnapshot { index, commit }
-                if steps
-                    .state(second)
-                    .is_none_or(|it| it.commit != Some(index)) =>
+                if steps.state(second).is_none_or(|it| it.commit != Some(index)) =>
             {
                 self.add_apply_moment(first, Event::Applies { index: commit });
                 self.explain_stale_snapshot((first, second), index);
             }
             Anomaly::CommitDecreased { from, to }
-            | Anomaly::OldSnapshot {
-                commit: from,
-                index: to,
-            } => {
+            | Anomaly::OldSnapshot { commit: from, index: to } => {
                 self.add_commit_moment(first, from);
                 self.add_proof(second, Event::LowersCommit { to }, Field::Commit);
             }
@@ -292,12 +283,7 @@ impl ExplanationBuilder<'_> {
                     self.add_response_arrival(first, true);
                 }
                 let counted = self.steps.get(second).and_then(Step::line);
-                if let Some(Line::StaleMatch {
-                    follower: of,
-                    index,
-                    ..
-                }) = counted
-                {
+                if let Some(Line::StaleMatch { follower: of, index, .. }) = counted {
                     self.add_proof(second, Event::SetsMatchIndex { of, index }, Field::Log);
                 }
             }
@@ -374,10 +360,7 @@ impl ExplanationBuilder<'_> {
                 self.explain_entry_after_snapshot(second, index, snapshot);
             }
             Anomaly::AppliedAgain { index, last: other }
-            | Anomaly::AppliedGap {
-                next: index,
-                index: other,
-            } => {
+            | Anomaly::AppliedGap { next: index, index: other } => {
                 let earlier = match violation.anomaly {
                     Anomaly::AppliedGap { .. } => other.saturating_sub(1),
                     _ => other,
@@ -399,10 +382,7 @@ impl ExplanationBuilder<'_> {
 
     /// Adds the events that prove a violation of a TinyKV store invariant.
     fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
-        let saves = |is_first| Event::Saves {
-            violation,
-            is_first,
-        };
+        let saves = |is_first| Event::Saves { violation, is_first };
         if first != second {
             self.add_proof(first, saves(true), Field::Log);
         }
@@ -457,10 +437,9 @@ impl ExplanationBuilder<'_> {
         };
         let taken = match steps.get(self.prev_state_step(number)).is_some_and(has) {
             true => Some(self.find_snapshot_install(number, snapshot)),
-            false => steps
-                .state_after(number)
-                .filter(|(_, step)| has(step))
-                .map(|(after, _)| after),
+            false => {
+                steps.state_after(number).filter(|(_, step)| has(step)).map(|(after, _)| after)
+            }
         };
         if let Some(taken) = taken.filter(|taken| *taken > entry) {
             self.add_context(taken, event, Field::Log);
@@ -505,10 +484,7 @@ impl ExplanationBuilder<'_> {
     fn add_response_arrival(&mut self, number: u32, is_proof: bool) {
         let handled = self.steps.handled(number);
         if let Some(handled) = handled {
-            let event = Event::HasAnswer {
-                from: handled.from as u32,
-                term: handled.term,
-            };
+            let event = Event::HasAnswer { from: handled.from as u32, term: handled.term };
             self.add_proof(number, event, Field::Leads).is_proof = is_proof;
         }
     }
@@ -517,8 +493,7 @@ impl ExplanationBuilder<'_> {
     fn find_snapshot_install(&self, number: u32, snapshot: u64) -> u32 {
         let has =
             |state: &StateLine<'_>| Observation::new(state, 0, 0).snapshot_index() >= snapshot;
-        self.steps
-            .first_step_where(self.prev_state_step(number), has)
+        self.steps.first_step_where(self.prev_state_step(number), has)
     }
 
     fn explain_double_vote(
@@ -536,10 +511,7 @@ impl ExplanationBuilder<'_> {
         let cleared = between.take_while(|(number, _)| *number > first);
         let cleared =
             cleared.take_while(|(_, step)| step.state().is_some_and(|state| is_kept(&state)));
-        if let Some((number, _)) = cleared
-            .last()
-            .filter(|(_, step)| self.is_vote_cleared(step))
-        {
+        if let Some((number, _)) = cleared.last().filter(|(_, step)| self.is_vote_cleared(step)) {
             let by = self.triggering_message(number);
             self.add_context(number, Event::ClearsVote { by }, Field::Vote);
             self.blamed = number;
@@ -605,9 +577,7 @@ impl ExplanationBuilder<'_> {
         let steps = self.steps;
         let server = steps.get(number).map(|step| step.server);
         let is_start = |number: &u32| {
-            let step = steps
-                .get(*number)
-                .filter(|step| Some(step.server) == server);
+            let step = steps.get(*number).filter(|step| Some(step.server) == server);
             step.is_some_and(|step| matches!(step.line(), Some(Line::Start { .. })))
         };
         let before = number.saturating_sub(1_000)..number;
@@ -718,10 +688,9 @@ impl ExplanationBuilder<'_> {
     /// code that last changed the applied index.
     fn add_apply_moment(&mut self, number: u32, event: Event) {
         let event = match self.steps.get(number).and_then(Step::line) {
-            Some(Line::Applied {
-                message: Applied::Snapshot { index: Some(index) },
-                ..
-            }) => Event::AppliesSnapshot { index },
+            Some(Line::Applied { message: Applied::Snapshot { index: Some(index) }, .. }) => {
+                Event::AppliesSnapshot { index }
+            }
             _ => event,
         };
         let mut states = self.steps.states_before(number).take(MAX_NEARBY_STATES);

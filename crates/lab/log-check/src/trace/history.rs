@@ -8,14 +8,8 @@ use trace::{Code, Disk, Field, FieldNames, Line, Log, ServerState, StateLine, Ti
 /// many entries can be displayed.
 const MAX_RETAINED_TERMS: usize = 8;
 /// The fields whose changes are recorded.
-const RECORDED_FIELDS: [Field; 6] = [
-    Field::Term,
-    Field::Vote,
-    Field::Leads,
-    Field::Commit,
-    Field::Applied,
-    Field::Log,
-];
+const RECORDED_FIELDS: [Field; 6] =
+    [Field::Term, Field::Vote, Field::Leads, Field::Commit, Field::Applied, Field::Log];
 
 /// The value of one field of a server's Raft state at a point in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,12 +80,7 @@ impl FieldHistory {
     /// Updates the history with the next trace event.
     pub fn record(&mut self, timed: &Timed<'_>) {
         match timed.line {
-            Line::Command {
-                index,
-                term,
-                command,
-                ..
-            } => {
+            Line::Command { index, term, command, .. } => {
                 let known = self.commands.entry((index, term));
                 let known = known.or_insert_with(|| command.map(str::to_owned));
                 known.take_if(|known| Some(known.as_str()) != command);
@@ -138,11 +127,7 @@ impl FieldHistory {
         let entry = |index: u64| {
             let term = log.reported_term(index)?;
             let command = self.commands.get(&(index, term)).cloned().flatten();
-            Some(LogEntry {
-                index,
-                term,
-                command,
-            })
+            Some(LogEntry { index, term, command })
         };
         let first = log.last.saturating_sub(count).saturating_add(1);
         (first..=log.last).filter_map(entry).collect()
@@ -211,21 +196,16 @@ pub(super) fn diff_saved_state(
     names: &FieldNames,
 ) -> Vec<SavedDifference> {
     let term = (disk.term != state.term).then(|| disk.term.to_string());
-    let vote = disk
-        .vote
-        .filter(|_| state.vote.is_some() && state.vote != disk.vote);
-    let log = disk
-        .last
-        .zip(state.known_log())
-        .and_then(|((index, term), log)| {
-            let newest = log.terms.last().map(|(_, term)| *term);
-            let is_other = index != log.last || term > 0 && newest.is_some_and(|it| it != term);
-            is_other.then(|| match (index, term) {
-                (0, _) => "[]".to_owned(),
-                (_, 0) => format!("… {index}"),
-                _ => format!("… {index}: T{term}"),
-            })
-        });
+    let vote = disk.vote.filter(|_| state.vote.is_some() && state.vote != disk.vote);
+    let log = disk.last.zip(state.known_log()).and_then(|((index, term), log)| {
+        let newest = log.terms.last().map(|(_, term)| *term);
+        let is_other = index != log.last || term > 0 && newest.is_some_and(|it| it != term);
+        is_other.then(|| match (index, term) {
+            (0, _) => "[]".to_owned(),
+            (_, 0) => format!("… {index}"),
+            _ => format!("… {index}: T{term}"),
+        })
+    });
     let vote = vote.map(|vote| vote.to_string());
     let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
     let difference = |(field, value): (Field, Option<String>)| {
@@ -276,12 +256,7 @@ mod tests {
         };
         assert_eq!(
             at(60),
-            [
-                "currentTerm=1@50:12",
-                "votedFor=-1@2:0",
-                "state=not leader@2:0",
-                "l=[]@2:0"
-            ]
+            ["currentTerm=1@50:12", "votedFor=-1@2:0", "state=not leader@2:0", "l=[]@2:0"]
         );
         assert_eq!(at(70)[1], "votedFor=2@70:15");
         assert_eq!(at(70)[3], "l=1–4: T1, 5: T3@70:30");

@@ -32,11 +32,7 @@ impl Cluster {
     pub(super) fn lagging_followers(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
         let (members, index) = (state.members?, state.commit?.checked_add(1)?);
-        let lag = |id: u32| match self
-            .servers
-            .get(id as usize)
-            .filter(|it| it.incarnation > 0)
-        {
+        let lag = |id: u32| match self.servers.get(id as usize).filter(|it| it.incarnation > 0) {
             None => Some(Lag::NoPeer),
             Some(server) if server.is_removed => Some(Lag::Removed),
             Some(server) => {
@@ -47,22 +43,14 @@ impl Cluster {
         let ids = (0..u64::BITS).filter(|id| members.contains(*id as usize));
         let followers: Vec<_> = ids.filter_map(|id| Some((id, lag(id)?))).collect();
         let is_needed = followers.len() * 2 >= members.count.max(1) && !self.has_unchecked;
-        is_needed.then_some(Lagging {
-            leader: u32::try_from(leader).ok()?,
-            index,
-            followers,
-        })
+        is_needed.then_some(Lagging { leader: u32::try_from(leader).ok()?, index, followers })
     }
 }
 
 impl Lagging {
     /// Returns a message that names the leader and the entry that it cannot commit.
     pub(super) fn title(&self) -> Message {
-        message!(
-            "stall-lagging",
-            leader = server_name(self.leader),
-            index = self.index
-        )
+        message!("stall-lagging", leader = server_name(self.leader), index = self.index)
     }
 
     /// Returns one sentence about each lagging follower, followed by advice.
@@ -81,9 +69,6 @@ impl Lagging {
             false => message!("advice-catch-up"),
         };
         let sentences = self.followers.iter().map(follower).chain([advice]);
-        message!(
-            "text-verbatim",
-            text = Arg::join("text-sentences", sentences)
-        )
+        message!("text-verbatim", text = Arg::join("text-sentences", sentences))
     }
 }

@@ -65,9 +65,7 @@ pub fn find_line(files: &SourceFiles, patterns: &[&str]) -> Option<Code> {
 pub fn find_field(files: &SourceFiles, owner: &str, field: &str) -> Option<Code> {
     let header = format!("type {owner} struct");
     let owner = sources::find_student_lines(files, |text| text.starts_with(&header)).next()?;
-    let mut lines = (1..)
-        .zip(files[&owner.file].lines())
-        .skip(owner.line as usize);
+    let mut lines = (1..).zip(files[&owner.file].lines()).skip(owner.line as usize);
     let (line, _) = lines.find(|(_, text)| text.split([' ', '\t', ',']).any(|it| it == field))?;
     Some(Code::new(&owner.file, line))
 }
@@ -117,11 +115,7 @@ pub(super) fn locate_lost_state(
 
 /// Whether the function `persist` saves nothing, or names other parts of the state but not `part`.
 fn omits_part(persist: &Code, part: Part, files: &SourceFiles) -> bool {
-    let body = |code: &Code| {
-        sources::enclosing_function_lines(code, files)
-            .into_iter()
-            .skip(1)
-    };
+    let body = |code: &Code| sources::enclosing_function_lines(code, files).into_iter().skip(1);
     let mut lines: Vec<&str> = body(persist).map(|(_, text)| text).collect();
     let calls = lines.iter().flat_map(|text| text.split('(').rev().skip(1));
     let names = calls.filter_map(|before| before.rsplit([' ', '.']).next());
@@ -129,11 +123,7 @@ fn omits_part(persist: &Code, part: Part, files: &SourceFiles) -> bool {
     let helpers = helpers.iter().filter(|it| it.file == persist.file);
     lines.extend(helpers.flat_map(body).map(|(_, text)| text));
     let saves = |text: &&str| contains_any(&text.to_lowercase(), &["save", "encode", "persist"]);
-    let uses = |part: Part| {
-        lines
-            .iter()
-            .any(|it| part.is_used_in(it) && !is_logging(it))
-    };
+    let uses = |part: Part| lines.iter().any(|it| part.is_used_in(it) && !is_logging(it));
     let uses_any = [Part::Term, Part::Vote, Part::Log].into_iter().any(uses);
     part != Part::Applied && !uses(part) && (uses_any || !lines.iter().any(saves))
 }
@@ -142,10 +132,7 @@ fn omits_part(persist: &Code, part: Part, files: &SourceFiles) -> bool {
 fn find_overwrite(make: Code, part: Part, files: &SourceFiles) -> Option<Code> {
     let body = sources::enclosing_function_lines(&make, files).into_iter();
     let mut after = body.skip_while(|(_, text)| !text.contains("readPersist("));
-    let assigns = |text: &str| {
-        text.split_once(" = ")
-            .is_some_and(|it| part.is_used_in(it.0))
-    };
+    let assigns = |text: &str| text.split_once(" = ").is_some_and(|it| part.is_used_in(it.0));
     let (line, _) = after.find(|(_, text)| assigns(text))?;
     Some(Code { line, ..make })
 }
@@ -175,54 +162,26 @@ pub(super) fn is_applying_entries((code, message): (&Code, &str), files: &Source
 
 /// Whether the service may reject a snapshot that is older than its state.
 pub(super) fn checks_snapshot_index(files: &SourceFiles) -> bool {
-    let patterns = [
-        ".condinstallsnapshot(",
-        "if .snapshotindex",
-        "( .snapshotindex",
-        ":= .snapshotindex",
-    ];
+    let patterns =
+        [".condinstallsnapshot(", "if .snapshotindex", "( .snapshotindex", ":= .snapshotindex"];
     files.is_empty() || find_line(files, &patterns).is_some()
 }
 
 /// Patterns for [`find_line`]. Each list covers both courses and ends with a function that every
 /// solution has.
-const ELECTION_TIMER: &[&str] = &[
-    "func ticker(",
-    "func tick(",
-    "rand.int",
-    "func election",
-    "func make(",
-];
+const ELECTION_TIMER: &[&str] =
+    &["func ticker(", "func tick(", "rand.int", "func election", "func make("];
 const VOTE_HANDLER: &[&str] = &["func ) handle vote(", "func ) requestvote(", "func step("];
 const ELECTION_WIN: &[&str] = &["func becomeleader(", "if .votegranted", "func make("];
 const HEARTBEAT: &[&str] = &["func sendheartbeat(", "appendentriesargs{", "func make("];
-const APPEND_HANDLER: &[&str] = &[
-    "func ) appendentries(",
-    "func ) handleappend",
-    "func step(",
-    "func make(",
-];
-const COMMIT: &[&str] = &[
-    "func commit (",
-    "matchindex[ >=",
-    ".match >",
-    "func start(",
-    "func step(",
-];
-const APPLY: &[&str] = &[
-    "func handleraftready(",
-    "func handleready(",
-    "applych <-",
-    "func make(",
-];
+const APPEND_HANDLER: &[&str] =
+    &["func ) appendentries(", "func ) handleappend", "func step(", "func make("];
+const COMMIT: &[&str] =
+    &["func commit (", "matchindex[ >=", ".match >", "func start(", "func step("];
+const APPLY: &[&str] = &["func handleraftready(", "func handleready(", "applych <-", "func make("];
 const REBALANCE: &[&str] = &["func balance (", "range .groups", "func ) join("];
-const SERVICE: &[&str] = &[
-    "func handleraftready(",
-    "func handleready(",
-    "range applych",
-    "<- applych",
-    "func get(",
-];
+const SERVICE: &[&str] =
+    &["func handleraftready(", "func handleready(", "range applych", "<- applych", "func get("];
 
 impl TraceViolation {
     /// Returns the code to read first if the trace shows no responsible line.
@@ -244,12 +203,8 @@ impl TraceViolation {
 }
 
 /// Patterns for the line that lowers `nextIndex` after a rejection.
-const BACKOFF: &[&str] = &[
-    "nextindex[ ] = conflict",
-    "nextindex[ ] = .xindex",
-    "nextindex[ ]--",
-    "nextindex[ ] -= ",
-];
+const BACKOFF: &[&str] =
+    &["nextindex[ ] = conflict", "nextindex[ ] = .xindex", "nextindex[ ]--", "nextindex[ ] -= "];
 
 impl Deviation {
     /// Returns the line that needs the fix. `code` is the line or the handler that was running.
@@ -260,9 +215,7 @@ impl Deviation {
             Self::UnsavedSnapshot { saved, .. } => {
                 let erases = find(&[".save( nil)", ".savestateandsnapshot( nil)"]);
                 let erases = erases.filter(|_| saved == 0);
-                erases
-                    .or(code)
-                    .or_else(|| find(&["func installsnap", "func snapshot("]))
+                erases.or(code).or_else(|| find(&["func installsnap", "func snapshot("]))
             }
             Self::RepeatsRejected { .. } => find(BACKOFF).or(code),
             Self::ReusesIndex { .. } => find_function("Start", files),

@@ -66,12 +66,7 @@ pub(super) struct Message {
 
 impl Message {
     const fn to_handled_rpc(&self) -> HandledRpc {
-        HandledRpc {
-            from: self.from,
-            kind: self.kind,
-            is_empty: self.is_empty,
-            term: self.term,
-        }
+        HandledRpc { from: self.from, kind: self.kind, is_empty: self.is_empty, term: self.term }
     }
 }
 
@@ -92,10 +87,7 @@ impl Cluster {
             self.confirm_last_index(from, fields.last_log_index());
         }
         let server = &self.servers[from];
-        let count: u64 = entries
-            .iter()
-            .map(|(count, _)| *count)
-            .fold(0, u64::saturating_add);
+        let count: u64 = entries.iter().map(|(count, _)| *count).fold(0, u64::saturating_add);
         let previous = fields.prev_log_index();
         let before = previous.and_then(|previous| u64::try_from(previous).ok());
         // A request can be sent after its sender has entered a newer term and changed its log.
@@ -270,10 +262,7 @@ impl Cluster {
         if message.kind == Kind::Vote || is_late && is_ack {
             // Record the response as a message that the original sender receives from the
             // responder.
-            let handled = Some(HandledRpc {
-                from: receiver,
-                ..message.to_handled_rpc()
-            });
+            let handled = Some(HandledRpc { from: receiver, ..message.to_handled_rpc() });
             let step = self.record_step(sender, handled, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
@@ -316,9 +305,7 @@ impl Cluster {
     /// harmless.
     fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
         let voted = message.at_response.and_then(|response| response.voted);
-        let is_newer = message
-            .at_arrival
-            .is_none_or(|it| message.term > Some(it.term));
+        let is_newer = message.at_arrival.is_none_or(|it| message.term > Some(it.term));
         let may_reset = is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_reset) {
             let step = self.get_or_record_response_step(message, text);
@@ -428,10 +415,7 @@ impl Cluster {
                 promises.vote = Some((response.term, message.from, message.vote));
             }
         } else if let Some((index, term, step)) = message.accepted
-            && server
-                .state
-                .as_ref()
-                .is_some_and(|now| now.has_entry(index, term))
+            && server.state.as_ref().is_some_and(|now| now.has_entry(index, term))
         {
             server.promises.entry = Some((index, term, step));
         }
@@ -453,10 +437,7 @@ impl Cluster {
     /// Drops the in-flight requests of a stopped server.
     pub(super) fn drop_in_flight_requests(&mut self, id: usize) {
         self.servers[id].open.clear();
-        let sent = self
-            .messages
-            .iter()
-            .filter(|(_, message)| message.from == id);
+        let sent = self.messages.iter().filter(|(_, message)| message.from == id);
         let sent: Vec<u64> = sent.map(|(rpc, _)| *rpc).collect();
         for rpc in sent {
             self.on_message_lost(rpc);
@@ -538,11 +519,7 @@ impl Cluster {
                 let anomaly = Anomaly::StaysLeader { from, term };
                 self.report_violation(anomaly, (enter, state), (id, id));
             } else {
-                let anomaly = Anomaly::LeadsWithoutVotes {
-                    term,
-                    votes: voters,
-                    size,
-                };
+                let anomaly = Anomaly::LeadsWithoutVotes { term, votes: voters, size };
                 let first = if response > 0 { response } else { state };
                 self.report_violation(anomaly, (first, state), (id, id));
             }

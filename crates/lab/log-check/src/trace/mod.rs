@@ -154,10 +154,7 @@ impl TraceChecker {
     }
 
     fn has_regions(&self) -> bool {
-        self.groups
-            .keys()
-            .chain(&self.ambiguous)
-            .any(|group| *group > 0)
+        self.groups.keys().chain(&self.ambiguous).any(|group| *group > 0)
     }
 
     /// Processes a line that belongs to one group.

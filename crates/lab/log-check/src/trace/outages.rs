@@ -83,11 +83,7 @@ impl Outage {
             true => "stall-store-unresponsive",
             false => "stall-store-rejects",
         };
-        message!(
-            key,
-            store = server_name(self.store),
-            region = self.region.to_string()
-        )
+        message!(key, store = server_name(self.store), region = self.region.to_string())
     }
 
     /// Describes how often requests failed, and why.
@@ -102,8 +98,6 @@ impl Outage {
             }
             (true, None) => message!("stall-store-no-responses"),
         };
-        detail
-            .with("store", server_name(self.store))
-            .with("times", self.times.to_string())
+        detail.with("store", server_name(self.store)).with("times", self.times.to_string())
     }
 }

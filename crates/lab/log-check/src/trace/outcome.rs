@@ -81,13 +81,7 @@ impl TraceViolation {
             ViolationKind::Deviation(it, _) if it.corrupts_logs() => Invariant::LogMatching,
             ViolationKind::Deviation(..) => Invariant::Liveness,
         };
-        Self {
-            rule,
-            moments,
-            kind,
-            blamed: None,
-            call: String::new(),
-        }
+        Self { rule, moments, kind, blamed: None, call: String::new() }
     }
 
     /// Describes this specific violation, for example that S3 voted for both S0 and S4 in term 1.
@@ -116,9 +110,8 @@ impl TraceViolation {
             }
             _ => {}
         }
-        let title = title
-            .with("server", server_name(servers.0))
-            .with("other", server_name(servers.1));
+        let title =
+            title.with("server", server_name(servers.0)).with("other", server_name(servers.1));
         match self.group() {
             Some(group) => message!("rule-in-group", group = group_name(group), title),
             None => title,
@@ -146,10 +139,7 @@ impl TraceViolation {
     pub const fn is_minor(&self) -> bool {
         const DUPLICATE_RESPONSE: Anomaly =
             Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
-        matches!(
-            self.anomaly(),
-            Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE)
-        )
+        matches!(self.anomaly(), Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE))
     }
 
     /// Whether many runs with this violation show no further damage.
@@ -174,18 +164,16 @@ impl TraceViolation {
     pub(super) const fn is_transient(&self) -> bool {
         use Anomaly::{CommitDecreased, EntryUnsaved, OutdatedAnswer, VoteUnsaved};
         use Invariant::{CurrentTermCommit, ElectionSafety, OneVotePerTerm};
-        matches!(
-            self.rule,
-            ElectionSafety | OneVotePerTerm | CurrentTermCommit
-        ) || matches!(
-            self.anomaly(),
-            Some(
-                CommitDecreased { .. }
-                    | OutdatedAnswer { .. }
-                    | VoteUnsaved { .. }
-                    | EntryUnsaved { .. }
+        matches!(self.rule, ElectionSafety | OneVotePerTerm | CurrentTermCommit)
+            || matches!(
+                self.anomaly(),
+                Some(
+                    CommitDecreased { .. }
+                        | OutdatedAnswer { .. }
+                        | VoteUnsaved { .. }
+                        | EntryUnsaved { .. }
+                )
             )
-        )
     }
 
     pub(super) const fn is_needless_election(&self) -> bool {
@@ -202,11 +190,7 @@ impl TraceViolation {
     pub(super) fn explains(&self, damage: &Self) -> bool {
         let is_state_damage = damage.rule == Invariant::StateMachineSafety;
         self.end_us() <= damage.end_us()
-            && if self.loses_state() {
-                is_state_damage
-            } else {
-                damage.is_log_damage()
-            }
+            && if self.loses_state() { is_state_damage } else { damage.is_log_damage() }
     }
 
     /// Whether the logs, or the entries committed or applied from them, are wrong.
@@ -516,13 +500,7 @@ pub(super) enum Event {
 impl Moment {
     /// Creates an event that proves a violation.
     pub(super) const fn proof(us: u64, server: u32, code: Option<Code>, event: Event) -> Self {
-        Self {
-            us,
-            server,
-            is_proof: true,
-            code,
-            event,
-        }
+        Self { us, server, is_proof: true, code, event }
     }
 
     /// Marks the event as one that provides context instead of proof.
@@ -562,44 +540,23 @@ pub(super) enum StallKind {
     NoCandidate,
     /// One server campaigns repeatedly, and the servers that reject it never campaign.
     #[serde(rename = "VotersNeverAsk")]
-    VotersNeverCampaign {
-        candidate: u32,
-        times: u64,
-        voters: Vec<u32>,
-    },
+    VotersNeverCampaign { candidate: u32, times: u64, voters: Vec<u32> },
     /// Servers campaign, but none wins a majority.
     #[serde(rename = "NobodyWins")]
     NoWinner { by: Vec<u32>, terms: u64 },
     /// Leadership keeps changing.
     LeadersChange { count: u64 },
     /// Followers keep rejecting the same entries.
-    LeaderRefused {
-        leader: u32,
-        by: Vec<u32>,
-        previous: Option<i64>,
-        times: u64,
-    },
+    LeaderRefused { leader: u32, by: Vec<u32>, previous: Option<i64>, times: u64 },
     /// The leader receives no responses.
     #[serde(rename = "LeaderUnheard")]
     NoResponses { leader: u32 },
     /// Followers accept the entries, but the leader does not commit them.
-    NothingCommitted {
-        leader: u32,
-        by: Vec<u32>,
-        commit: u64,
-    },
+    NothingCommitted { leader: u32, by: Vec<u32>, commit: u64 },
     /// A server does not apply its committed entries.
-    NotApplied {
-        server: u32,
-        applied: u64,
-        commit: u64,
-    },
+    NotApplied { server: u32, applied: u64, commit: u64 },
     /// A store's worker goroutine is blocked. `calls` is the name of the function that it called.
-    WorkerWaits {
-        store: u32,
-        state: String,
-        calls: String,
-    },
+    WorkerWaits { store: u32, state: String, calls: String },
     /// No request to a region succeeds, although its Raft group is not stalled.
     Unserved(Outage),
     /// A candidate needs the vote of a peer that has left the region.
@@ -614,12 +571,7 @@ pub(super) enum StallKind {
 impl Stall {
     /// Creates a stall without events or a source location.
     pub(super) const fn new(since_us: u64, kind: StallKind) -> Self {
-        Self {
-            since_us,
-            moments: Vec::new(),
-            kind,
-            code: None,
-        }
+        Self { since_us, moments: Vec::new(), kind, code: None }
     }
 
     /// Creates a stall for a blocked store worker.
@@ -644,10 +596,7 @@ impl Stall {
     /// Whether no server campaigns, or the winner of an election does not act on it.
     #[must_use]
     pub const fn is_election_stuck(&self) -> bool {
-        matches!(
-            self.kind,
-            StallKind::NoCandidate | StallKind::WinnerInactive { .. }
-        )
+        matches!(self.kind, StallKind::NoCandidate | StallKind::WinnerInactive { .. })
     }
 
     /// Returns the source location associated with the stall, if known.

@@ -24,12 +24,7 @@ fn format_moment(moment: &Moment) -> Message {
     let seconds = format_seconds(moment.us);
     let event = moment.title();
     match &moment.code {
-        Some(code) => message!(
-            "report-step-at",
-            seconds,
-            event,
-            place = format_location(code)
-        ),
+        Some(code) => message!("report-step-at", seconds, event, place = format_location(code)),
         None => message!("report-step", seconds, event),
     }
 }
@@ -67,20 +62,18 @@ impl LogCheck {
             ("report-traced-lines", self.counts.traced),
         ];
         let (verdict, headline) = match (&outcome.standstill, self.runs.has_failed()) {
-            _ if outcome.broken.is_some() => (
-                Verdict::Violation(Grade::Definite),
-                message!("report-violation"),
-            ),
+            _ if outcome.broken.is_some() => {
+                (Verdict::Violation(Grade::Definite), message!("report-violation"))
+            }
             (_, false) if !checker.has_states => (Verdict::NoData, message!("report-no-data")),
             (_, false) if checker.is_partial || self.is_partially_checked() => {
                 (Verdict::Inconclusive, message!("report-partial"))
             }
             (_, false) => (Verdict::Clean, no_violation_headline(&values)),
             (None, true) => (Verdict::Inconclusive, message!("report-test-failed")),
-            (Some(stall), true) => (
-                Verdict::Inconclusive,
-                message!("report-stalled", stall = stall.title()),
-            ),
+            (Some(stall), true) => {
+                (Verdict::Inconclusive, message!("report-stalled", stall = stall.title()))
+            }
         };
         let count = Arg::Count(self.counts.all);
         Report {

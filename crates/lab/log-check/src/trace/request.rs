@@ -41,8 +41,7 @@ pub(super) enum Outcome {
 impl ClientRequest {
     /// Whether this request completed before `other` was invoked.
     pub(super) fn is_before(&self, other: &Self) -> bool {
-        self.completed
-            .is_some_and(|completed| completed < other.invoked)
+        self.completed.is_some_and(|completed| completed < other.invoked)
     }
 
     /// Whether this request may have modified the key.

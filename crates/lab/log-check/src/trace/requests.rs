@@ -16,10 +16,7 @@ const MAX_REQUESTS: usize = 50_000;
 const MAX_BYTES: usize = 32 << 20;
 /// The search budget for a linearizability check. It keeps the check under one second, even in a
 /// browser. Most checks need about 1% of these steps.
-const SEARCH_BUDGET: Budget = Budget {
-    steps: 10_000_000,
-    cache_size: 1 << 17,
-};
+const SEARCH_BUDGET: Budget = Budget { steps: 10_000_000, cache_size: 1 << 17 };
 
 /// The requests of all clients of a test.
 #[derive(Debug, Default)]
@@ -46,19 +43,11 @@ impl Requests {
     /// Processes an event at time `us`, in microseconds.
     pub(super) fn record(&mut self, us: u64, line: &Line<'_>) {
         self.lines += 1;
-        let now = Instant {
-            line: self.lines,
-            us,
-        };
+        let now = Instant { line: self.lines, us };
         match line {
             Line::Invocation(invocation) => self.on_invocation(now, invocation),
             Line::Completion(completion) => self.on_completion(now, completion),
-            Line::Start {
-                server,
-                incarnation,
-                size,
-                ..
-            } if is_checked_server(*server) => {
+            Line::Start { server, incarnation, size, .. } if is_checked_server(*server) => {
                 self.starting.insert(*server, *incarnation);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
@@ -193,13 +182,8 @@ impl Requests {
             return None;
         };
         let wrong = checked[blocked];
-        let others = checked
-            .into_iter()
-            .filter(|other| *other.key == *key && other.id != wrong.id);
-        Some(answers::explain_invalid_response(
-            wrong,
-            &others.collect::<Vec<_>>(),
-        ))
+        let others = checked.into_iter().filter(|other| *other.key == *key && other.id != wrong.id);
+        Some(answers::explain_invalid_response(wrong, &others.collect::<Vec<_>>()))
     }
 }
 
@@ -216,9 +200,7 @@ fn encode_versioned(version: u64, text: &[u8]) -> Vec<u8> {
 fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
     // The value of each key at each version, where known.
     let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
-    let done = requests
-        .iter()
-        .filter(|request| request.outcome == Outcome::Done);
+    let done = requests.iter().filter(|request| request.outcome == Outcome::Done);
     for request in done.clone().filter(|request| request.call == Call::Put) {
         if let Some(version) = request.version {
             texts.insert((&request.key, version.saturating_add(1)), &request.text);
@@ -240,9 +222,9 @@ fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> 
         match (request.call, request.version) {
             (Call::Get, None) | (Call::Scan, _) => Action::Get { value: Some(value) },
             (Call::Get, Some(0)) => Action::Get { value: None },
-            (Call::Get, Some(version)) => Action::Get {
-                value: Some(encode_versioned(version, &value)),
-            },
+            (Call::Get, Some(version)) => {
+                Action::Get { value: Some(encode_versioned(version, &value)) }
+            }
             (Call::Put, Some(version)) => {
                 let next = version.saturating_add(1);
                 let is_known = texts.contains_key(&(&*request.key, next));

@@ -63,9 +63,8 @@ impl TraceChecker {
         let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
             return;
         };
-        let all = groups
-            .clone()
-            .flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
+        let all =
+            groups.clone().flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
         let all = all.chain(self.shards.violation.clone());
         let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
         later.sort_by_key(TraceViolation::end_us);

@@ -39,21 +39,12 @@ impl Observation {
         let terms = &mut state.log.terms;
         // Add a sentinel at index 0 so that entry 1 can be compared with other logs.
         let starts_at_one = terms.first().is_none_or(|(index, _)| *index == 1);
-        if starts_at_one
-            && state
-                .last
-                .is_some_and(|last| (last > 0) != terms.is_empty())
-        {
+        if starts_at_one && state.last.is_some_and(|last| (last > 0) != terms.is_empty()) {
             terms.insert(0, (0, 0));
         }
         let is_unordered = terms.windows(2).any(|pair| pair[1].1 < pair[0].1);
         state.log.clear_if_invalid();
-        Self {
-            unordered_last: state.last.filter(|_| is_unordered),
-            state,
-            step,
-            us,
-        }
+        Self { unordered_last: state.last.filter(|_| is_unordered), state, step, us }
     }
 
     /// Returns the term and index of the last entry, if known.
@@ -117,8 +108,7 @@ impl Promises {
         self.vote.take_if(|(term, to, _)| {
             now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
         });
-        self.entry
-            .take_if(|(index, term, _)| !now.log.is_known() || now.has_entry(*index, *term));
+        self.entry.take_if(|(index, term, _)| !now.log.is_known() || now.has_entry(*index, *term));
     }
 }
 
@@ -250,11 +240,7 @@ impl Server {
         let saved = old.disk.map(|disk| (disk.term, disk.vote));
         let now = old.state.as_ref().map(|now| (now.term, now.vote));
         let is_vote_saved = saved.is_some() && saved == now;
-        let promises = if was_stopped {
-            old.promises
-        } else {
-            Promises::default()
-        };
+        let promises = if was_stopped { old.promises } else { Promises::default() };
         let saved_end = old.disk.and_then(|disk| disk.last).zip(promises.entry);
         // TinyKV traces report no term for the last persisted entry.
         let is_entry_saved = saved_end
@@ -277,10 +263,7 @@ impl Server {
                 ..promises.clone()
             },
             promises,
-            service: Service {
-                snapshot: old.service.snapshot,
-                ..Service::default()
-            },
+            service: Service { snapshot: old.service.snapshot, ..Service::default() },
             ..Self::default()
         };
     }

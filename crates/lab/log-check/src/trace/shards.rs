@@ -156,12 +156,7 @@ impl Shards {
             Line::Shard(ShardEvent::Config { number, ref owners }) => {
                 self.violation = self.check_config(us, number, owners);
             }
-            Line::Shard(ShardEvent::Served {
-                request,
-                shard,
-                gid,
-                newest,
-            }) => {
+            Line::Shard(ShardEvent::Served { request, shard, gid, newest }) => {
                 self.served += 1;
                 let pending = self.pending.remove(&request);
                 self.violation =
@@ -193,37 +188,23 @@ impl Shards {
             Some((*us, *owners.get(usize::try_from(shard).ok()?)?))
         };
         let handovers = self.handovers.entry(shard).or_default();
-        let before = handovers
-            .iter()
-            .rfind(|it| it.served <= request.served_before);
+        let before = handovers.iter().rfind(|it| it.served <= request.served_before);
         let response = ShardStep::Serves { shard, gid }.at(us, request.client, request.code);
         // A configuration that no query has returned may assign the shard to any group.
         let may_own = |config: &u64| owner_in(*config).is_none_or(|(_, it)| it == i64::from(gid));
         if let Some(config) = (before.map_or(1, |it| it.config)..=newest).find(may_own) {
             if handovers.last().is_none_or(|last| last.config < config) {
-                handovers.push(Handover {
-                    served: self.served,
-                    config,
-                    gid,
-                    response,
-                });
+                handovers.push(Handover { served: self.served, config, gid, response });
             }
             return None;
         }
-        let &Handover {
-            config,
-            gid: owner,
-            response: ref taken,
-            ..
-        } = before.filter(|it| it.gid != gid)?;
+        let &Handover { config, gid: owner, response: ref taken, .. } =
+            before.filter(|it| it.gid != gid)?;
         let assigned = owner_in(config).map(|(us, gid)| {
             let step = ShardStep::Assigns { config, shard, gid };
             step.at(us, 0, None).into_context()
         });
-        let mut moments: Vec<_> = assigned
-            .into_iter()
-            .chain([taken.clone(), response])
-            .collect();
+        let mut moments: Vec<_> = assigned.into_iter().chain([taken.clone(), response]).collect();
         moments.sort_by_key(|moment| moment.us);
         let kind = ViolationKind::Shard(ShardViolation::TwoOwners { shard, gid, owner });
         Some(TraceViolation::new(kind, moments))

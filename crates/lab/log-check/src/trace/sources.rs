@@ -75,9 +75,7 @@ pub fn locate_sender(mut code: Option<Code>, call: &str, files: &SourceFiles) ->
     complete_location(code.as_mut(), files);
     blame_request_builder(&mut code, call, files);
     let mut code = code?;
-    walk_callers_while(&mut code, files, |body, line| {
-        is_send_helper(body, line, files)
-    });
+    walk_callers_while(&mut code, files, |body, line| is_send_helper(body, line, files));
     Some(code)
 }
 
@@ -109,9 +107,7 @@ fn is_send_helper(body: &[(u32, &str)], statement: u32, files: &SourceFiles) -> 
         let checks_role = has_condition(&text) && text.contains("leader");
         *line <= statement && (checks_role || text.contains(".lock("))
     };
-    let head = body
-        .first()
-        .and_then(|it| function_declarations(it.1).next());
+    let head = body.first().and_then(|it| function_declarations(it.1).next());
     !body.iter().any(decides) && head.is_some_and(|(_, name)| find_calls(name, files).len() > 1)
 }
 
@@ -130,9 +126,7 @@ pub(super) fn find_student_lines(
         let endings = ["test.go", "config.go", "persister.go"];
         endings.iter().any(|it| name.ends_with(it)) || text.contains("rfsrv")
     };
-    let own = files
-        .iter()
-        .filter(move |(name, text)| !is_tester(name, text));
+    let own = files.iter().filter(move |(name, text)| !is_tester(name, text));
     own.flat_map(move |(file, text)| {
         let lines = (1_u32..).zip(text.lines().map(strip_comment));
         let lines = lines.filter(move |(_, text)| predicate(text));
@@ -166,11 +160,7 @@ fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
 fn is_struct_construction(line: &str, name: &str) -> bool {
     // Function and type declarations can match the same patterns.
     let is_declaration = line.starts_with("func ") || line.starts_with("type ");
-    let builds = [
-        format!("{name}{{"),
-        format!("{name} {{"),
-        format!("new({name})"),
-    ];
+    let builds = [format!("{name}{{"), format!("{name} {{"), format!("new({name})")];
     !is_declaration
         && line.contains(name)
         && builds.iter().any(|pattern| has_word_prefix(line, pattern))
@@ -179,9 +169,7 @@ fn is_struct_construction(line: &str, name: &str) -> bool {
 /// Whether `line` builds a TinyKV message of type `kind`. All messages share one struct, so this
 /// looks for a field such as `MsgType: pb.MessageType_MsgAppend`.
 fn is_tinykv_message_construction(line: &str, kind: &str) -> bool {
-    let value = line
-        .split_once("MsgType:")
-        .or(line.split_once("MsgType = "));
+    let value = line.split_once("MsgType:").or(line.split_once("MsgType = "));
     let value = value.and_then(|(_, after)| after.split([',', '}']).next());
     let value = value.and_then(|value| value.trim().split_once("MessageType_"));
     value.is_some_and(|(_, name)| name == kind)
@@ -280,12 +268,8 @@ pub fn blame_accessor_caller(code: &mut Code, files: &SourceFiles) {
         let (_, rest) = head.split_once('(').unwrap_or_default();
         let (parameters, results) = rest.split_once(')').unwrap_or_default();
         let text = body.iter().find(|(line, _)| *line == statement);
-        let words = text
-            .map_or("", |it| it.1)
-            .split(|ch: char| !ch.is_alphanumeric());
-        let mut names = parameters
-            .split(',')
-            .filter_map(|it| it.split_whitespace().next());
+        let words = text.map_or("", |it| it.1).split(|ch: char| !ch.is_alphanumeric());
+        let mut names = parameters.split(',').filter_map(|it| it.split_whitespace().next());
         let uses_parameter = names.any(|name| words.clone().any(|word| word == name));
         let lines = body.iter().filter(|(_, text)| !text.is_empty());
         uses_parameter && results.trim() != "{" && lines.count() <= MAX_ACCESSOR_LINES
@@ -343,9 +327,7 @@ fn caller_of(code: &Code, files: &SourceFiles) -> Option<Code> {
 }
 
 fn has_condition(line: &str) -> bool {
-    ["if ", "case "]
-        .iter()
-        .any(|word| has_word_prefix(line, word))
+    ["if ", "case "].iter().any(|word| has_word_prefix(line, word))
 }
 
 /// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
@@ -363,9 +345,7 @@ pub(super) fn enclosing_function_lines<'a>(
     let lines = lines.skip_while(|(line, _)| *line < start);
     let is_end = |text: &str| text.starts_with('}') || text.starts_with("func ");
     let lines = lines.take_while(|(line, text)| *line == start || !is_end(text));
-    lines
-        .map(|(line, text)| (line, strip_comment(text).trim()))
-        .collect()
+    lines.map(|(line, text)| (line, strip_comment(text).trim())).collect()
 }
 
 /// Returns the number of the only matching line, or `None` if there is not exactly one.
@@ -444,20 +424,11 @@ mod tests {
     fn finds_line_that_builds_request() {
         let files = |texts: &[&str]| SourceFiles::from([("raft.go".to_owned(), texts.concat())]);
         let built = |texts: &[&str]| locate_request_builder(&files(texts));
-        assert_eq!(
-            built(&[HANDLER_SOURCE, BUILDER_SOURCE]),
-            Some((4, "send".to_owned()))
-        );
-        assert_eq!(
-            built(&[HANDLER_SOURCE, BUILDER_SOURCE, OTHER_BUILDER_SOURCE]),
-            None
-        );
+        assert_eq!(built(&[HANDLER_SOURCE, BUILDER_SOURCE]), Some((4, "send".to_owned())));
+        assert_eq!(built(&[HANDLER_SOURCE, BUILDER_SOURCE, OTHER_BUILDER_SOURCE]), None);
         assert_eq!(built(&[BUILDER_SOURCE]), None);
         let earlier = "// args := &AppendArgs{}\n";
-        assert_eq!(
-            built(&[HANDLER_SOURCE, earlier, BUILDER_SOURCE]).map(|it| it.0),
-            Some(5)
-        );
+        assert_eq!(built(&[HANDLER_SOURCE, earlier, BUILDER_SOURCE]).map(|it| it.0), Some(5));
         assert!(built(&[HANDLER_SOURCE, &BUILDER_SOURCE.replace("Args{", "Args {")]).is_some());
         let mut with_test = files(&[HANDLER_SOURCE, BUILDER_SOURCE]);
         with_test.insert("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned());
@@ -507,10 +478,7 @@ mod tests {
             func (r *Raft) follow(term, lead uint64) {\n\tr.reset(term)\n\tr.Lead = lead\n}\n\
             func (r *Raft) handle(m Message) {\n\tif isLeader {\n\
             \t\tr.follow(m.Term, m.From)\n\t}\n\tr.Term = m.Term\n}\n";
-        assert_eq!(
-            apply_heuristic(blame_value_origin, text, &[3, 7, 12, 1]),
-            12
-        );
+        assert_eq!(apply_heuristic(blame_value_origin, text, &[3, 7, 12, 1]), 12);
         assert_eq!(apply_heuristic(blame_value_origin, text, &[14, 1]), 14);
     }
 
@@ -523,11 +491,7 @@ mod tests {
             );
             let file = "raft.go".to_owned();
             let files = SourceFiles::from([(file.clone(), text)]);
-            let mut code = Code {
-                file,
-                line: 3,
-                ..Code::default()
-            };
+            let mut code = Code { file, line: 3, ..Code::default() };
             blame_uncopied_slice(&mut code, &files);
             code.line
         };
@@ -545,11 +509,7 @@ mod tests {
         let files = SourceFiles::from([("raft.go".to_owned(), text.to_owned())]);
         let line = |line| {
             let file = "raft.go".to_owned();
-            let mut code = Code {
-                file,
-                line,
-                ..Code::default()
-            };
+            let mut code = Code { file, line, ..Code::default() };
             blame_vote_check(&mut code, &files);
             code.line
         };
@@ -598,14 +558,8 @@ mod tests {
     fn finds_uncopied_slice_outside_sender_only_if_unique() {
         let send = "func send() {\n\tcall(args)\n}\n";
         let fill = "func fill() {\n\targs.Entries = rf.log[next:]\n}\n";
-        assert_eq!(
-            apply_heuristic(blame_uncopied_slice, &[send, fill].concat(), &[2]),
-            5
-        );
-        assert_eq!(
-            apply_heuristic(blame_uncopied_slice, &[send, fill, fill].concat(), &[2]),
-            2
-        );
+        assert_eq!(apply_heuristic(blame_uncopied_slice, &[send, fill].concat(), &[2]), 5);
+        assert_eq!(apply_heuristic(blame_uncopied_slice, &[send, fill, fill].concat(), &[2]), 2);
     }
 
     #[test]
@@ -614,10 +568,7 @@ mod tests {
             func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
             func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
             var after = 1\n";
-        assert_eq!(
-            apply_heuristic(blame_caller_of_setter, text, &[11, 7, 3]),
-            7
-        );
+        assert_eq!(apply_heuristic(blame_caller_of_setter, text, &[11, 7, 3]), 7);
         assert_eq!(apply_heuristic(blame_caller_of_setter, text, &[11]), 11);
     }
 
@@ -637,11 +588,7 @@ mod tests {
             let text = format!("{before}\n\n\tvote = -1\n{after}\n}}\n");
             let file = "raft.go".to_owned();
             let files = SourceFiles::from([(file.clone(), text)]);
-            let mut code = Code {
-                file,
-                line: 3,
-                ..Code::default()
-            };
+            let mut code = Code { file, line: 3, ..Code::default() };
             blame_guard_condition(&mut code, &files);
             code.line
         };
@@ -667,24 +614,11 @@ mod tests {
     #[test]
     fn fills_in_missing_function_name_or_line() {
         let file = || "raft.go".to_owned();
-        let line = |line| Code {
-            file: file(),
-            line,
-            ..Code::default()
-        };
-        assert_eq!(
-            complete_location_in_sample(line(4)),
-            (4, "RequestVote".to_owned())
-        );
+        let line = |line| Code { file: file(), line, ..Code::default() };
+        assert_eq!(complete_location_in_sample(line(4)), (4, "RequestVote".to_owned()));
         assert_eq!(complete_location_in_sample(line(8)), (8, "Make".to_owned()));
         assert_eq!(complete_location_in_sample(line(1)), (1, String::new()));
-        let function = Code {
-            function: "RequestVote".to_owned(),
-            ..Code::default()
-        };
-        assert_eq!(
-            complete_location_in_sample(function),
-            (3, "RequestVote".to_owned())
-        );
+        let function = Code { function: "RequestVote".to_owned(), ..Code::default() };
+        assert_eq!(complete_location_in_sample(function), (3, "RequestVote".to_owned()));
     }
 }

@@ -94,13 +94,7 @@ impl Progress {
         if self.leaders.len() >= MAX_LEADERS {
             self.leaders.pop_front();
         }
-        self.leaders.push_back(Leader {
-            server,
-            term,
-            since: us,
-            until: None,
-            step,
-        });
+        self.leaders.push_back(Leader { server, term, since: us, until: None, step });
         self.election = Election::default();
         self.accepted.clear();
     }
@@ -118,9 +112,7 @@ impl Progress {
         self.started_us.get_or_insert(us);
         self.down.remove(&id);
         self.applied.remove(&id);
-        self.election
-            .granted
-            .retain(|(_, candidate), _| *candidate != id);
+        self.election.granted.retain(|(_, candidate), _| *candidate != id);
     }
 
     pub(super) fn on_stop(&mut self, id: usize, us: u64) {
@@ -181,9 +173,7 @@ impl Cluster {
     pub(super) fn find_stall(&self) -> Option<Stall> {
         let leader = self.progress.leaders.back();
         let is_led = |leader: &&Leader| {
-            leader
-                .until
-                .is_none_or(|until| until.saturating_add(TESTER_CLEANUP_US) >= self.now)
+            leader.until.is_none_or(|until| until.saturating_add(TESTER_CLEANUP_US) >= self.now)
         };
         let reaches = |leader: &&Leader| self.can_reach_majority(leader.server);
         match leader.filter(is_led).filter(reaches) {
@@ -211,10 +201,7 @@ impl Cluster {
             let cut = self.cut.values().copied().fold(last_response_us, u64::max);
             return leader.until.unwrap_or(cut);
         }
-        leader
-            .until
-            .unwrap_or(last_response_us)
-            .min(last_response_us)
+        leader.until.unwrap_or(last_response_us).min(last_response_us)
     }
 
     /// Whether a server is connected to a majority in both directions.
@@ -245,11 +232,7 @@ impl Cluster {
     /// Reports a stall if at least eight leaders were elected in the last five seconds.
     fn detect_leader_churn(&self) -> Option<Stall> {
         let since = self.now.saturating_sub(5 * STALL_THRESHOLD_US);
-        let late = self
-            .progress
-            .leaders
-            .iter()
-            .filter(|leader| leader.since >= since);
+        let late = self.progress.leaders.iter().filter(|leader| leader.since >= since);
         let count = late.clone().count() as u64;
         if count < 8 {
             return None;
@@ -263,8 +246,7 @@ impl Cluster {
 
     fn build_leader_moment(&self, leader: &Leader) -> Moment {
         let event = Event::Leads { term: leader.term };
-        self.build_moment(leader.step, event, Field::Leads)
-            .into_context()
+        self.build_moment(leader.step, event, Field::Leads).into_context()
     }
 
     /// Detects a leader that does not commit proposed commands.
@@ -273,9 +255,8 @@ impl Cluster {
         let state = self.servers[leader.server].state.as_ref()?;
         // TinyKV clients retry until they time out, so the latest proposal is always recent. Use
         // the time since which the leader has had uncommitted entries instead.
-        let proposed_us = state
-            .members
-            .map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
+        let proposed_us =
+            state.members.map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
         let since = leader.since.max(progress.commit.1).max(proposed_us);
         // Only count commands in this leader's log, because others may have been proposed to an
         // earlier leader.
@@ -302,12 +283,7 @@ impl Cluster {
                 code: Code::from_function(&it.call),
                 event: Event::Refuses { from: id, previous },
             }));
-            let kind = StallKind::LeaderRefused {
-                leader: id,
-                by,
-                previous,
-                times,
-            };
+            let kind = StallKind::LeaderRefused { leader: id, by, previous, times };
             (kind, most.code.clone())
         } else if let Some(lagging) = self.lagging_followers(leader.server) {
             (StallKind::Lagging(lagging), None)
@@ -324,12 +300,7 @@ impl Cluster {
             };
             (kind, None)
         };
-        Some(Stall {
-            since_us: since,
-            kind,
-            moments,
-            code,
-        })
+        Some(Stall { since_us: since, kind, moments, code })
     }
 
     /// Detects a server that does not apply its committed entries.
@@ -341,19 +312,11 @@ impl Cluster {
             let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
             // Count the snapshot as applied, because after a restart the tester loads it directly,
             // without an apply message.
-            let applied = if applied > 0 {
-                applied
-            } else {
-                now.snapshot_index()
-            };
+            let applied = if applied > 0 { applied } else { now.snapshot_index() };
             let updated_us = now.us.max(since);
             let waits = self.last_running_us(id)?.saturating_sub(updated_us) >= STALL_THRESHOLD_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
-            let kind = StallKind::NotApplied {
-                server: id as u32,
-                applied,
-                commit,
-            };
+            let kind = StallKind::NotApplied { server: id as u32, applied, commit };
             is_stuck.then(|| Stall::new(updated_us, kind))
         })
     }
@@ -398,9 +361,7 @@ impl Cluster {
         // Ignore partitioned candidates, which cannot win.
         let campaigns = election.campaigns.iter();
         let campaigns = campaigns.filter(|(id, _)| self.can_reach_majority(**id));
-        let many = campaigns
-            .clone()
-            .filter(|(_, campaigns)| terms(campaigns) > 1);
+        let many = campaigns.clone().filter(|(_, campaigns)| terms(campaigns) > 1);
         let most = many.max_by_key(|(_, campaigns)| terms(campaigns));
         // Servers that reject the candidate but never campaign themselves.
         let passive_voters = |candidate: usize| {
@@ -432,9 +393,6 @@ impl Cluster {
                 (StallKind::NoWinner { by, terms }, None)
             }
         };
-        Some(Stall {
-            code,
-            ..Stall::new(since, kind)
-        })
+        Some(Stall { code, ..Stall::new(since, kind) })
     }
 }

@@ -73,13 +73,7 @@ impl Steps {
             self.bytes -= step.text.len() + STEP_OVERHEAD_BYTES;
             self.evicted = self.evicted.saturating_add(1);
         }
-        self.all.push_back(Step {
-            us,
-            server,
-            before,
-            handled,
-            text: text.into(),
-        });
+        self.all.push_back(Step { us, server, before, handled, text: text.into() });
 
         let kept = u32::try_from(self.all.len()).unwrap_or(u32::MAX);
         self.evicted.saturating_add(kept)

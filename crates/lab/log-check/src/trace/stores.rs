@@ -133,10 +133,7 @@ impl Stores {
     fn peer_mut(&mut self, region: u32, server: u32) -> &mut SavedPeer {
         let peer = self.peers.entry((region, store_of(server))).or_default();
         if peer.server != server {
-            *peer = SavedPeer {
-                server,
-                ..SavedPeer::default()
-            };
+            *peer = SavedPeer { server, ..SavedPeer::default() };
         }
         peer
     }
@@ -166,9 +163,7 @@ impl Stores {
         };
         if peer.differs_since.is_none() {
             let had_agreed = peer.members_source == MembersSource::Change;
-            peer.replay = group
-                .replay_in_progress(state.server)
-                .filter(|_| had_agreed);
+            peer.replay = group.replay_in_progress(state.server).filter(|_| had_agreed);
         }
         let violation = peer.compare_members(us, state);
         let Some(Region { conf, raw, .. }) = &peer.region else {
@@ -222,14 +217,7 @@ impl Stores {
                 (peer.region, peer.removed) = (None, Some(raw));
                 None
             }
-            Saved::Region {
-                version,
-                conf,
-                keys,
-                ref members,
-                ref stores,
-                ..
-            } => {
+            Saved::Region { version, conf, keys, ref members, ref stores, .. } => {
                 let new = Region {
                     version,
                     conf,
@@ -258,15 +246,7 @@ impl Stores {
         raw: RawLine,
         group: &Cluster,
     ) -> Option<Conflict> {
-        let Saved::Applied {
-            index,
-            commit,
-            rows,
-            digest,
-            has_strays,
-            last,
-        } = line.saved
-        else {
+        let Saved::Applied { index, commit, rows, digest, has_strays, last } = line.saved else {
             return None;
         };
         if has_strays {
@@ -332,10 +312,9 @@ impl Stores {
                     let (version, conf) = new.epoch();
                     StoreViolation::RegionsDiffer { version, conf }
                 }
-                (false, true) if new.overlaps(other) => StoreViolation::RegionsOverlap {
-                    region: key.0,
-                    other: *region,
-                },
+                (false, true) if new.overlaps(other) => {
+                    StoreViolation::RegionsOverlap { region: key.0, other: *region }
+                }
                 _ => return None,
             };
             Some((violation, other.raw.clone()))
@@ -378,11 +357,7 @@ impl SavedPeer {
         }
         let lag = us.saturating_sub(*self.differs_since.get_or_insert(us));
         let source = self.members_source;
-        let violation = StoreViolation::MembersDiffer {
-            counted,
-            saved,
-            source,
-        };
+        let violation = StoreViolation::MembersDiffer { counted, saved, source };
         // Report an empty membership after a snapshot immediately, because it cannot be a temporary
         // delay.
         let has_no_members =

@@ -63,9 +63,7 @@ impl TestActions {
         match *line {
             Line::Crash { server, .. } => {
                 let store = store_of(server);
-                self.down
-                    .insert(store)
-                    .then(|| Fault::Crash([store].into()))
+                self.down.insert(store).then(|| Fault::Crash([store].into()))
             }
             Line::Start { server, .. } => {
                 let store = store_of(server);
@@ -73,18 +71,12 @@ impl TestActions {
                     // TinyKV stores are connected by default.
                     self.up.insert((store, store));
                 }
-                self.down
-                    .remove(&store)
-                    .then(|| Fault::Restart([store].into()))
+                self.down.remove(&store).then(|| Fault::Restart([store].into()))
             }
-            Line::Link {
-                from, to, is_up, ..
-            } if from != to => self.track_link_change((from, to), is_up),
-            Line::Network {
-                setting: "Reliable",
-                is_on,
-                ..
-            } => {
+            Line::Link { from, to, is_up, .. } if from != to => {
+                self.track_link_change((from, to), is_up)
+            }
+            Line::Network { setting: "Reliable", is_on, .. } => {
                 let was = std::mem::replace(&mut self.is_unreliable, !is_on);
                 (was == is_on).then_some(Fault::Unreliable(!is_on))
             }
@@ -153,11 +145,7 @@ mod tests {
             let line = action.code.as_ref().map(|code| code.line);
             (action.fault.clone(), line)
         };
-        let all: Vec<_> = actions
-            .actions_until(u64::MAX)
-            .iter()
-            .map(summarize)
-            .collect();
+        let all: Vec<_> = actions.actions_until(u64::MAX).iter().map(summarize).collect();
         let expected = [
             (Fault::Cut([(0, 1), (1, 2)].into()), Some(62)),
             (Fault::Crash([1].into()), Some(62)),

@@ -24,20 +24,15 @@ fn etcd_log_with_double_vote() -> String {
 
 #[test]
 fn detects_vote_violations_in_etcd_log() {
-    assert_eq!(
-        find_violation(&etcd_log_with_double_vote()),
-        Some(("R9", vec![2, 4]))
-    );
+    assert_eq!(find_violation(&etcd_log_with_double_vote()), Some(("R9", vec![2, 4])));
     assert_eq!(
         check_log_text(&etcd_log_with_double_vote()).verdict,
         Verdict::Violation(Grade::Definite)
     );
     // A restart between the two votes is not a violation, because the first vote may never have
     // been persisted.
-    let restart = etcd_log_with_double_vote().replace(
-        "8a1f00000000000c became leader",
-        "newRaft 9b2e00000000000d [",
-    );
+    let restart = etcd_log_with_double_vote()
+        .replace("8a1f00000000000c became leader", "newRaft 9b2e00000000000d [");
     assert_eq!(find_violation(&restart), None);
     let older = etcd_log_with_double_vote().replace("index: 91", "index: 89");
     assert_eq!(find_violation(&older), Some(("R4", vec![2])));
@@ -99,10 +94,7 @@ fn checks_etcd_state_trace_events() {
     let cut = clean + &event("Commit", 1, 1, "StateLeader", 4);
     assert_eq!(find_violation(&cut), Some(("R2", vec![3, 4])));
     let other = won + &voted + &event("BecomeLeader", 2, 2, "StateLeader", 5);
-    assert_eq!(
-        find_violation(&other).expect("expected a violation").0,
-        "R9"
-    );
+    assert_eq!(find_violation(&other).expect("expected a violation").0, "R9");
 }
 
 #[test]
@@ -110,10 +102,7 @@ fn example_log_shows_double_vote() {
     let log = include_str!("../../data/example.log");
     let report = check_log_text(log);
     let proof = report.proof.expect("expected a violation");
-    assert_eq!(
-        en(&proof.what),
-        "S3 votes twice in term 1: for S3, then for S4"
-    );
+    assert_eq!(en(&proof.what), "S3 votes twice in term 1: for S3, then for S4");
     assert!(!proof.demos.is_empty());
     assert_eq!(report.verdict, Verdict::Violation(Grade::Definite));
     let reason = report.reason.expect("expected a failure reason");
@@ -144,8 +133,5 @@ fn reports_files_over_limit_as_skipped() {
     };
     assert!(!facts(MAX_FILES).contains("not read"));
     let one = facts(MAX_FILES + 1);
-    assert!(
-        one.contains("1 file was not read: the limit is 16"),
-        "{one}"
-    );
+    assert!(one.contains("1 file was not read: the limit is 16"), "{one}");
 }

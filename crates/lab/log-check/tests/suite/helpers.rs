@@ -57,9 +57,7 @@ mod small_raft {
         }
 
         fn last_entry(&self) -> (u64, u64) {
-            self.log
-                .last()
-                .map_or((0, 0), |entry| (entry.term, entry.index))
+            self.log.last().map_or((0, 0), |entry| (entry.term, entry.index))
         }
 
         fn enter_term(&mut self, term: u64) {
@@ -115,11 +113,8 @@ mod small_raft {
                 if rafts[candidate].role != Role::Candidate {
                     continue;
                 }
-                let (id, term, last) = (
-                    rafts[candidate].id,
-                    rafts[candidate].term,
-                    rafts[candidate].last_entry(),
-                );
+                let (id, term, last) =
+                    (rafts[candidate].id, rafts[candidate].term, rafts[candidate].last_entry());
                 let mut votes = 1;
                 for other in (0..5).filter(|other| *other != candidate && reaches(*other)) {
                     votes += usize::from(rafts[other].handle_vote_request(id, term, last));
@@ -183,19 +178,9 @@ fn documented_rust_helper_logs_checkable_states() {
     };
     let clean = check_log_text(&log(false));
     assert_eq!(clean.verdict, Verdict::Clean, "{clean:?}");
-    let checked = clean
-        .sections
-        .iter()
-        .find(|section| en(&section.title) == "Checked");
-    assert_eq!(
-        checked.map(|section| section.lines.len()),
-        Some(4),
-        "{clean:?}"
-    );
-    assert_eq!(
-        find_violation(&log(true)).expect("expected a violation").0,
-        "R9"
-    );
+    let checked = clean.sections.iter().find(|section| en(&section.title) == "Checked");
+    assert_eq!(checked.map(|section| section.lines.len()), Some(4), "{clean:?}");
+    assert_eq!(find_violation(&log(true)).expect("expected a violation").0, "R9");
 }
 
 /// The header prepended to the Go helper from the docs.
@@ -216,11 +201,8 @@ fn build_go_raft(dir: &Path) -> PathBuf {
     let (raft, program) = (dir.join("raft.go"), dir.join("raft"));
     std::fs::write(&raft, include_str!("go/raft.go")).expect("failed to write file");
     let helper = dir.join("helper.go");
-    std::fs::write(
-        &helper,
-        format!("{GO_IMPORTS}{}", extract_doc_code_block("go")),
-    )
-    .expect("failed to write file");
+    std::fs::write(&helper, format!("{GO_IMPORTS}{}", extract_doc_code_block("go")))
+        .expect("failed to write file");
     let mut build = Command::new("go");
     build.args(["build", "-o"]).args([&program, &raft, &helper]);
     // Avoid depending on a C compiler.
@@ -233,9 +215,7 @@ fn build_go_raft(dir: &Path) -> PathBuf {
 
 /// Runs the program and returns its state lines.
 fn run_go_raft(program: &Path, seed: u32, bug: &str) -> String {
-    let run = Command::new(program)
-        .args([&seed.to_string(), bug])
-        .output();
+    let run = Command::new(program).args([&seed.to_string(), bug]).output();
     let output = run.expect("failed to start the Go program");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{errors}");

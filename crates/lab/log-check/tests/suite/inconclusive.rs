@@ -29,18 +29,13 @@ fn assert_inconclusive(report: &Report) {
     assert!(is_unclear, "{report:?}");
     let kit = report.kit.as_ref().map(en).unwrap_or_default();
     assert!(kit.contains("Run your own Raft"), "{report:?}");
-    assert!(
-        !en(&report.headline).contains("No violations"),
-        "{report:?}"
-    );
+    assert!(!en(&report.headline).contains("No violations"), "{report:?}");
 }
 
 fn lines_in_not_checked_section(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
     let section = sections.find(|section| en(&section.title) == "Not checked");
-    section
-        .map(|section| section.lines.iter().map(en).collect())
-        .unwrap_or_default()
+    section.map(|section| section.lines.iter().map(en).collect()).unwrap_or_default()
 }
 
 #[test]
@@ -51,11 +46,7 @@ fn report_recommends_raftkit_for_free_form_log() {
     // The tester's error line is still extracted, so that it can be matched against known symptoms.
     let reason = report.reason.expect("expected a failure reason");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
-    assert!(
-        report
-            .kit
-            .is_some_and(|kit| zh(&kit).contains("运行自己的 Raft"))
-    );
+    assert!(report.kit.is_some_and(|kit| zh(&kit).contains("运行自己的 Raft")));
 }
 
 #[test]
@@ -67,9 +58,7 @@ fn clean_report_summarizes_what_was_checked() {
         "No violations found. Checked: 2 servers, 1 term, 3 state lines"
     );
     let passed = "--- PASS: TestA (1.0s)\n";
-    let next = CLEAN_LOG
-        .replace(":\"a\"", ":\"c\"")
-        .replace(":\"b\"", ":\"d\"");
+    let next = CLEAN_LOG.replace(":\"a\"", ":\"c\"").replace(":\"b\"", ":\"d\"");
     let two = check_log_text(&(dedent(CLEAN_LOG) + passed + &dedent(&next) + passed));
     assert_eq!(
         en(&two.headline),
@@ -106,10 +95,7 @@ fn two_leaders_are_inconclusive_if_group_is_unknown() {
     let open = check_log_text(&dedent(TWO_LEADERS_LOG));
     assert_inconclusive(&open);
     let unchecked = lines_in_not_checked_section(&open);
-    assert!(
-        unchecked[0].contains("S0 and S1 are both leaders in term 2"),
-        "{unchecked:?}"
-    );
+    assert!(unchecked[0].contains("S0 and S1 are both leaders in term 2"), "{unchecked:?}");
     let lab = "Test (3A): initial election ...\n".to_owned() + &dedent(TWO_LEADERS_LOG);
     assert_eq!(find_violation(&lab), Some(("R1", vec![2, 3])));
     let failed = dedent(TWO_LEADERS_LOG) + "--- FAIL: TestInitialElection3A (5.01s)\n";
@@ -151,22 +137,12 @@ fn multi_group_tests_are_not_checked() {
 fn parallel_tests_are_not_checked() {
     let [first, second, third] =
         [0, 1, 2].map(|nth| dedent(CLEAN_LOG).lines().nth(nth).map(str::to_owned));
-    let other = |line: &Option<String>| {
-        line.as_deref()
-            .unwrap_or_default()
-            .replace("vote\":0", "vote\":1")
-    };
+    let other =
+        |line: &Option<String>| line.as_deref().unwrap_or_default().replace("vote\":0", "vote\":1");
     let own = |line: &Option<String>| line.clone().unwrap_or_default();
     // Simulate two processes whose servers have the same memory addresses, and therefore the same
     // incarnation IDs.
-    let lines = [
-        own(&first),
-        other(&first),
-        own(&second),
-        other(&second),
-        own(&third),
-    ]
-    .join("\n");
+    let lines = [own(&first), other(&first), own(&second), other(&second), own(&third)].join("\n");
     assert!(
         find_violation(&lines).is_some(),
         "without test markers, the lines should count as one run"
@@ -178,18 +154,13 @@ fn parallel_tests_are_not_checked() {
     ] {
         let report = check_log_text(&format!("{header}{lines}\n"));
         assert_inconclusive(&report);
-        assert!(
-            lines_in_not_checked_section(&report)[0].contains("two tests"),
-            "{header}"
-        );
+        assert!(lines_in_not_checked_section(&report)[0].contains("two tests"), "{header}");
     }
 }
 
 #[test]
 fn reports_lines_without_incarnation() {
-    let log = dedent(CLEAN_LOG)
-        .replace("\"life\":\"a\",", "")
-        .replace("\"life\":\"b\",", "");
+    let log = dedent(CLEAN_LOG).replace("\"life\":\"a\",", "").replace("\"life\":\"b\",", "");
     let report = check_log_text(&log);
     assert_inconclusive(&report);
     let remarks = report.sections.last().expect("expected a remarks section");
@@ -210,34 +181,23 @@ fn build_single_test_log(nth: usize, result: &str) -> String {
 fn skipped_test_is_not_listed_as_passed() {
     let report =
         check_log_text(&(build_single_test_log(0, "PASS") + &build_single_test_log(1, "SKIP")));
-    let mut lines = report
-        .sections
-        .iter()
-        .flat_map(|section| &section.lines)
-        .map(en);
-    let skipped = lines
-        .find(|line| line.starts_with("Test1"))
-        .expect("skipped test should be listed");
+    let mut lines = report.sections.iter().flat_map(|section| &section.lines).map(en);
+    let skipped =
+        lines.find(|line| line.starts_with("Test1")).expect("skipped test should be listed");
     assert!(skipped.contains("no result"), "{skipped}");
 }
 
 #[test]
 fn tests_beyond_the_limit_make_the_log_inconclusive() {
-    let passed: String = (0..500)
-        .map(|nth| build_single_test_log(nth, "PASS"))
-        .collect();
+    let passed: String = (0..500).map(|nth| build_single_test_log(nth, "PASS")).collect();
     assert_eq!(check_log_text(&passed).verdict, Verdict::Clean);
-    assert_inconclusive(&check_log_text(
-        &(passed + &build_single_test_log(500, "FAIL")),
-    ));
+    assert_inconclusive(&check_log_text(&(passed + &build_single_test_log(500, "FAIL"))));
 }
 
 #[test]
 fn unchecked_test_makes_the_log_inconclusive() {
     let shards = "Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG);
-    assert_inconclusive(&check_log_text(
-        &(build_single_test_log(0, "PASS") + &shards),
-    ));
+    assert_inconclusive(&check_log_text(&(build_single_test_log(0, "PASS") + &shards)));
 }
 
 #[test]

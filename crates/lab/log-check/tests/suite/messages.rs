@@ -19,9 +19,7 @@ const SOURCE_PATHS: [&str; 8] = [
 ];
 
 fn repo_path(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../..")
-        .join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(path)
 }
 
 /// Returns the contents of a file, or the concatenated contents of all files in a directory.
@@ -36,21 +34,13 @@ fn read_recursively(path: &Path) -> String {
 
 /// Returns the variable names that each Fluent message uses, keyed by message key.
 fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
-    let file = read_recursively(&repo_path(&format!(
-        "www/locales/checker.{}.ftl",
-        lang.tag()
-    )));
+    let file = read_recursively(&repo_path(&format!("www/locales/checker.{}.ftl", lang.tag())));
     // Continuation lines start with a space or a closing brace.
     let file = file.replace("\n ", " ").replace("\n}", "}");
     let name = |rest: &str| rest.split(' ').next().map(str::to_owned);
     let messages = file.lines().filter_map(|line| line.split_once(" = "));
     messages
-        .map(|(key, text)| {
-            (
-                key.to_owned(),
-                text.split('$').skip(1).filter_map(name).collect(),
-            )
-        })
+        .map(|(key, text)| (key.to_owned(), text.split('$').skip(1).filter_map(name).collect()))
         .collect()
 }
 
@@ -66,11 +56,7 @@ fn contract_keys() -> Vec<String> {
 #[test]
 fn all_languages_have_the_same_keys_and_variables() {
     for lang in Lang::ALL {
-        assert_eq!(
-            message_variables(lang),
-            message_variables(Lang::En),
-            "{lang:?}"
-        );
+        assert_eq!(message_variables(lang), message_variables(Lang::En), "{lang:?}");
     }
 }
 
@@ -78,13 +64,8 @@ fn all_languages_have_the_same_keys_and_variables() {
 fn keys_in_the_code_match_the_fluent_file() {
     let defined = message_variables(Lang::En);
     let defined: BTreeSet<&str> = defined.keys().map(String::as_str).collect();
-    let prefixes: BTreeSet<_> = defined
-        .iter()
-        .filter_map(|key| key.split('-').next())
-        .collect();
-    let code = SOURCE_PATHS
-        .map(|path| read_recursively(&repo_path(path)))
-        .concat();
+    let prefixes: BTreeSet<_> = defined.iter().filter_map(|key| key.split('-').next()).collect();
+    let code = SOURCE_PATHS.map(|path| read_recursively(&repo_path(path))).concat();
     let is_key = |literal: &&str| {
         literal
             .split_once('-')
@@ -98,9 +79,7 @@ fn keys_in_the_code_match_the_fluent_file() {
     let literals = || code.split('"').filter(is_key);
     let derived = literals().flat_map(derived_keys).chain(contract_keys());
     let derived: Vec<String> = derived.collect();
-    let used: BTreeSet<&str> = literals()
-        .chain(derived.iter().map(String::as_str))
-        .collect();
+    let used: BTreeSet<&str> = literals().chain(derived.iter().map(String::as_str)).collect();
     let unmatched: Vec<_> = used.symmetric_difference(&defined).collect();
     assert!(unmatched.is_empty(), "{unmatched:?}");
 }
@@ -114,10 +93,7 @@ fn titles_have_no_backticks() {
         for (key, text) in file.lines().filter_map(|line| line.split_once(" = ")) {
             let prefix = key.split('-').next();
             let is_title = matches!(prefix, Some("contract" | "deviation" | "rule" | "tester"));
-            assert!(
-                !is_title || key.ends_with("advice") || !text.contains('`'),
-                "{key}"
-            );
+            assert!(!is_title || key.ends_with("advice") || !text.contains('`'), "{key}");
         }
     }
 }

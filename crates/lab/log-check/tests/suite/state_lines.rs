@@ -31,15 +31,9 @@ fn detects_two_leaders_in_one_term() {
 fn detects_double_and_cleared_votes() {
     let twice = log_after_election(r#"{"id":1,"life":1,"term":1,"vote":2}"#);
     assert_eq!(find_violation(&twice), Some(("R9", vec![2, 5])));
-    assert_eq!(
-        violation_title(&twice),
-        "S1 votes twice in term 1: for S0, then for S2"
-    );
+    assert_eq!(violation_title(&twice), "S1 votes twice in term 1: for S0, then for S2");
     let forgotten = log_after_election(r#"{"id":1,"life":1,"term":1,"vote":-1}"#);
-    assert_eq!(
-        violation_title(&forgotten),
-        "S1 clears its vote for S0 while still in term 1"
-    );
+    assert_eq!(violation_title(&forgotten), "S1 clears its vote for S0 while still in term 1");
     // A new term allows a new vote, and after a restart the persisted vote is unknown.
     let next = log_after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
     assert_eq!(find_violation(&next), None);
@@ -50,19 +44,13 @@ fn detects_double_and_cleared_votes() {
 #[test]
 fn detects_leader_that_voted_for_another_server() {
     let log = log_after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
-    assert_eq!(
-        violation_title(&log),
-        "S0 and S2 are both leaders in term 1"
-    );
+    assert_eq!(violation_title(&log), "S0 and S2 are both leaders in term 1");
     let log = log_after_election(
         r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#,
     );
     assert_eq!(find_violation(&log), Some(("R9", vec![5, 6])));
-    assert_eq!(
-        violation_title(&log),
-        "S2 is leader in term 2 despite voting for S1 in that term"
-    );
+    assert_eq!(violation_title(&log), "S2 is leader in term 2 despite voting for S1 in that term");
 }
 
 #[test]
@@ -72,11 +60,7 @@ fn detects_leader_truncating_its_log() {
            {"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":5,"log":[[0,0],[1,1],[4,3]]}"#,
     );
     assert_eq!(find_violation(&log), Some(("R2", vec![5, 6])));
-    assert!(
-        violation_title(&log).contains("its own entry 6"),
-        "{}",
-        violation_title(&log)
-    );
+    assert!(violation_title(&log).contains("its own entry 6"), "{}", violation_title(&log));
 }
 
 #[test]
@@ -119,10 +103,7 @@ fn detects_changed_or_lost_committed_entries() {
         r#"{"id":1,"life":1,"term":3,"commit":5,"last":5,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":3,"commit":5,"last":4,"log":[[0,0],[1,1],[3,2]]}"#,
     );
-    assert_eq!(
-        violation_title(&lost),
-        "S1 loses entry 5, which it had committed"
-    );
+    assert_eq!(violation_title(&lost), "S1 loses entry 5, which it had committed");
     let replaced = log_after_election(
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#,
@@ -136,9 +117,7 @@ fn detects_changed_or_lost_committed_entries() {
 #[test]
 fn report_links_to_demo_of_matching_bug() {
     let bug = |lines: &str| {
-        let proof = check_log_text(&log_after_election(lines))
-            .proof
-            .expect("expected a violation");
+        let proof = check_log_text(&log_after_election(lines)).proof.expect("expected a violation");
         proof.demos[0].bug.clone()
     };
     let votes_of_others = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
@@ -147,10 +126,8 @@ fn report_links_to_demo_of_matching_bug() {
     let second_vote = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"vote":0}"#);
     assert_eq!(second_vote, "vote_cleared_in_the_same_term");
-    let replaced = bug(
-        r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
-           {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#,
-    );
+    let replaced = bug(r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
+           {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#);
     assert_eq!(replaced, "deposed_leader_sends");
 }
 
@@ -222,12 +199,8 @@ fn allows_snapshot_relative_indexes() {
 
 #[test]
 fn tests_in_one_file_are_checked_separately() {
-    let next = ELECTION_LOG
-        .replace("\"life\":1", "\"life\":2")
-        .replace("\"vote\":0", "\"vote\":1");
-    let next = next
-        .replace("\"id\":0", "\"id\":9")
-        .replace("\"id\":1", "\"id\":0");
+    let next = ELECTION_LOG.replace("\"life\":1", "\"life\":2").replace("\"vote\":0", "\"vote\":1");
+    let next = next.replace("\"id\":0", "\"id\":9").replace("\"id\":1", "\"id\":0");
     let next = next.replace("\"id\":9", "\"id\":1");
     let log = |between: &str| dedent(ELECTION_LOG) + between + &dedent(&next);
     for between in [
@@ -253,9 +226,8 @@ fn new_run_starts_when_all_servers_restart_without_state() {
             )
         })
     };
-    let second = ELECTION_LOG
-        .replace("\"life\":1", "\"life\":2")
-        .replace("\"vote\":0", "\"vote\":2");
+    let second =
+        ELECTION_LOG.replace("\"life\":1", "\"life\":2").replace("\"vote\":0", "\"vote\":2");
     let second = second.replace(
         "\"id\":0,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
         "\"id\":2,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
@@ -311,10 +283,7 @@ fn lines_without_timestamps_are_spaced_one_ms_apart() {
     assert!(!run.has_times && run.moments.is_empty());
     assert_eq!(run.end_us, 5_000);
     let trace = String::from_utf8_lossy(&run.lines);
-    assert!(
-        trace.contains(r#"{"us":5000,"start":0,"life":2"#),
-        "{trace}"
-    );
+    assert!(trace.contains(r#"{"us":5000,"start":0,"life":2"#), "{trace}");
 }
 
 #[test]

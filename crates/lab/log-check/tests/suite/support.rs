@@ -41,9 +41,7 @@ pub(crate) fn check_log_text(log: &str) -> Report {
 /// Returns the violated invariant and the line numbers that prove it.
 pub(crate) fn find_violation(log: &str) -> Option<(&'static str, Vec<u32>)> {
     let proof = check_log_text(log).proof?;
-    let names = [
-        "", "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11",
-    ];
+    let names = ["", "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11"];
     let rule = names[usize::from(proof.invariant.number())];
     let lines = proof.quotes.iter().map(|quote| quote.line).collect();
     Some((rule, lines))

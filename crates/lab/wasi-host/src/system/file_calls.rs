@@ -242,11 +242,7 @@ impl System {
 }
 
 const fn file_type(node: Node) -> u8 {
-    if node.is_dir {
-        FILETYPE_DIRECTORY
-    } else {
-        FILETYPE_REGULAR_FILE
-    }
+    if node.is_dir { FILETYPE_DIRECTORY } else { FILETYPE_REGULAR_FILE }
 }
 
 fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
@@ -267,12 +263,7 @@ fn read_iovecs(memory: &impl Memory, list: [u32; 2]) -> Result<Vec<[u32; 2]>> {
         return Err(FileError::Invalid);
     }
     let address = |nth: u32| at.wrapping_add(8 * nth);
-    let part = |nth| {
-        [
-            memory.read_u32(address(nth)),
-            memory.read_u32(address(nth).wrapping_add(4)),
-        ]
-    };
+    let part = |nth| [memory.read_u32(address(nth)), memory.read_u32(address(nth).wrapping_add(4))];
     let parts: Vec<[u32; 2]> = (0..count).map(part).collect();
     let size: u64 = parts.iter().map(|[_, size]| u64::from(*size)).sum();
     match size > memory.size() {
@@ -333,10 +324,7 @@ mod tests {
             let size = memory.read_u32(8) as usize;
             memory[200..200 + size].to_vec()
         };
-        assert_eq!(
-            [read(5), read(100), read(100)],
-            [&b"crash"[..], b" 1\n", b""]
-        );
+        assert_eq!([read(5), read(100), read(100)], [&b"crash"[..], b" 1\n", b""]);
     }
 
     #[test]
@@ -351,24 +339,12 @@ mod tests {
         assert_eq!(system.fd_seek(&mut memory, file, 1, 0, 8), Ok(()));
         let list = write_iovec(&mut memory, 200, 100);
         assert_eq!(system.fd_read(&mut memory, file, list, None, 8), Ok(()));
-        assert_eq!(
-            (memory.read_u32(8), &memory[200..207]),
-            (7, b"elhello".as_slice())
-        );
+        assert_eq!((memory.read_u32(8), &memory[200..207]), (7, b"elhello".as_slice()));
         assert_eq!(system.fd_read(&mut memory, file, list, Some(6), 8), Ok(()));
-        assert_eq!(
-            (memory.read_u32(8), &memory[200..202]),
-            (2, b"lo".as_slice())
-        );
+        assert_eq!((memory.read_u32(8), &memory[200..202]), (2, b"lo".as_slice()));
         assert_eq!(system.fd_close(file), Ok(()));
-        assert_eq!(
-            system.fd_read(&mut memory, file, list, None, 8),
-            Err(FileError::NotOpen)
-        );
-        assert!(
-            system.take_output().is_empty(),
-            "file writes must not reach stdout"
-        );
+        assert_eq!(system.fd_read(&mut memory, file, list, None, 8), Err(FileError::NotOpen));
+        assert!(system.take_output().is_empty(), "file writes must not reach stdout");
     }
 
     #[test]
@@ -379,10 +355,7 @@ mod tests {
         }
         let dir = open(&mut system, &mut memory, "a", 0);
         let list = |system: &System, memory: &mut Vec<u8>, size, after| {
-            assert_eq!(
-                system.fd_readdir(memory, dir, [100, size], after, 8),
-                Ok(())
-            );
+            assert_eq!(system.fd_readdir(memory, dir, [100, size], after, 8), Ok(()));
             memory.read_u32(8)
         };
         assert_eq!(list(&system, &mut memory, 200, 0), 2 * 24 + 3 + 5);
@@ -390,19 +363,13 @@ mod tests {
             (&memory[124..127], &memory[151..156]),
             (b"one".as_slice(), b"three".as_slice())
         );
-        assert_eq!(
-            (memory.read_u32(116), memory[120]),
-            (3, FILETYPE_REGULAR_FILE)
-        );
+        assert_eq!((memory.read_u32(116), memory[120]), (3, FILETYPE_REGULAR_FILE));
         let first = memory.read_u32(100).into();
         // A truncated entry is returned again by the next call.
         assert_eq!(list(&system, &mut memory, 30, 0), 30);
         assert_eq!(list(&system, &mut memory, 200, first), 24 + 5);
         let path = write_name(&mut memory, "a/three");
-        assert_eq!(
-            system.path_filestat_get(&mut memory, ROOT_FD, path, 100),
-            Ok(())
-        );
+        assert_eq!(system.path_filestat_get(&mut memory, ROOT_FD, path, 100), Ok(()));
         assert_eq!(memory[116], FILETYPE_REGULAR_FILE);
         assert_eq!(system.path_remove(&memory, ROOT_FD, path, false), Ok(()));
         assert_eq!(list(&system, &mut memory, 200, first), 0);
@@ -413,11 +380,7 @@ mod tests {
         let (mut system, mut memory) = new_system();
         let file = open(&mut system, &mut memory, "a", 1);
         for at in [500, u32::MAX] {
-            for list in [
-                [at, 2],
-                [at, u32::MAX],
-                write_iovec(&mut memory, at, u32::MAX),
-            ] {
+            for list in [[at, 2], [at, u32::MAX], write_iovec(&mut memory, at, u32::MAX)] {
                 for file in [0, 1, file, u32::MAX] {
                     let _ = system.fd_write(&mut memory, file, list, None, at);
                     let _ = system.fd_read(&mut memory, file, list, None, at);
@@ -427,11 +390,6 @@ mod tests {
             let _ = system.fd_filestat_get(&mut memory, file, at);
             let _ = system.fd_readdir(&mut memory, ROOT_FD, [at, at], 0, at);
         }
-        assert!(
-            system
-                .files
-                .stat_fd(file)
-                .is_ok_and(|stat| stat.size < 1_000)
-        );
+        assert!(system.files.stat_fd(file).is_ok_and(|stat| stat.size < 1_000));
     }
 }

@@ -110,20 +110,14 @@ impl Client {
         if found == self.expected {
             return Ok(());
         }
-        let (found, expected) = (
-            String::from_utf8_lossy(&found),
-            String::from_utf8_lossy(&self.expected),
-        );
+        let (found, expected) =
+            (String::from_utf8_lossy(&found), String::from_utf8_lossy(&self.expected));
         let same = found.bytes().zip(expected.bytes());
         let same = same.take_while(|(first, second)| first == second).count();
-        let (found, expected) = (
-            excerpt_around(&found, same..same),
-            excerpt_around(&expected, same..same),
-        );
+        let (found, expected) =
+            (excerpt_around(&found, same..same), excerpt_around(&expected, same..same));
         let index = self.index;
-        Err(format!(
-            "client {index} read {found:?}, expected {expected:?}"
-        ))
+        Err(format!("client {index} read {found:?}, expected {expected:?}"))
     }
 }
 
@@ -291,18 +285,12 @@ impl Runner {
         let value = client.next_value();
         Some(match client.mix {
             Mix::Scan if writes => Command::put(client.scan_workload_key(client.written), value),
-            Mix::Append if writes => Command::Append {
-                key: client.append_workload_key(),
-                value,
-            },
+            Mix::Append if writes => Command::Append { key: client.append_workload_key(), value },
             Mix::Scan | Mix::Append => client.read_back_command(),
             Mix::Shared if writes => Command::Append { key: shared, value },
             Mix::Shared => Command::get(shared),
             Mix::OneKey if client.written == APPENDS_PER_CLIENT => return None,
-            Mix::OneKey => Command::Append {
-                key: Bytes::from_static(b"k"),
-                value,
-            },
+            Mix::OneKey => Command::Append { key: Bytes::from_static(b"k"), value },
         })
     }
 
@@ -366,11 +354,7 @@ impl Runner {
             let (first, second): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
             let is_healed = first.is_empty() || second.is_empty();
             let groups = vec![first, second];
-            self.act(if is_healed {
-                Action::Heal
-            } else {
-                Action::Partition { groups }
-            })?;
+            self.act(if is_healed { Action::Heal } else { Action::Partition { groups } })?;
         }
         if faults.contains(&"churn") {
             self.inject_churn()?;
@@ -383,11 +367,7 @@ impl Runner {
     /// Randomly disconnects one store, reconnects one and crashes one. Each of the three happens
     /// with its own probability.
     fn inject_churn(&mut self) -> Outcome {
-        let (lost, back, dead) = (
-            self.random_store(),
-            self.random_store(),
-            self.random_store(),
-        );
+        let (lost, back, dead) = (self.random_store(), self.random_store(), self.random_store());
         let mut isolated = self.disconnected_stores();
         if self.rng.chance(200) {
             isolated.push(lost);
@@ -405,9 +385,7 @@ impl Runner {
 
     fn is_down(&mut self, store: StoreId) -> bool {
         let stores = self.frame().stores;
-        stores
-            .iter()
-            .any(|item| item.id == store && item.life == ProcessStatus::Crashed)
+        stores.iter().any(|item| item.id == store && item.life == ProcessStatus::Crashed)
     }
 
     fn start_if_down(&mut self, store: StoreId) -> Outcome {
@@ -423,9 +401,7 @@ impl Runner {
         let frame = self.frame();
         let version = |id| {
             let mut regions = frame.regions.iter().map(|item| &item.region);
-            regions
-                .find(|item| item.id == id)
-                .map(|item| item.epoch.conf_ver)
+            regions.find(|item| item.id == id).map(|item| item.epoch.conf_ver)
         };
         if let Some((region, before, until)) = *open {
             if version(region) == Some(before) && self.now() < until {
@@ -447,11 +423,7 @@ impl Runner {
             None => OperatorRequest::AddPeer { region, store },
         };
         self.act(Action::Operator { request })?;
-        *open = Some((
-            region,
-            known.epoch.conf_ver,
-            self.deadline_in_ms(CONF_CHANGE_TIMEOUT_MS),
-        ));
+        *open = Some((region, known.epoch.conf_ver, self.deadline_in_ms(CONF_CHANGE_TIMEOUT_MS)));
         Ok(self.deadline_in_ms(20))
     }
 
@@ -470,9 +442,7 @@ impl Runner {
                 self.submit_commands(1, Some(leader))?;
             }
             let is_long = self.rng.chance(100);
-            let ms = self
-                .rng
-                .below(if is_long { ELECTION_TIMEOUT_MS / 2 } else { 13 });
+            let ms = self.rng.below(if is_long { ELECTION_TIMEOUT_MS / 2 } else { 13 });
             self.sleep_ms(ms)?;
             let mut isolated = self.disconnected_stores();
             if let Some(store) = leader {

@@ -102,10 +102,9 @@ impl TestTemplate {
     fn to_course_test(&self, file: &File) -> Result<CourseTest, String> {
         let mut settings = file.settings.clone();
         let (checks, steps) = match (self.clients, &self.checks) {
-            (None, Some(checks)) => (
-                checks.clone(),
-                self.steps.iter().map(|step| step.to_step(&[])).collect(),
-            ),
+            (None, Some(checks)) => {
+                (checks.clone(), self.steps.iter().map(|step| step.to_step(&[])).collect())
+            }
             (Some(clients), None) => {
                 let (count, Text { en, zh }) = (clients.to_string(), &file.rounds.checks);
                 let mut checks = fill_text(en, zh, &[("clients", count.as_str())]);
@@ -169,9 +168,9 @@ impl StepTemplate {
 
 /// Substitutes values for placeholders such as `{round}`.
 fn fill(text: &str, values: &[(&str, &str)]) -> String {
-    values.iter().fold(text.to_owned(), |text, (name, value)| {
-        text.replace(&format!("{{{name}}}"), value)
-    })
+    values
+        .iter()
+        .fold(text.to_owned(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
 }
 
 fn fill_text(en: &str, zh: &str, values: &[(&str, &str)]) -> Text {

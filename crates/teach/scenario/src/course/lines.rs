@@ -174,9 +174,8 @@ impl Runner {
                 })
             }
             ["append", count, "times", "to", key] => {
-                let pieces: Vec<String> = (0..parse_number(count)?)
-                    .map(|nth| format!("x {nth} y"))
-                    .collect();
+                let pieces: Vec<String> =
+                    (0..parse_number(count)?).map(|nth| format!("x {nth} y")).collect();
                 for piece in &pieces {
                     let (key, value) = (to_bytes(key), to_bytes(piece));
                     self.must_execute(&Command::Append { key, value })?;
@@ -185,9 +184,9 @@ impl Runner {
             }
             ["get", key, "=", value] => self.must_get(key, value),
             ["delete", key] => self.must_execute(&Command::delete(to_bytes(key))).map(drop),
-            ["add", ref on @ ..] => parse_store_list(on)?
-                .into_iter()
-                .try_for_each(|on| self.add_peer(on)),
+            ["add", ref on @ ..] => {
+                parse_store_list(on)?.into_iter().try_for_each(|on| self.add_peer(on))
+            }
             [what @ ("remove" | "lead"), ref on @ ..] => {
                 let mut on = parse_store_list(on)?.into_iter();
                 on.try_for_each(|on| self.remove_peer_or_transfer_leader(what, on))
@@ -212,10 +211,8 @@ impl Runner {
             ["gets", key, "via", via] => (Command::get(to_bytes(key)), via),
             _ => return Err("unknown instruction".to_owned()),
         };
-        let (client, via) = (
-            ClientId::new(FIRST_BACKGROUND_CLIENT + self.waiting.len() as u64),
-            parse_store(via)?,
-        );
+        let (client, via) =
+            (ClientId::new(FIRST_BACKGROUND_CLIENT + self.waiting.len() as u64), parse_store(via)?);
         let conductor = self.sim().conductor_mut();
         let operation = conductor.submit_as_client_via(client, command, Some(via));
         self.waiting.push((client, operation));
@@ -224,9 +221,7 @@ impl Runner {
 
     fn check_background_requests_pending(&mut self) -> Outcome {
         let waiting = self.waiting.clone();
-        let mut states = waiting
-            .into_iter()
-            .map(|(client, it)| self.operation_outcome(client, it));
+        let mut states = waiting.into_iter().map(|(client, it)| self.operation_outcome(client, it));
         match states.find_map(|state| state) {
             Some(state) => Err(format!("a request completed without a quorum: {state:?}")),
             None => Ok(()),
@@ -237,9 +232,7 @@ impl Runner {
     fn wait_for_background_requests(&mut self) -> Outcome {
         let waiting = std::mem::take(&mut self.waiting);
         for (client, operation) in &waiting {
-            self.sim()
-                .conductor_mut()
-                .allow_any_store(*client, *operation);
+            self.sim().conductor_mut().allow_any_store(*client, *operation);
         }
         for (client, operation) in waiting {
             self.wait_until("a response", |runner| {

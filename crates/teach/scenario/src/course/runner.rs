@@ -219,15 +219,13 @@ impl Runner {
     pub(super) fn set_disconnected_stores(&mut self, isolated: Vec<StoreId>) -> Outcome {
         self.isolated = isolated;
         let stores = self.stores();
-        let (isolated, connected): (Vec<_>, Vec<_>) = stores
-            .into_iter()
-            .partition(|id| self.isolated.contains(id));
+        let (isolated, connected): (Vec<_>, Vec<_>) =
+            stores.into_iter().partition(|id| self.isolated.contains(id));
         let mut groups: Vec<Vec<StoreId>> = isolated.into_iter().map(|id| vec![id]).collect();
         groups.extend(Some(connected).filter(|connected| !connected.is_empty()));
         let is_healed = groups.len() < 2;
         let cut = Action::Partition { groups };
-        self.act(if is_healed { Action::Heal } else { cut })
-            .map(drop)
+        self.act(if is_healed { Action::Heal } else { cut }).map(drop)
     }
 
     pub(super) fn disconnected_stores(&self) -> Vec<StoreId> {
@@ -265,10 +263,7 @@ impl Runner {
             let mut pairs = leaders.windows(2);
             if let Some(pair) = pairs.find(|pair| pair[0].term == pair[1].term) {
                 let (one, other, term) = (pair[0].id, pair[1].id, pair[0].term);
-                return Err(format!(
-                    "{one} and {other} are both leaders in term {}",
-                    term.get()
-                ));
+                return Err(format!("{one} and {other} are both leaders in term {}", term.get()));
             }
             if let Some(leader) = leaders.last() {
                 return Ok(leader.id);
@@ -304,11 +299,7 @@ impl Runner {
         client: ClientId,
         operation: OperationId,
     ) -> Option<OperationState> {
-        let state = self
-            .sim()
-            .conductor()
-            .operation_state(client, operation)
-            .cloned();
+        let state = self.sim().conductor().operation_state(client, operation).cloned();
         state.filter(|state| *state != OperationState::Open)
     }
 
@@ -393,15 +384,12 @@ impl Runner {
     pub(super) fn value_on_store(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
         let peers = self.peers(store).into_iter();
         let mut data = peers.flat_map(|peer| peer.data);
-        data.find(|(_, held, _)| held == key)
-            .map(|(_, _, value)| value)
+        data.find(|(_, held, _)| held == key).map(|(_, _, value)| value)
     }
 
     fn count_replicas_with_key(&mut self, key: &[u8]) -> u64 {
         let stores = self.stores().into_iter();
-        stores
-            .filter(|id| self.value_on_store(*id, key).is_some())
-            .count() as u64
+        stores.filter(|id| self.value_on_store(*id, key).is_some()).count() as u64
     }
 
     /// Returns the rows on the store's disk.
@@ -413,10 +401,7 @@ impl Runner {
     /// Returns whether the key `expected` is absent from both the store's memory and its disk.
     pub(super) fn lacks_key(&mut self, store: StoreId, expected: &[u8]) -> bool {
         let is_data_row = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == expected);
-        let is_on_disk = self
-            .disk_rows(store)
-            .iter()
-            .any(|row| is_data_row(&row.key));
+        let is_on_disk = self.disk_rows(store).iter().any(|row| is_data_row(&row.key));
         !is_on_disk && self.value_on_store(store, expected).is_none()
     }
 

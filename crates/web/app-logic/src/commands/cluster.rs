@@ -14,14 +14,7 @@ use crate::{
 
 /// The commands of the cluster menu, grouped into sections.
 pub static CLUSTER_MENU: [&[&Definition]; 3] = [
-    &[
-        &NEW_CLUSTER,
-        &LESSONS,
-        &FIND_SYMPTOM,
-        &OWN_RAFT,
-        &OPEN_PRESENTER_VIEW,
-        &SHORTCUTS,
-    ],
+    &[&NEW_CLUSTER, &LESSONS, &FIND_SYMPTOM, &OWN_RAFT, &OPEN_PRESENTER_VIEW, &SHORTCUTS],
     &[&WORKLOAD, &PARTITION, &HEAL, &ADD_STORE, &RESET],
     &[&SAVE_RECORDING, &SAVE_DISKS],
 ];
@@ -33,12 +26,10 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: "action-add-store",
     shortcut: "A",
-    ..Definition::new(
-        |state, ()| match state.stores().len() as u64 >= MAX_STORES {
-            true => Err(DisabledReason::TooManyStores),
-            false => Ok(Msg::Act(Action::AddStore)),
-        },
-    )
+    ..Definition::new(|state, ()| match state.stores().len() as u64 >= MAX_STORES {
+        true => Err(DisabledReason::TooManyStores),
+        false => Ok(Msg::Act(Action::AddStore)),
+    })
 };
 
 /// Wipes every disk and restarts the cluster.
@@ -47,11 +38,7 @@ pub static RESET: Definition = Definition {
     icon: "reset",
     label: "action-reset",
     question: Some("confirm-reset"),
-    ..Definition::new(|_, ()| {
-        Ok(Msg::Cluster(ClusterMsg::Reset {
-            use_url_settings: false,
-        }))
-    })
+    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })))
 };
 
 /// Wipes every disk and restarts the cluster with the settings in the page's URL. A banner offers
@@ -61,11 +48,7 @@ pub static RESET_TO_URL: Definition = Definition {
     icon: "reset",
     label: "action-reset-as-asked",
     question: Some("confirm-reset-as-asked"),
-    ..Definition::new(|_, ()| {
-        Ok(Msg::Cluster(ClusterMsg::Reset {
-            use_url_settings: true,
-        }))
-    })
+    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { use_url_settings: true })))
 };
 
 /// Opens the form for creating a new cluster.

@@ -57,9 +57,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
             }
         };
         let mut ways = state.blocked_links().to_vec();
-        let new = lost
-            .into_iter()
-            .filter(|way| !state.blocked_links().contains(way));
+        let new = lost.into_iter().filter(|way| !state.blocked_links().contains(way));
         ways.extend(new);
         if ways.len() == state.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
@@ -75,12 +73,10 @@ pub static RESET_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
-    ..Definition::new(
-        |state, links| match state.link_change_actions(links, None).is_empty() {
-            true => Err(DisabledReason::LinkUnchanged),
-            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
-        },
-    )
+    ..Definition::new(|state, links| match state.link_change_actions(links, None).is_empty() {
+        true => Err(DisabledReason::LinkUnchanged),
+        false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+    })
 };
 
 /// Opens the menu of all links of a store.
@@ -161,15 +157,9 @@ mod tests {
         let mut state = open_page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY_LINK.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];
-        assert_eq!(
-            dispatch_actions(&mut state, one_way.clone()),
-            [Action::Block { ways }]
-        );
+        assert_eq!(dispatch_actions(&mut state, one_way.clone()), [Action::Block { ways }]);
         assert_eq!(dispatch_actions(&mut state, one_way), []);
         let default = Msg::Run(RESET_LINK.on(Links::One(S1, S2)));
-        assert_eq!(
-            dispatch_actions(&mut state, default),
-            [Action::Block { ways: vec![] }]
-        );
+        assert_eq!(dispatch_actions(&mut state, default), [Action::Block { ways: vec![] }]);
     }
 }

@@ -17,11 +17,7 @@ pub static MERGE: Definition = Definition {
     label: "region-merge",
     ..Definition::new(|state, ()| {
         let region = state.shown_region()?;
-        let boundary = if region.end.is_empty() {
-            &region.start
-        } else {
-            &region.end
-        };
+        let boundary = if region.end.is_empty() { &region.start } else { &region.end };
         state.merge_action(boundary).map(Msg::Act)
     })
 };

@@ -139,11 +139,7 @@ impl State {
             (Handling::Duplicate, _) => vec![MessageAction::Double],
             (Handling::Drop, _) => vec![MessageAction::Drop],
         };
-        let action = |action| Action::Message {
-            id,
-            duplicate,
-            action,
-        };
+        let action = |action| Action::Message { id, duplicate, action };
         Ok(actions.into_iter().map(action).collect())
     }
 }
@@ -181,10 +177,7 @@ mod tests {
 
     fn held_message(by: HoldReason) -> MessageFrame {
         let since = VirtualTime::new(500);
-        MessageFrame {
-            held: Some(Held { since, by }),
-            ..message(1, 100, 2_000)
-        }
+        MessageFrame { held: Some(Held { since, by }), ..message(1, 100, 2_000) }
     }
 
     fn resolve_actions(
@@ -205,10 +198,7 @@ mod tests {
         let free = open_page(paused_frame(vec![message(1, 100, 2_000)]));
         let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
         assert_eq!(resolve_actions(&free, Handling::Deliver), deliver);
-        assert_eq!(
-            resolve_actions(&free, Handling::Drop),
-            Ok(vec![MessageAction::Drop])
-        );
+        assert_eq!(resolve_actions(&free, Handling::Drop), Ok(vec![MessageAction::Drop]));
         let held_by_user = open_page(paused_frame(vec![held_message(HoldReason::User)]));
         let release = Ok(vec![MessageAction::Release]);
         assert_eq!(resolve_actions(&held_by_user, Handling::Deliver), release);
@@ -221,10 +211,7 @@ mod tests {
             Err(DisabledReason::AlreadyHeld)
         );
         let clogged = open_page(paused_frame(vec![held_message(HoldReason::Link)]));
-        assert_eq!(
-            resolve_actions(&clogged, Handling::Deliver),
-            Err(DisabledReason::Clogged)
-        );
+        assert_eq!(resolve_actions(&clogged, Handling::Deliver), Err(DisabledReason::Clogged));
         let mut copy = message(1, 100, 2_000);
         copy.duplicate = true;
         let doubled = open_page(paused_frame(vec![message(1, 100, 2_000), copy]));
@@ -233,10 +220,7 @@ mod tests {
             Err(DisabledReason::AlreadyDuplicated)
         );
         let empty = open_page(paused_frame(Vec::new()));
-        assert_eq!(
-            resolve_actions(&empty, Handling::Drop),
-            Err(DisabledReason::Arrived)
-        );
+        assert_eq!(resolve_actions(&empty, Handling::Drop), Err(DisabledReason::Arrived));
     }
 
     fn press_key(state: &mut State, name: &str) -> Vec<Action> {
@@ -264,11 +248,7 @@ mod tests {
         }
         let (id, duplicate) = key(&message(1, 0, 0));
         let action = MessageAction::Drop;
-        let action = Action::Message {
-            id,
-            duplicate,
-            action,
-        };
+        let action = Action::Message { id, duplicate, action };
         assert_eq!(press_key(&mut state, "Delete"), [action]);
         assert_eq!(state.overlay, None);
         assert_eq!(press_key(&mut state, "Delete"), []);

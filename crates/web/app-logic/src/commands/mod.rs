@@ -61,14 +61,8 @@ const OWN_RAFT_COMMAND_IDS: [&str; 11] = [
 ];
 /// The IDs of the additional commands that are available when the user's own implementation is a
 /// TinyKV cluster with a scheduler.
-const OWN_TINYKV_COMMAND_IDS: [&str; 6] = [
-    "split",
-    "compact",
-    "lead",
-    "add-peer",
-    "move-peer",
-    "remove-peer",
-];
+const OWN_TINYKV_COMMAND_IDS: [&str; 6] =
+    ["split", "compact", "lead", "add-peer", "move-peer", "remove-peer"];
 
 /// A command whose target is a `T`: `()`, a store, links or an in-flight message.
 pub struct Definition<T = ()> {
@@ -123,12 +117,7 @@ pub static STORE_GROUPS: [&Group; 5] = [&SCHEDULED_CRASHES, &LINKS, &DISK, &CLOC
 /// All store commands.
 fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
-    let all = [
-        COMMON_COMMANDS,
-        PEER_COMMANDS,
-        NO_PEER_COMMANDS,
-        store::COMMANDS_WITH_ARGUMENT,
-    ];
+    let all = [COMMON_COMMANDS, PEER_COMMANDS, NO_PEER_COMMANDS, store::COMMANDS_WITH_ARGUMENT];
     all.into_iter().chain(groups).flatten().copied()
 }
 
@@ -137,9 +126,7 @@ fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
 #[must_use]
 pub fn store_command_for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
     let name: &'static str = action.into();
-    store_commands()
-        .find(|command| command.id == name)
-        .zip(action.store())
+    store_commands().find(|command| command.id == name).zip(action.store())
 }
 
 /// When a command is available.
@@ -306,12 +293,8 @@ impl State {
     pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
         let on = |store: &StoreId| {
             let store = *store;
-            let links = LINK_COMMANDS
-                .iter()
-                .map(move |command| command.on(Links::Of(store)));
-            store_commands()
-                .map(move |command| command.on(store))
-                .chain(links)
+            let links = LINK_COMMANDS.iter().map(move |command| command.on(Links::Of(store)));
+            store_commands().map(move |command| command.on(store)).chain(links)
         };
         let global = [
             REGION_COMMANDS,
@@ -397,10 +380,7 @@ impl State {
     ) -> Result<Msg, DisabledReason> {
         let is_open = self.phase == Phase::Open;
         let options = &self.setup.options;
-        if definition
-            .allowed_by
-            .is_some_and(|needed| !options.allows(needed))
-        {
+        if definition.allowed_by.is_some_and(|needed| !options.allows(needed)) {
             return Err(DisabledReason::NotAllowed);
         }
         match definition.needs {

@@ -69,13 +69,11 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     icon: "partition",
     label: "action-isolate",
     shortcut: "X",
-    ..Definition::new(
-        |state, store| match state.split_partition_groups(|other| *other == store) {
-            Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
-            None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
-            None => Err(DisabledReason::AlreadyIsolated),
-        },
-    )
+    ..Definition::new(|state, store| match state.split_partition_groups(|other| *other == store) {
+        Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+        None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
+        None => Err(DisabledReason::AlreadyIsolated),
+    })
 };
 
 /// Drops all outgoing messages of a store. Incoming messages are unaffected.
@@ -108,9 +106,7 @@ impl State {
         let stores = self.stores();
         let mut ways = self.blocked_links().to_vec();
         for &from in &stores {
-            let others = stores
-                .iter()
-                .filter(|to| **to != from && predicate(from, **to));
+            let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
         types::sort::ascending(&mut ways);

@@ -19,9 +19,7 @@ pub static RECOVER: Definition = Definition {
         let outage = state.outage().ok_or(DisabledReason::HasQuorum)?;
         state.ensure_membership_can_change()?;
         outage.survivor.ok_or(DisabledReason::NoSurvivor)?;
-        Ok(Msg::Act(Action::Recover {
-            region: outage.region,
-        }))
+        Ok(Msg::Act(Action::Recover { region: outage.region }))
     })
 };
 
@@ -31,13 +29,8 @@ impl State {
     #[must_use]
     pub fn outage(&self) -> Option<&Outage> {
         let frame = self.frame.as_deref()?;
-        let rank = |it: &&Outage| {
-            (
-                it.survivor.is_some(),
-                it.is_permanent,
-                it.region == frame.region.id,
-            )
-        };
+        let rank =
+            |it: &&Outage| (it.survivor.is_some(), it.is_permanent, it.region == frame.region.id);
         frame.recovery.outages.iter().rev().max_by_key(rank)
     }
 
@@ -45,9 +38,7 @@ impl State {
     #[must_use]
     pub fn quorum_warning(&self, command: Command) -> Option<Message> {
         let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
-        let store = command
-            .store()
-            .filter(|_| destructive.contains(&command.id()))?;
+        let store = command.store().filter(|_| destructive.contains(&command.id()))?;
         let critical = self.frame.as_ref()?.recovery.critical.iter();
         let regions = critical.filter(|(it, _)| *it == store);
         let regions: Vec<String> = regions.map(|(_, region)| region.to_string()).collect();
@@ -86,67 +77,34 @@ mod tests {
     }
 
     fn page_with_outage(is_permanent: bool, survivor: Option<StoreId>) -> State {
-        let outages = vec![Outage {
-            region: R1,
-            is_permanent,
-            missing: vec![S1, S2],
-            survivor,
-        }];
-        page(RecoveryFrame {
-            outages,
-            ..RecoveryFrame::default()
-        })
+        let outages = vec![Outage { region: R1, is_permanent, missing: vec![S1, S2], survivor }];
+        page(RecoveryFrame { outages, ..RecoveryFrame::default() })
     }
 
     fn text(messages: &[Message]) -> String {
         let locale = english();
-        messages
-            .iter()
-            .map(|it| locale.translate(it))
-            .collect::<Vec<_>>()
-            .join(" ")
+        messages.iter().map(|it| locale.translate(it)).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
     fn destroying_a_needed_disk_asks_for_confirmation() {
-        let state = page(RecoveryFrame {
-            critical: vec![(S1, R1)],
-            ..RecoveryFrame::default()
-        });
+        let state = page(RecoveryFrame { critical: vec![(S1, R1)], ..RecoveryFrame::default() });
         for command in [CORRUPT_ROW.on(S1), WIPE.on(S1)] {
-            assert_eq!(
-                state.availability(command),
-                Ok(Msg::Open(Overlay::Confirm(command)))
-            );
+            assert_eq!(state.availability(command), Ok(Msg::Open(Overlay::Confirm(command))));
             let warning = text(&[state.quorum_warning(command).expect("no warning")]);
-            assert!(
-                warning.contains("S1") && warning.contains("R1"),
-                "{warning}"
-            );
+            assert!(warning.contains("S1") && warning.contains("R1"), "{warning}");
         }
-        assert!(matches!(
-            state.availability(CORRUPT_ROW.on(S2)),
-            Ok(Msg::Act(_))
-        ));
+        assert!(matches!(state.availability(CORRUPT_ROW.on(S2)), Ok(Msg::Act(_))));
         assert_eq!(state.quorum_warning(crate::commands::START.on(S1)), None);
     }
 
     #[test]
     fn recovery_needs_an_outage_and_a_survivor() {
         let recover = |state: State| state.msg_after_confirmation(RECOVER.command());
-        assert_eq!(
-            recover(page(RecoveryFrame::default())),
-            Err(DisabledReason::HasQuorum)
-        );
-        assert_eq!(
-            recover(page_with_outage(true, None)),
-            Err(DisabledReason::NoSurvivor)
-        );
+        assert_eq!(recover(page(RecoveryFrame::default())), Err(DisabledReason::HasQuorum));
+        assert_eq!(recover(page_with_outage(true, None)), Err(DisabledReason::NoSurvivor));
         let expected = Msg::Act(Action::Recover { region: R1 });
-        assert_eq!(
-            recover(page_with_outage(false, Some(StoreId::new(3)))),
-            Ok(expected)
-        );
+        assert_eq!(recover(page_with_outage(false, Some(StoreId::new(3)))), Ok(expected));
     }
 
     #[test]
@@ -156,10 +114,7 @@ mod tests {
         frame.recovery.corrupt = vec![S1];
         let mut state = open_page(frame);
         state.stage.partition.voters.extend([S1, S2]);
-        assert_eq!(
-            state.change_voters_action(),
-            Err(DisabledReason::VotersGone)
-        );
+        assert_eq!(state.change_voters_action(), Err(DisabledReason::VotersGone));
     }
 
     #[test]
@@ -173,36 +128,17 @@ mod tests {
     #[test]
     fn report_counts_unlisted_writes_until_dismissed() {
         let request = Request {
-            id: RequestId {
-                client: ClientId::new(1),
-                seq: 1,
-            },
+            id: RequestId { client: ClientId::new(1), seq: 1 },
             region: R1,
             epoch: store::RegionEpoch::default(),
             command: store::Command::put("k", "v"),
             session: None,
         };
-        let lost = Writes {
-            count: 30,
-            listed: vec![request],
-        };
-        let reports = vec![RecoveryReport {
-            lost,
-            rival: Some(S2),
-            ..RecoveryReport::default()
-        }];
-        let mut state = page(RecoveryFrame {
-            reports,
-            ..RecoveryFrame::default()
-        });
+        let lost = Writes { count: 30, listed: vec![request] };
+        let reports = vec![RecoveryReport { lost, rival: Some(S2), ..RecoveryReport::default() }];
+        let mut state = page(RecoveryFrame { reports, ..RecoveryFrame::default() });
         let shown = text(&state.recovery_texts()[0]);
-        for part in [
-            "lost: 30",
-            "put k = v",
-            "29",
-            "Split brain",
-            "may be incomplete",
-        ] {
+        for part in ["lost: 30", "put k = v", "29", "Split brain", "may be incomplete"] {
             assert!(shown.contains(part), "{part}: {shown}");
         }
         state.update(Event::Msg(PageMsg::DismissRecovery.into()), 0.0);

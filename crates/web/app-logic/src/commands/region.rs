@@ -119,11 +119,7 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
         match state.store(store).map(|own| (own.peer, own.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
             Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
-            _ => Ok(Msg::Act(admin_action(
-                store,
-                region.id,
-                AdminCommand::Campaign,
-            ))),
+            _ => Ok(Msg::Act(admin_action(store, region.id, AdminCommand::Campaign))),
         }
     })
 };
@@ -177,9 +173,7 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
         state.ensure_scheduler_up()?;
         // Report any remaining failure as `NoTargetStore`. The original reason refers to a target
         // store, and the menu would wrongly show it as a problem with `from`.
-        moves
-            .find(Result::is_ok)
-            .ok_or(DisabledReason::NoTargetStore)??;
+        moves.find(Result::is_ok).ok_or(DisabledReason::NoTargetStore)??;
         let (x, y) = state.menu_position(from);
         Ok(Msg::Open(Overlay::StoreMenu(from, x, y)))
     })
@@ -210,11 +204,7 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
             Route::Leader(leader) if leader == store => Err(DisabledReason::IsLeader),
             Route::Leader(leader) => {
                 let step = OperatorStep::RemovePeer { peer };
-                Ok(Msg::Act(admin_action(
-                    leader,
-                    region,
-                    AdminCommand::Step(step),
-                )))
+                Ok(Msg::Act(admin_action(leader, region, AdminCommand::Step(step))))
             }
         }
     })
@@ -255,11 +245,7 @@ impl State {
         {
             return Err(DisabledReason::KeyOutside);
         }
-        if key.is_none()
-            && self
-                .reported_region()
-                .is_some_and(|entry| entry.size == Some(0))
-        {
+        if key.is_none() && self.reported_region().is_some_and(|entry| entry.size == Some(0)) {
             return Err(DisabledReason::NoKeys);
         }
         let region = region.id;

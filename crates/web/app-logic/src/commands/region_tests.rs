@@ -35,10 +35,7 @@ const S4: StoreId = StoreId::new(4);
 fn frame_with_two_regions() -> Frame {
     let mut frame = frame(1_000);
     frame.region.peers.truncate(3);
-    let first = Region {
-        end: Bytes::from_static(b"m"),
-        ..frame.region.clone()
-    };
+    let first = Region { end: Bytes::from_static(b"m"), ..frame.region.clone() };
     frame.region.id = RegionId::new(2);
     frame.region.start = Bytes::from_static(b"m");
     frame.regions = [first, frame.region.clone()]
@@ -75,10 +72,7 @@ fn merge_needs_scheduler_only_for_misaligned_regions() {
     let mut frame = frame_with_two_regions();
     let (region, target) = (frame.regions[0].region.id, frame.region.id);
     let step = AdminCommand::Step(types::scheduler::OperatorStep::Merge { target });
-    assert_eq!(
-        merge(frame.clone()),
-        Ok(commands::admin_action(S1, region, step))
-    );
+    assert_eq!(merge(frame.clone()), Ok(commands::admin_action(S1, region, step)));
     frame.regions[0].region.peers.pop();
     let request = OperatorRequest::Merge { region, target };
     assert_eq!(merge(frame.clone()), Ok(Action::Operator { request }));
@@ -116,18 +110,9 @@ fn expect_admin_request(state: &State, command: Command) -> (StoreId, AdminComma
 #[test]
 fn region_navigation_stops_at_ends() {
     let mut state = open_page(frame_with_two_regions());
-    let shown = dispatch(
-        &mut state,
-        Msg::Region(RegionMsg::ShowAdjacent { next: false }),
-    );
+    let shown = dispatch(&mut state, Msg::Region(RegionMsg::ShowAdjacent { next: false }));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
-    assert_eq!(
-        dispatch(
-            &mut state,
-            Msg::Region(RegionMsg::ShowAdjacent { next: true })
-        ),
-        []
-    );
+    assert_eq!(dispatch(&mut state, Msg::Region(RegionMsg::ShowAdjacent { next: true })), []);
 }
 
 #[test]
@@ -167,10 +152,7 @@ fn move_peer_requires_target_store() {
     let mut frame = frame_with_two_regions();
     let moves =
         |frame: &Frame, from| open_page(frame.clone()).availability(commands::MOVE_PEER.on(from));
-    assert!(matches!(
-        moves(&frame, S2),
-        Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))
-    ));
+    assert!(matches!(moves(&frame, S2), Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))));
     assert!(moves(&frame, S4).is_err());
     for store in &mut frame.stores[3..] {
         store.life = ProcessStatus::Crashed;
@@ -210,11 +192,7 @@ fn missing_scheduler_disables_only_commands_that_need_it() {
             commands::SPLIT.command(),
             commands::CANCEL_OPERATOR.command(),
         ] {
-            assert_eq!(
-                dispatched_action(&state, command),
-                Err(reason),
-                "{command:?}"
-            );
+            assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
         }
     }
 }
@@ -248,11 +226,7 @@ fn disabled_region_commands_have_reasons() {
         (commands::CAMPAIGN.on(S2), DisabledReason::Down),
         (commands::CAMPAIGN.on(S4), DisabledReason::NoPeer),
     ] {
-        assert_eq!(
-            dispatched_action(&state, command),
-            Err(reason),
-            "{command:?}"
-        );
+        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
     frame.stores[2].life = ProcessStatus::Crashed;
@@ -263,23 +237,13 @@ fn disabled_region_commands_have_reasons() {
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(s3), DisabledReason::Learner),
         (commands::CAMPAIGN.on(s3), DisabledReason::Learner),
-        (
-            commands::SEND_SNAPSHOT.on(S2),
-            DisabledReason::NeededForQuorum,
-        ),
+        (commands::SEND_SNAPSHOT.on(S2), DisabledReason::NeededForQuorum),
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
-        assert_eq!(
-            dispatched_action(&state, command),
-            Err(reason),
-            "{command:?}"
-        );
+        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
-    assert_eq!(
-        state.move_peer_action(S2, S4),
-        Err(DisabledReason::FixedMembers)
-    );
+    assert_eq!(state.move_peer_action(S2, S4), Err(DisabledReason::FixedMembers));
     assert!(dispatched_action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
     let mut frame = frame_with_two_regions();
     frame.stores[1].life = ProcessStatus::Paused;
@@ -287,16 +251,9 @@ fn disabled_region_commands_have_reasons() {
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Paused),
         (commands::CAMPAIGN.on(S2), DisabledReason::Paused),
-        (
-            commands::SEND_SNAPSHOT.on(s3),
-            DisabledReason::NeededForQuorum,
-        ),
+        (commands::SEND_SNAPSHOT.on(s3), DisabledReason::NeededForQuorum),
     ] {
-        assert_eq!(
-            dispatched_action(&state, command),
-            Err(reason),
-            "{command:?}"
-        );
+        assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
     frame.stores[0].life = ProcessStatus::Crashed;
@@ -336,10 +293,7 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
         store.expect("S2 should exist").life = status;
         let state = open_page(frame);
         assert!(!state.has_quorum(&[S1, S2]));
-        assert_eq!(
-            (state.count_running_voters(&[S1, S2]), state.voter_count()),
-            (1, 3)
-        );
+        assert_eq!((state.count_running_voters(&[S1, S2]), state.voter_count()), (1, 3));
     }
 }
 
@@ -398,10 +352,7 @@ fn blocked_operator_reports_reason() {
         let mut frame = frame_with_two_regions();
         change(&mut frame);
         let mut state = open_page(frame);
-        assert_eq!(
-            dispatch(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(),
-            1
-        );
+        assert_eq!(dispatch(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(), 1);
         state.notices.pop().map(|notice| notice.what)
     };
     assert_eq!(notice_for(&|_| {}), None);
@@ -435,10 +386,8 @@ fn split_key_typed_before_render_is_kept() {
     dispatch(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
     let msg = msg_for_key(&press("Enter"), &state).expect("key should be handled");
     let sent = dispatch(&mut state, msg);
-    let request = OperatorRequest::Split {
-        region: RegionId::new(2),
-        key: Some(Bytes::from_static(b"pqr")),
-    };
+    let request =
+        OperatorRequest::Split { region: RegionId::new(2), key: Some(Bytes::from_static(b"pqr")) };
     let expected = Action::Operator { request };
     assert!(
         matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected),
@@ -454,10 +403,7 @@ fn wiped_store_keeps_diagram_position_and_stays_voter() {
     let before = state.geometry();
     frame.stores.remove(1);
     frame.stores.push(store(6));
-    state.update(
-        Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))),
-        0.0,
-    );
+    state.update(Event::Conductor(Box::new(FromConductor::Frame(Box::new(frame)))), 0.0);
     let after = state.geometry();
     let at = |geometry: &Geometry, store: u64| geometry.place(StoreId::new(store)).map(|it| it.at);
     for (old, new) in [(1, 1), (2, 6), (3, 3), (4, 4), (5, 5)] {
@@ -492,10 +438,7 @@ fn disabled_reason_refers_to_command_target() {
         (commands::START.on(S4), DisabledReason::Starting),
         (commands::PAUSE.on(S4), DisabledReason::Starting),
         (commands::CAMPAIGN.on(S2), DisabledReason::PeerPending),
-        (
-            commands::CAMPAIGN.on(StoreId::new(3)),
-            DisabledReason::IsLeader,
-        ),
+        (commands::CAMPAIGN.on(StoreId::new(3)), DisabledReason::IsLeader),
         (commands::REMOVE_STORE.on(S2), DisabledReason::HoldsPeers),
     ] {
         assert_eq!(state.availability(command), Err(reason), "{command:?}");

@@ -52,10 +52,7 @@ pub static BALANCE: Definition = Definition {
     ..Definition::new(|state, ()| {
         state.ensure_scheduler_up()?;
         let on = u64::from(!is_balancing(state));
-        Ok(change_settings_msg([
-            ("balance_region", on),
-            ("balance_leader", on),
-        ]))
+        Ok(change_settings_msg([("balance_region", on), ("balance_leader", on)]))
     })
 };
 
@@ -80,14 +77,10 @@ pub static REPAIR: Definition = Definition {
         if settings.repair {
             return Ok(change_settings_msg([("repair", 0)]));
         }
-        Ok(
-            match settings.store_down_ms == Settings::default().store_down_ms {
-                true => {
-                    change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)])
-                }
-                false => change_settings_msg([("repair", 1)]),
-            },
-        )
+        Ok(match settings.store_down_ms == Settings::default().store_down_ms {
+            true => change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)]),
+            false => change_settings_msg([("repair", 1)]),
+        })
     })
 };
 

@@ -120,10 +120,9 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
 fn msg_for_split_form(key: &str, state: &State) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
-        key if key.chars().count() == 1 => Some(Msg::Region(RegionMsg::TypeKey(format!(
-            "{}{key}",
-            state.dialogs.forms.split_key
-        )))),
+        key if key.chars().count() == 1 => {
+            Some(Msg::Region(RegionMsg::TypeKey(format!("{}{key}", state.dialogs.forms.split_key))))
+        }
         _ => None,
     }
 }
@@ -159,10 +158,7 @@ fn msg_for_message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
 fn msg_for_digit_shortcut(key: &str, state: &State) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
-    state
-        .stores()
-        .contains(&store)
-        .then_some(Msg::Store(StoreMsg::Select(Some(store))))
+    state.stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
@@ -197,33 +193,20 @@ mod tests {
     };
 
     fn make_key_press(key: &str, focus: Focus) -> KeyPress {
-        KeyPress {
-            key: key.to_owned(),
-            modified: false,
-            alt: false,
-            held: false,
-            focus,
-        }
+        KeyPress { key: key.to_owned(), modified: false, alt: false, held: false, focus }
     }
 
     #[test]
     fn shortcuts_are_ignored_in_text_fields() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
-            assert_eq!(
-                msg_for_key(&make_key_press(key, Focus::Text), &state),
-                None,
-                "{key}"
-            );
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Text), &state), None, "{key}");
         }
         assert_eq!(
             msg_for_key(&make_key_press(" ", Focus::Page), &state),
             Some(Msg::Time(TimeMsg::PlayOrPause))
         );
-        assert_eq!(
-            msg_for_key(&make_key_press(" ", Focus::Button), &state),
-            None
-        );
+        assert_eq!(msg_for_key(&make_key_press(" ", Focus::Button), &state), None);
     }
 
     fn page_with_selected_store() -> State {
@@ -241,11 +224,7 @@ mod tests {
         let mut state = page_with_selected_store();
         state.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
-            assert_eq!(
-                msg_for_key(&make_key_press(key, Focus::Page), &state),
-                None,
-                "{key}"
-            );
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &state), None, "{key}");
         }
         let again = msg_for_key(&make_key_press("?", Focus::Page), &state);
         assert_eq!(again, Some(Msg::Open(Overlay::Shortcuts)));
@@ -267,11 +246,7 @@ mod tests {
         let mut state = page_with_selected_store();
         state.appearance.letters = false;
         for key in ["a", "k", "1", "?", ".", "["] {
-            assert_eq!(
-                msg_for_key(&make_key_press(key, Focus::Page), &state),
-                None,
-                "{key}"
-            );
+            assert_eq!(msg_for_key(&make_key_press(key, Focus::Page), &state), None, "{key}");
         }
         assert!(msg_for_key(&make_key_press(" ", Focus::Page), &state).is_some());
     }

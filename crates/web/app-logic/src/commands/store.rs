@@ -30,12 +30,7 @@ pub(super) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] = &[&super::MOVE_PEER
 pub static SCHEDULED_CRASHES: Group = Group {
     icon: "power",
     label: "group-crash-later",
-    commands: &[
-        &CRASH_BEFORE_VOTE,
-        &CRASH_AFTER_APPEND,
-        &CRASH_IN_SNAPSHOT,
-        &CANCEL_CRASH,
-    ],
+    commands: &[&CRASH_BEFORE_VOTE, &CRASH_AFTER_APPEND, &CRASH_IN_SNAPSHOT, &CANCEL_CRASH],
 };
 /// The commands for a store's disk.
 pub static DISK: Group = Group {
@@ -45,11 +40,8 @@ pub static DISK: Group = Group {
 };
 
 /// The commands for a store's clock.
-pub static CLOCK: Group = Group {
-    icon: "hourglass",
-    label: "group-clock",
-    commands: &[&SLOW_CLOCK, &FAST_CLOCK],
-};
+pub static CLOCK: Group =
+    Group { icon: "hourglass", label: "group-clock", commands: &[&SLOW_CLOCK, &FAST_CLOCK] };
 
 /// The commands that take a store out of the cluster.
 pub static REMOVAL: Group = Group {
@@ -136,12 +128,7 @@ pub static PAUSE: StoreCommand = StoreCommand {
     label: "action-pause",
     done: "done-pause",
     shortcut: "Z",
-    toggled: Some(Toggled {
-        when: is_paused,
-        id: "pause",
-        icon: "play",
-        label: "action-resume",
-    }),
+    toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
     ..Definition::new(|state, store| {
         state.ensure_up(store)?;
         Ok(Msg::Act(match is_paused(state, store) {
@@ -305,9 +292,7 @@ fn is_disk_full(state: &State, store: StoreId) -> bool {
 }
 
 fn has_clock_rate(state: &State, store: StoreId, rate: ClockRate) -> bool {
-    state
-        .store(store)
-        .is_some_and(|store| store.clock_rate == rate)
+    state.store(store).is_some_and(|store| store.clock_rate == rate)
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.

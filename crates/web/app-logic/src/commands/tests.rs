@@ -31,11 +31,7 @@ pub(crate) fn open_page(frame: Frame) -> State {
     let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
     let cluster = state.setup.cluster.clone();
     for message in [
-        FromConductor::Opened {
-            cluster,
-            resumed: false,
-            disks: DiskKind::IndexedDb,
-        },
+        FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
         FromConductor::Frame(Box::new(frame)),
     ] {
         state.update(Event::Conductor(Box::new(message)), 0.0);
@@ -84,11 +80,7 @@ fn disabled_store_commands_have_reasons() {
     }
     let topic = |reason: DisabledReason| reason.why_topic(Some(S2));
     assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
-    assert_eq!(
-        topic(DisabledReason::NoRepair),
-        None,
-        "no event causes this reason"
-    );
+    assert_eq!(topic(DisabledReason::NoRepair), None, "no event causes this reason");
     let mut nine = frame_with_scheduler();
     nine.stores.extend((6..=9).map(store));
     let state = open_page(nine);
@@ -99,10 +91,7 @@ fn disabled_store_commands_have_reasons() {
     let mut one = frame_with_scheduler();
     one.stores.truncate(1);
     let state = open_page(one);
-    assert_eq!(
-        state.availability(commands::REMOVE_STORE.on(S1)),
-        Err(DisabledReason::LastStore)
-    );
+    assert_eq!(state.availability(commands::REMOVE_STORE.on(S1)), Err(DisabledReason::LastStore));
 }
 
 #[test]
@@ -114,33 +103,19 @@ fn destructive_commands_require_confirmation() {
     let (store, identity) = (S1, Identity::New);
     for (command, action) in [
         (commands::WIPE.on(S1), Action::Wipe { store, identity }),
-        (
-            commands::REMOVE_STORE.on(S2),
-            Action::RemoveStore { store: S2 },
-        ),
+        (commands::REMOVE_STORE.on(S2), Action::RemoveStore { store: S2 }),
     ] {
         let first = state.availability(command).expect("command is available");
         assert_eq!(dispatch_actions(&mut state, first), []);
         assert_eq!(state.overlay, Some(Overlay::Confirm(command)));
-        assert_eq!(
-            dispatch_actions(&mut state, Msg::Confirm(command)),
-            [action]
-        );
+        assert_eq!(dispatch_actions(&mut state, Msg::Confirm(command)), [action]);
         assert_eq!(state.overlay, None);
     }
-    let first = state
-        .availability(commands::RESET.command())
-        .expect("command is available");
+    let first = state.availability(commands::RESET.command()).expect("command is available");
     assert_eq!(dispatch_actions(&mut state, first), []);
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     let settings = state.settings();
-    assert_eq!(
-        effects,
-        [Effect::send(ToConductor::Reset {
-            settings,
-            is_paused: false
-        })]
-    );
+    assert_eq!(effects, [Effect::send(ToConductor::Reset { settings, is_paused: false })]);
 }
 
 #[test]
@@ -170,38 +145,22 @@ fn drop_outgoing_and_incoming_add_blocked_links() {
     frame.blocked = vec![(S2, S1)];
     let mut state = open_page(frame);
     let s3 = StoreId::new(3);
-    let mute = state
-        .availability(commands::DROP_OUTGOING.on(S1))
-        .expect("command is available");
+    let mute = state.availability(commands::DROP_OUTGOING.on(S1)).expect("command is available");
     let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
     assert_eq!(dispatch_actions(&mut state, mute), [Action::Block { ways }]);
-    let deafen = state
-        .availability(commands::DROP_INCOMING.on(s3))
-        .expect("command is available");
+    let deafen = state.availability(commands::DROP_INCOMING.on(s3)).expect("command is available");
     // The second command must preserve the links blocked by the first, although no frame reflects
     // them yet.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
-    assert_eq!(
-        dispatch_actions(&mut state, deafen),
-        [Action::Block { ways }]
-    );
-    assert_eq!(
-        state.availability(commands::HEAL.command()),
-        Ok(Msg::Network(NetworkMsg::Heal))
-    );
-    assert_eq!(
-        dispatch_actions(&mut state, Msg::Network(NetworkMsg::Heal)),
-        [Action::Heal]
-    );
+    assert_eq!(dispatch_actions(&mut state, deafen), [Action::Block { ways }]);
+    assert_eq!(state.availability(commands::HEAL.command()), Ok(Msg::Network(NetworkMsg::Heal)));
+    assert_eq!(dispatch_actions(&mut state, Msg::Network(NetworkMsg::Heal)), [Action::Heal]);
 }
 
 #[test]
 fn one_way_partition_blocks_sends_from_selected_stores() {
     let mut state = open_page(frame_with_scheduler());
-    state.update(
-        Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
-        0.0,
-    );
+    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
     let (s4, s5) = (StoreId::new(4), StoreId::new(5));
     for store in [s4, s5] {
         state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(store)))), 0.0);
@@ -211,10 +170,7 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
         .flat_map(|from| (1..=3).map(move |to| (from, StoreId::new(to))))
         .collect();
     assert_eq!(
-        dispatch_actions(
-            &mut state,
-            Msg::Network(NetworkMsg::Partition { one_way: true })
-        ),
+        dispatch_actions(&mut state, Msg::Network(NetworkMsg::Partition { one_way: true })),
         [Action::Block { ways }]
     );
     assert_eq!(state.stage.partition.tool, Tool::Select);
@@ -224,26 +180,15 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
 fn drawn_line_partitions_only_if_it_separates_stores() {
     let mut state = open_page(frame_with_scheduler());
     let draw = |state: &mut State, from: Point, to: Point| {
-        state.update(
-            Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
-            0.0,
-        );
+        state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
         state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(from))), 0.0);
         state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(to))), 0.0);
         dispatch_actions(state, Msg::Network(NetworkMsg::EndLine { one_way: false }))
     };
     let geometry = state.geometry();
-    let y = geometry
-        .place(StoreId::new(2))
-        .expect("store is placed")
-        .at
-        .y
-        + 60.0;
+    let y = geometry.place(StoreId::new(2)).expect("store is placed").at.y + 60.0;
     let cut = draw(&mut state, Point::new(10.0, y), Point::new(1_000.0, y));
-    let groups = vec![
-        vec![S1, S2, StoreId::new(5)],
-        vec![StoreId::new(3), StoreId::new(4)],
-    ];
+    let groups = vec![vec![S1, S2, StoreId::new(5)], vec![StoreId::new(3), StoreId::new(4)]];
     assert_eq!(cut, [Action::Partition { groups }]);
     let aside = draw(&mut state, Point::new(2.0, 10.0), Point::new(2.0, 400.0));
     assert_eq!(aside, []);
@@ -254,30 +199,15 @@ fn drawn_line_partitions_only_if_it_separates_stores() {
 #[test]
 fn canceled_partition_drag_clears_selection() {
     let mut state = open_page(frame_with_scheduler());
-    state.update(
-        Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
-        0.0,
-    );
+    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
     let y = state.geometry().place(S2).expect("store is placed").at.y + 60.0;
     let mut dropped = |from: f64, to: f64| {
         state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
-        state.update(
-            Event::Msg(Msg::Network(NetworkMsg::StartLine(Point::new(from, y)))),
-            0.0,
-        );
-        state.update(
-            Event::Msg(Msg::Network(NetworkMsg::MoveLine(Point::new(to, y)))),
-            0.0,
-        );
+        state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(Point::new(from, y)))), 0.0);
+        state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(Point::new(to, y)))), 0.0);
         let acts = dispatch_actions(&mut state, Msg::Network(NetworkMsg::CancelLine));
         assert_eq!((acts, state.stage.partition.line), (Vec::new(), None));
-        state
-            .stage
-            .partition
-            .far_side
-            .iter()
-            .copied()
-            .collect::<Vec<_>>()
+        state.stage.partition.far_side.iter().copied().collect::<Vec<_>>()
     };
     assert_eq!(dropped(500.0, 505.0), [S2]);
     assert_eq!(dropped(10.0, 1_000.0), []);
@@ -286,25 +216,16 @@ fn canceled_partition_drag_clears_selection() {
 #[test]
 fn short_drag_does_not_draw_partition_line() {
     let mut state = open_page(frame_with_scheduler());
-    state.update(
-        Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
-        0.0,
-    );
+    state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
     state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let mut drawn = |msg| {
         state.update(Event::Msg(msg), 0.0);
         state.drawn_line().is_some()
     };
     let y = 300.0;
-    assert!(!drawn(Msg::Network(NetworkMsg::StartLine(Point::new(
-        100.0, y
-    )))));
-    assert!(!drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(
-        110.0, y
-    )))));
-    assert!(drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(
-        200.0, y
-    )))));
+    assert!(!drawn(Msg::Network(NetworkMsg::StartLine(Point::new(100.0, y)))));
+    assert!(!drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(110.0, y)))));
+    assert!(drawn(Msg::Network(NetworkMsg::MoveLine(Point::new(200.0, y)))));
 }
 
 #[test]
@@ -312,9 +233,8 @@ fn isolating_scheduler_keeps_other_blocked_links() {
     let mut frame = frame_with_scheduler();
     frame.blocked = vec![(S1, S2)];
     let mut state = open_page(frame.clone());
-    let cut = state
-        .availability(commands::ISOLATE_SCHEDULER.command())
-        .expect("command is available");
+    let cut =
+        state.availability(commands::ISOLATE_SCHEDULER.command()).expect("command is available");
     let done = dispatch_actions(&mut state, cut);
     let [Action::Block { ways }] = done.as_slice() else {
         panic!("expected one block action, got {done:?}")
@@ -326,9 +246,8 @@ fn isolating_scheduler_keeps_other_blocked_links() {
     frame.blocked.clone_from(ways);
     let mut state = open_page(frame.clone());
     assert!(state.is_scheduler_isolated());
-    let join = state
-        .availability(commands::ISOLATE_SCHEDULER.command())
-        .expect("command is available");
+    let join =
+        state.availability(commands::ISOLATE_SCHEDULER.command()).expect("command is available");
     let ways = vec![(S1, S2)];
     assert_eq!(dispatch_actions(&mut state, join), [Action::Block { ways }]);
     frame.scheduler = None;
@@ -340,21 +259,14 @@ fn isolating_scheduler_keeps_other_blocked_links() {
 fn balance_and_drain_require_scheduler() {
     let mut frame = frame_with_scheduler();
     let mut state = open_page(frame.clone());
-    let on = state
-        .availability(commands::BALANCE.command())
-        .expect("command is available");
-    let set = |name: &str, value: u64| Action::Set {
-        name: name.to_owned(),
-        value,
-    };
+    let on = state.availability(commands::BALANCE.command()).expect("command is available");
+    let set = |name: &str, value: u64| Action::Set { name: name.to_owned(), value };
     let both = |value| vec![set("balance_region", value), set("balance_leader", value)];
     assert_eq!(dispatch_actions(&mut state, on), both(1));
     frame.settings.balance_leader = true;
     frame.settings.repair = true;
     let mut state = open_page(frame.clone());
-    let off = state
-        .availability(commands::BALANCE.command())
-        .expect("command is available");
+    let off = state.availability(commands::BALANCE.command()).expect("command is available");
     assert_eq!(dispatch_actions(&mut state, off), both(0));
     let request = OperatorRequest::TakeOffline { store: S1 };
     let drain = state.availability(commands::DRAIN_STORE.on(S1));
@@ -367,10 +279,7 @@ fn balance_and_drain_require_scheduler() {
         commands::DRAIN_STORE.on(S1),
         commands::UNDRAIN_STORE.on(S1),
     ] {
-        assert_eq!(
-            state.availability(command),
-            Err(DisabledReason::NoScheduler)
-        );
+        assert_eq!(state.availability(command), Err(DisabledReason::NoScheduler));
     }
 }
 
@@ -393,15 +302,10 @@ fn drain_requires_target_store_for_each_replica() {
     let drain = |store: u64| commands::DRAIN_STORE.on(StoreId::new(store));
     for store in [4, 5] {
         assert!(state.availability(drain(1)).is_ok());
-        let msg = state
-            .availability(drain(store))
-            .expect("empty store is drainable");
+        let msg = state.availability(drain(store)).expect("empty store is drainable");
         assert_eq!(dispatch_actions(&mut state, msg).len(), 1);
     }
-    assert_eq!(
-        state.availability(drain(1)),
-        Err(DisabledReason::NoTargetStore)
-    );
+    assert_eq!(state.availability(drain(1)), Err(DisabledReason::NoTargetStore));
     let back = state
         .availability(commands::UNDRAIN_STORE.on(StoreId::new(4)))
         .expect("command is available");
@@ -410,10 +314,7 @@ fn drain_requires_target_store_for_each_replica() {
     // No other store is available for the replica.
     frame.stores.truncate(3);
     let state = open_page(frame.clone());
-    assert_eq!(
-        state.availability(drain(1)),
-        Err(DisabledReason::NoTargetStore)
-    );
+    assert_eq!(state.availability(drain(1)), Err(DisabledReason::NoTargetStore));
     // A surplus replica is simply removed.
     frame.settings.replicas = 2;
     one.region.peers.truncate(3);
@@ -455,11 +356,7 @@ fn queued_action_sees_result_of_previous_action() {
         let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
         all.iter().map(group).collect()
     };
-    let cut = |all| {
-        [Action::Partition {
-            groups: groups(all),
-        }]
-    };
+    let cut = |all| [Action::Partition { groups: groups(all) }];
     let first = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S1)));
     assert_eq!(first, cut(&[&[2, 3, 4, 5], &[1]]));
     let second = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S2)));
@@ -469,29 +366,14 @@ fn queued_action_sees_result_of_previous_action() {
         (commands::CRASH.on(S1), vec![Action::Crash { store }]),
         (commands::START.on(S1), vec![Action::Start { store }]),
         (commands::PAUSE.on(S1), Vec::new()),
-        (
-            commands::BALANCE.command(),
-            vec![set("balance_region"), set("balance_leader")],
-        ),
+        (commands::BALANCE.command(), vec![set("balance_region"), set("balance_leader")]),
     ] {
-        assert_eq!(
-            dispatch_actions(&mut state, Msg::Run(command)),
-            expected,
-            "{command:?}"
-        );
+        assert_eq!(dispatch_actions(&mut state, Msg::Run(command)), expected, "{command:?}");
     }
-    assert_eq!(
-        dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(),
-        1
-    );
+    assert_eq!(dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(), 1);
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
     let refused = types::action::Misuse::NotRunning { store: S2 };
-    let id = state
-        .requests
-        .pending_actions
-        .last()
-        .expect("action should be pending")
-        .request_id;
+    let id = state.requests.pending_actions.last().expect("action should be pending").request_id;
     let answers = [Err(refused), Ok(types::action::ActionOutcome::Done)];
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
@@ -504,10 +386,7 @@ fn queued_action_sees_result_of_previous_action() {
         receive(FromConductor::Acted { id, result });
     }
     receive(FromConductor::Frame(Box::new(frame_with_scheduler())));
-    assert_eq!(
-        (state.process_state(S1), state.is_partitioned()),
-        (Some(ProcessStatus::Up), false)
-    );
+    assert_eq!((state.process_state(S1), state.is_partitioned()), (Some(ProcessStatus::Up), false));
 }
 
 fn enable_setting_action(name: &str) -> Action {
@@ -523,32 +402,17 @@ fn inspector_commands_target_latest_selection() {
     state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
-    assert_eq!(
-        dispatch_actions(&mut state, Msg::RunOnSelected(action)),
-        [Action::Crash { store }]
-    );
+    assert_eq!(dispatch_actions(&mut state, Msg::RunOnSelected(action)), [Action::Crash { store }]);
     let name = Some("half_commits".to_owned());
-    let rule = Action::Rule {
-        store,
-        name: name.clone(),
-    };
+    let rule = Action::Rule { store, name: name.clone() };
     assert_eq!(
-        dispatch_actions(
-            &mut state,
-            Msg::Store(StoreMsg::InjectBugHere(name.clone()))
-        ),
+        dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name.clone()))),
         [rule]
     );
     // A menu acts on its own store, not on the selected one.
     state.overlay = Some(Overlay::StoreMenu(S1, 0.0, 0.0));
-    let rule = Action::Rule {
-        store: S1,
-        name: name.clone(),
-    };
-    assert_eq!(
-        dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))),
-        [rule]
-    );
+    let rule = Action::Rule { store: S1, name: name.clone() };
+    assert_eq!(dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))), [rule]);
 }
 
 #[test]
@@ -560,10 +424,7 @@ fn command_ids_and_shortcuts_are_unique() {
     assert_eq!(ids.len(), all.len());
     let shortcuts = all.iter().map(|command| command.shortcut);
     let shortcuts: Vec<_> = shortcuts.filter(|key| !key.is_empty()).collect();
-    assert_eq!(
-        shortcuts.iter().collect::<BTreeSet<_>>().len(),
-        shortcuts.len()
-    );
+    assert_eq!(shortcuts.iter().collect::<BTreeSet<_>>().len(), shortcuts.len());
 }
 
 #[test]

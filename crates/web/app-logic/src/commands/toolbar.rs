@@ -155,10 +155,7 @@ mod tests {
         dispatch_actions(&mut state, Msg::Run(PARTITION.command()));
         let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
         let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
-        assert_eq!(
-            dispatch_actions(&mut state, apply),
-            [Action::Partition { groups }]
-        );
+        assert_eq!(dispatch_actions(&mut state, apply), [Action::Partition { groups }]);
     }
 
     #[test]
@@ -183,11 +180,9 @@ mod tests {
 
     #[test]
     fn membership_needs_permission_for_regions_or_stores() {
-        for (permission, expected) in [
-            (Permission::Regions, true),
-            (Permission::Stores, true),
-            (Permission::Crash, false),
-        ] {
+        for (permission, expected) in
+            [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
+        {
             let mut state = open_page(fresh_frame());
             state.setup.options.allowed = Some(vec![permission]);
             assert_eq!(state.is_applicable(MEMBERSHIP.command()), expected);

@@ -60,10 +60,8 @@ impl State {
         if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
             return Err(DisabledReason::VotersGone);
         }
-        let remaining: Vec<StoreId> = old
-            .into_iter()
-            .filter(|store| chosen.contains(store))
-            .collect();
+        let remaining: Vec<StoreId> =
+            old.into_iter().filter(|store| chosen.contains(store)).collect();
         if !remaining.is_empty() {
             self.ensure_majority_running(&remaining)?;
         }
@@ -114,10 +112,7 @@ mod tests {
         if joint.is_none() {
             frame.region.peers.truncate(3);
         }
-        frame.stores[0].members = Some(Members {
-            joint: joint.clone(),
-            ..Members::default()
-        });
+        frame.stores[0].members = Some(Members { joint: joint.clone(), ..Members::default() });
         frame.regions = vec![RegionFrame {
             region: frame.region.clone(),
             leader: Some(StoreId::new(1)),
@@ -145,10 +140,7 @@ mod tests {
     fn voter_change_by_keyboard_pauses_in_joint_config() {
         let mut state = open_page(frame_with_three_voters(None));
         press_key(&mut state, "j");
-        assert_eq!(
-            state.change_voters_action(),
-            Err(DisabledReason::SameVoters)
-        );
+        assert_eq!(state.change_voters_action(), Err(DisabledReason::SameVoters));
         for key in ["1", "2", "4", "5"] {
             press_key(&mut state, key);
         }
@@ -200,10 +192,7 @@ mod tests {
         for store in &mut frame.stores {
             let last = if store.id.get() < 4 { 8 } else { 7 };
             store.entries = (6..=last).map(entry).collect();
-            store.last = LogPosition {
-                index: LogIndex::new(last),
-                term: Term::new(6),
-            };
+            store.last = LogPosition { index: LogIndex::new(last), term: Term::new(6) };
             (store.durable, store.commit) = (LogIndex::new(last), LogIndex::new(7));
         }
         let state = open_page(frame);
@@ -218,14 +207,9 @@ mod tests {
         assert_eq!(state.missing_majorities(last), Some((false, true)));
         let progress = state.joint_progress().expect("joint configuration");
         assert_eq!(progress.of, JointSubject::Entry(last));
-        let missing = progress
-            .sets
-            .each_ref()
-            .map(|set| (set.count(), set.missing_for_majority()));
+        let missing = progress.sets.each_ref().map(|set| (set.count(), set.missing_for_majority()));
         assert_eq!(missing, [(3, 0), (1, 1)]);
-        let explanation = state
-            .explain_entry(StoreId::new(1), last)
-            .expect("an entry");
+        let explanation = state.explain_entry(StoreId::new(1), last).expect("an entry");
         assert_eq!(explanation.joint, Some([(3, 3), (1, 3)]));
         assert_eq!(explanation.status, CommitStatus::AwaitingDisks);
     }

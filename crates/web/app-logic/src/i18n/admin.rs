@@ -58,10 +58,9 @@ pub(super) fn describe_operator_request(request: &OperatorRequest) -> Message {
             on("done-operator-move", region, to).with("from", from.to_string())
         }
         OperatorRequest::TransferLeader { region, to } => on("done-operator-transfer", region, to),
-        OperatorRequest::Split {
-            region,
-            key: Some(key),
-        } => about("done-operator-split", region).with("key", display_bytes(key)),
+        OperatorRequest::Split { region, key: Some(key) } => {
+            about("done-operator-split", region).with("key", display_bytes(key))
+        }
         OperatorRequest::Split { region, key: None } => about("done-operator-split-halves", region),
         OperatorRequest::Merge { region, target } => {
             about("done-operator-merge", region).with("target", target.to_string())

@@ -37,10 +37,9 @@ pub fn term(body: &FactBody) -> Option<Term> {
         FactBody::Raft(fact) => match fact {
             RaftFact::TermChanged { to, .. } => Some(*to),
             RaftFact::RoleChanged { term, .. } | RaftFact::VoteDecided { term, .. } => Some(*term),
-            RaftFact::Committed {
-                evidence: CommitEvidence::Quorum { term, .. },
-                ..
-            } => Some(*term),
+            RaftFact::Committed { evidence: CommitEvidence::Quorum { term, .. }, .. } => {
+                Some(*term)
+            }
             RaftFact::Appended { entries, .. } => entries.last().map(|entry| entry.term),
             RaftFact::SnapshotSent { last: at, .. }
             | RaftFact::SnapshotRestored { last: at, .. }
@@ -73,12 +72,7 @@ pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
 /// Describes a fact, omitting the store's name.
 fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
-        FactBody::Started {
-            incarnation,
-            hard_state,
-            entries,
-            ..
-        } => Message::new("fact-started")
+        FactBody::Started { incarnation, hard_state, entries, .. } => Message::new("fact-started")
             .with("life", incarnation.get().to_string())
             .with("term", hard_state.term.get().to_string())
             .with("entries", entries.len()),
@@ -134,38 +128,22 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
     let about_at = |key: &'static str, peer: &PeerId, index| with_index(about(key, peer), index);
     match fact {
         RaftFact::TermChanged { to, .. } => with_term(Message::new("fact-term-changed"), *to),
-        RaftFact::RoleChanged {
-            role,
-            leader,
-            term,
-            reason,
-        } => {
+        RaftFact::RoleChanged { role, leader, term, reason } => {
             let leader = leader.map(|peer| peer_name(peers, peer));
             with_term(describe_role_change(*role, leader, *reason, tick_us), *term)
         }
-        RaftFact::VoteDecided {
-            candidate,
-            term,
-            verdict,
-            candidate_last,
-            own_last,
-            pre_vote,
-        } => with_term(describe_vote(verdict, *pre_vote, peers), *term)
-            .with("candidate", peer_name(peers, *candidate))
-            .with("theirs", candidate_last.to_string())
-            .with("own", own_last.to_string()),
-        RaftFact::VoteCounted {
-            voter,
-            granted,
-            yes,
-            needed,
-            joint,
-            pre_vote,
-            ..
-        } => describe_vote_count(*granted, *pre_vote, *joint)
-            .with("voter", peer_name(peers, *voter))
-            .with("yes", yes.to_string())
-            .with("needed", needed.to_string()),
+        RaftFact::VoteDecided { candidate, term, verdict, candidate_last, own_last, pre_vote } => {
+            with_term(describe_vote(verdict, *pre_vote, peers), *term)
+                .with("candidate", peer_name(peers, *candidate))
+                .with("theirs", candidate_last.to_string())
+                .with("own", own_last.to_string())
+        }
+        RaftFact::VoteCounted { voter, granted, yes, needed, joint, pre_vote, .. } => {
+            describe_vote_count(*granted, *pre_vote, *joint)
+                .with("voter", peer_name(peers, *voter))
+                .with("yes", yes.to_string())
+                .with("needed", needed.to_string())
+        }
         RaftFact::Appended { entries, .. } => {
             Message::new("fact-appended").with("range", format_index_range(entries))
         }
@@ -174,12 +152,7 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
         RaftFact::Committed { to, evidence, .. } => {
             with_index(describe_commit(*to, evidence, peers), *to)
         }
-        RaftFact::Progressed {
-            peer,
-            matched,
-            next,
-            kind,
-        } => about(progress_key(*kind), peer)
+        RaftFact::Progressed { peer, matched, next, kind } => about(progress_key(*kind), peer)
             .with("match", matched.to_string())
             .with("next", next.to_string()),
         RaftFact::ConfChanged { conf_state } => describe_members(conf_state, peers),
@@ -189,12 +162,9 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
         RaftFact::TransferStarted { to } => about("fact-transfer-started", to),
         RaftFact::TransferEnded { to, end } => about(transfer_end_key(*end), to),
         RaftFact::ReadAsked { from, commit, .. } => about_at("fact-read-asked", from, *commit),
-        RaftFact::ReadConfirmed {
-            from,
-            index,
-            evidence,
-            ..
-        } => with_index(describe_read(evidence), *index).with("store", peer_name(peers, *from)),
+        RaftFact::ReadConfirmed { from, index, evidence, .. } => {
+            with_index(describe_read(evidence), *index).with("store", peer_name(peers, *from))
+        }
         RaftFact::AppendRefused { leader, reason } => {
             describe_append_refusal(reason).with("store", peer_name(peers, *leader))
         }
@@ -258,9 +228,7 @@ fn describe_role_change(
         RoleReason::ElectionTimeout { ticks } => u64::from(ticks) * tick_us / US_PER_MS,
         _ => 0,
     };
-    Message::new(key)
-        .with("leader", leader.unwrap_or_default())
-        .with("ms", timeout_ms.to_string())
+    Message::new(key).with("leader", leader.unwrap_or_default()).with("ms", timeout_ms.to_string())
 }
 
 fn describe_vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
@@ -299,12 +267,7 @@ fn describe_vote_count(granted: bool, pre_vote: bool, joint: Option<JointCount>)
 
 fn message_with_joint_counts(key: &'static str, JointCount { old, new }: JointCount) -> Message {
     let add = |sentence: Message, (name, count): (_, u32)| sentence.with(name, count.to_string());
-    let counts = [
-        ("old", old.0),
-        ("allold", old.1),
-        ("new", new.0),
-        ("allnew", new.1),
-    ];
+    let counts = [("old", old.0), ("allold", old.1), ("new", new.0), ("allnew", new.1)];
     counts.into_iter().fold(Message::new(key), add)
 }
 
@@ -348,9 +311,7 @@ fn message_with_voter_count(
 ) -> Message {
     let all = voters.len().to_string();
     let count = voters.filter(|is_met| *is_met).count();
-    Message::new(key)
-        .with("count", count.to_string())
-        .with("voters", all)
+    Message::new(key).with("count", count.to_string()).with("voters", all)
 }
 
 /// Describes the current membership of the Raft group.
@@ -374,9 +335,9 @@ fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
 /// commit index that the leader reported.
 fn describe_commit(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
     match evidence {
-        CommitEvidence::Quorum {
-            joint: Some(joint), ..
-        } => message_with_joint_counts("fact-committed-joint", *joint),
+        CommitEvidence::Quorum { joint: Some(joint), .. } => {
+            message_with_joint_counts("fact-committed-joint", *joint)
+        }
         CommitEvidence::Quorum { matched, .. } => message_with_voter_count(
             "fact-committed-quorum",
             matched.iter().map(|(_, matched)| *matched >= to),
@@ -411,10 +372,7 @@ mod tests {
     const PEER: PeerId = PeerId::new(12);
     const TERM: Term = Term::new(9);
     const INDEX: LogIndex = LogIndex::new(214);
-    const POSITION: LogPosition = LogPosition {
-        index: INDEX,
-        term: TERM,
-    };
+    const POSITION: LogPosition = LogPosition { index: INDEX, term: TERM };
 
     #[test]
     fn election_timeout_is_shown_in_virtual_time() {
@@ -435,10 +393,7 @@ mod tests {
             },
         };
         for (ahead, ms) in [(1, "600"), (2, "300")] {
-            frame.stores[0].clock_rate = ClockRate {
-                numer: ahead,
-                denom: 1,
-            };
+            frame.stores[0].clock_rate = ClockRate { numer: ahead, denom: 1 };
             let text = locale(Lang::En).translate(&describe(&fact, &frame, &[]));
             assert!(text.contains(&format!("after {ms} ms")), "{text}");
         }
@@ -460,19 +415,9 @@ mod tests {
             RoleReason::Removed,
             RoleReason::LeaderForgotten,
         ];
-        let roles = [
-            Role::Follower,
-            Role::PreCandidate,
-            Role::Candidate,
-            Role::Leader,
-        ];
+        let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader];
         let fact = |role| {
-            reasons.map(|reason| RaftFact::RoleChanged {
-                role,
-                leader: None,
-                term: TERM,
-                reason,
-            })
+            reasons.map(|reason| RaftFact::RoleChanged { role, leader: None, term: TERM, reason })
         };
         roles.into_iter().flat_map(fact).collect()
     }
@@ -508,82 +453,37 @@ mod tests {
     }
 
     fn log_facts() -> Vec<RaftFact> {
-        let brief = EntryBrief {
-            index: INDEX,
-            term: TERM,
-            kind: EntryKind::NoOp,
-        };
-        let committed = |evidence| RaftFact::Committed {
-            to: INDEX,
-            prefix_hash: 0,
-            evidence,
-        };
-        let refused = |reason| RaftFact::AppendRefused {
-            leader: PEER,
-            reason,
-        };
+        let brief = EntryBrief { index: INDEX, term: TERM, kind: EntryKind::NoOp };
+        let committed = |evidence| RaftFact::Committed { to: INDEX, prefix_hash: 0, evidence };
+        let refused = |reason| RaftFact::AppendRefused { leader: PEER, reason };
         vec![
-            RaftFact::TermChanged {
-                from: TERM,
-                to: TERM,
-            },
+            RaftFact::TermChanged { from: TERM, to: TERM },
             RaftFact::ConflictsDeleted { from: INDEX },
-            refused(AppendRefusal::StaleTerm {
-                term: TERM,
-                own: TERM,
-            }),
-            refused(AppendRefusal::Mismatch {
-                prev: POSITION,
-                own: POSITION,
-            }),
+            refused(AppendRefusal::StaleTerm { term: TERM, own: TERM }),
+            refused(AppendRefusal::Mismatch { prev: POSITION, own: POSITION }),
             RaftFact::Durable { to: INDEX },
-            RaftFact::Appended {
-                entries: vec![brief],
-                prefix_hash: 0,
-            },
+            RaftFact::Appended { entries: vec![brief], prefix_hash: 0 },
             committed(CommitEvidence::Restart),
-            committed(CommitEvidence::Vote {
-                from: PEER,
-                committed: POSITION,
-            }),
-            committed(CommitEvidence::Leader {
-                leader_commit: INDEX,
-                matched: INDEX,
-            }),
+            committed(CommitEvidence::Vote { from: PEER, committed: POSITION }),
+            committed(CommitEvidence::Leader { leader_commit: INDEX, matched: INDEX }),
             committed(CommitEvidence::Quorum {
                 matched: vec![(PEER, INDEX)],
                 joint: None,
                 term: TERM,
             }),
-            RaftFact::SnapshotSent {
-                to: PEER,
-                last: POSITION,
-            },
-            RaftFact::SnapshotRestored {
-                last: POSITION,
-                prefix_hash: 0,
-            },
+            RaftFact::SnapshotSent { to: PEER, last: POSITION },
+            RaftFact::SnapshotRestored { last: POSITION, prefix_hash: 0 },
             RaftFact::Compacted { to: POSITION },
         ]
     }
 
     fn membership_facts() -> Vec<RaftFact> {
         let voters = ConfState::from_voters(vec![PEER]);
-        let learners = ConfState {
-            learners: vec![PEER],
-            ..voters.clone()
-        };
-        let joint = ConfState {
-            outgoing: vec![PEER],
-            ..voters.clone()
-        };
+        let learners = ConfState { learners: vec![PEER], ..voters.clone() };
+        let joint = ConfState { outgoing: vec![PEER], ..voters.clone() };
         let members = [voters, learners, joint];
         let members = members.map(|conf_state| RaftFact::ConfChanged { conf_state });
-        let kinds = [
-            ProgressKind::Probe,
-            ProgressKind::Replicate,
-            ProgressKind::Snapshot,
-        ];
+        let kinds = [ProgressKind::Probe, ProgressKind::Replicate, ProgressKind::Snapshot];
         let progress = kinds.map(|kind| RaftFact::Progressed {
             peer: PEER,
             matched: INDEX,
@@ -601,23 +501,13 @@ mod tests {
             TransferEnd::Removed,
         ];
         let evidence = [
-            ReadEvidence::Round {
-                needed: 1,
-                answered: vec![(PEER, 1)],
-            },
-            ReadEvidence::Lease {
-                now_us: 1,
-                until_us: 2,
-            },
+            ReadEvidence::Round { needed: 1, answered: vec![(PEER, 1)] },
+            ReadEvidence::Lease { now_us: 1, until_us: 2 },
         ];
         let id = ReadId(1);
         let mut facts = vec![
             RaftFact::TransferStarted { to: PEER },
-            RaftFact::ReadAsked {
-                from: PEER,
-                id,
-                commit: INDEX,
-            },
+            RaftFact::ReadAsked { from: PEER, id, commit: INDEX },
         ];
         facts.extend(ends.map(|end| RaftFact::TransferEnded { to: PEER, end }));
         facts.extend(evidence.map(|evidence| RaftFact::ReadConfirmed {
@@ -665,24 +555,14 @@ mod tests {
         let alone = RaftFact::Committed {
             to: INDEX,
             prefix_hash: 0,
-            evidence: CommitEvidence::Quorum {
-                matched: held.into(),
-                joint: None,
-                term: TERM,
-            },
+            evidence: CommitEvidence::Quorum { matched: held.into(), joint: None, term: TERM },
         };
         let text = translate(&alone);
-        assert!(
-            text.contains("1 of 3") && !text.contains("quorum"),
-            "{text}"
-        );
+        assert!(text.contains("1 of 3") && !text.contains("quorum"), "{text}");
         let beyond = RaftFact::Committed {
             to: INDEX,
             prefix_hash: 0,
-            evidence: CommitEvidence::Leader {
-                leader_commit: LogIndex::new(200),
-                matched: INDEX,
-            },
+            evidence: CommitEvidence::Leader { leader_commit: LogIndex::new(200), matched: INDEX },
         };
         let text = translate(&beyond);
         assert!(text.contains("214") && text.contains("200"), "{text}");

@@ -30,12 +30,8 @@ pub fn column_family_prefix(cf: ColumnFamily) -> String {
 /// Formats bytes as pairs of hexadecimal digits, eliding the middle of long values.
 #[must_use]
 pub fn abbreviated_hex(bytes: &[u8]) -> String {
-    let pairs = |part: &[u8]| {
-        part.iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect::<Vec<_>>()
-            .join(" ")
-    };
+    let pairs =
+        |part: &[u8]| part.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().join(" ");
     match bytes.len() {
         0..=6 => pairs(bytes),
         len => format!("{} … {}", pairs(&bytes[..2]), pairs(&bytes[len - 3..])),
@@ -133,10 +129,7 @@ mod tests {
     fn repeated_append_is_detected() {
         let once: String = (0..50).map(|nth| format!("x 1 {nth} y")).collect();
         assert_eq!(find_duplicate_append(&once), None);
-        assert_eq!(
-            find_duplicate_append(&format!("{once}x 1 3 y")),
-            Some("x 1 3 y")
-        );
+        assert_eq!(find_duplicate_append(&format!("{once}x 1 3 y")), Some("x 1 3 y"));
         assert_eq!(find_duplicate_append("yellow yellow"), None);
     }
 
@@ -163,10 +156,7 @@ mod tests {
         let long = "芒".repeat(1_000);
         let text = display_bytes(long.as_bytes());
         assert_eq!(text, "芒".repeat(MAX_SHOWN_BYTES / 3) + "…");
-        assert_eq!(
-            display_bytes(&[b'a'; MAX_SHOWN_BYTES]).len(),
-            MAX_SHOWN_BYTES
-        );
+        assert_eq!(display_bytes(&[b'a'; MAX_SHOWN_BYTES]).len(), MAX_SHOWN_BYTES);
     }
 
     #[test]

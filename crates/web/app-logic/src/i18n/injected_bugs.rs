@@ -111,7 +111,5 @@ pub fn title(name: &str) -> Message {
 /// Describes the effect of an injected bug in one sentence.
 #[must_use]
 pub fn symptom(locale: &Locale, name: &str) -> String {
-    locale
-        .attribute(&bug_key(name), "symptom")
-        .unwrap_or_default()
+    locale.attribute(&bug_key(name), "symptom").unwrap_or_default()
 }

@@ -93,24 +93,15 @@ mod tests {
     ];
 
     const GLOSSARY_FILES: [(Lang, &str); 2] = [
-        (
-            Lang::En,
-            include_str!("../../../../../www/locales/terms.en.ftl"),
-        ),
-        (
-            Lang::Zh,
-            include_str!("../../../../../www/locales/terms.zh-CN.ftl"),
-        ),
+        (Lang::En, include_str!("../../../../../www/locales/terms.en.ftl")),
+        (Lang::Zh, include_str!("../../../../../www/locales/terms.zh-CN.ftl")),
     ];
 
     /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
     /// settings.
     fn explained_terms() -> BTreeSet<String> {
         let mut text = String::new();
-        read_sources(
-            &Path::new(env!("CARGO_MANIFEST_DIR")).join("../app/src/view"),
-            &mut text,
-        );
+        read_sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../app/src/view"), &mut text);
         let text = text.replace(char::is_whitespace, "");
         let mut found = BTreeSet::new();
         for start in ["\"field-", "column_header(cx,\"", "glossary_term(cx,\""] {
@@ -123,20 +114,10 @@ mod tests {
         }
         // Exclude matches that are not terms: a value annotation and the test ids of text fields.
         found.retain(|key| key != "field-of-ticks" && !key.contains('{'));
-        let roles = [
-            Role::Follower,
-            Role::PreCandidate,
-            Role::Candidate,
-            Role::Leader,
-        ];
+        let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader];
         found.extend(roles.map(|role| variants::role_key(role).to_owned()));
         let known = message_keys(EN);
-        found.extend(
-            known
-                .iter()
-                .filter(|key| key.starts_with("field-"))
-                .cloned(),
-        );
+        found.extend(known.iter().filter(|key| key.starts_with("field-")).cloned());
         found.remove("field-of-ticks");
         let settings = types::settings::TABLE.iter();
         found.extend(settings.map(|spec| format!("settings-{}", spec.name.replace('_', "-"))));
@@ -150,17 +131,10 @@ mod tests {
             let missing: Vec<_> = explained_terms().difference(&explained).cloned().collect();
             assert_eq!(missing, Vec::<String>::new(), "{lang:?}");
             let unknown: Vec<_> = explained.difference(&message_keys(EN)).cloned().collect();
-            assert_eq!(
-                unknown,
-                Vec::<String>::new(),
-                "{lang:?} explains undefined keys"
-            );
+            assert_eq!(unknown, Vec::<String>::new(), "{lang:?} explains undefined keys");
             let texts = Locale::parse(lang, text);
             for key in explained.iter().filter(|key| !key.starts_with("settings-")) {
-                assert!(
-                    texts.attribute(key, "source").is_some(),
-                    "{lang:?}: {key} has no source"
-                );
+                assert!(texts.attribute(key, "source").is_some(), "{lang:?}: {key} has no source");
             }
         }
     }
@@ -170,16 +144,11 @@ mod tests {
         let explained = message_keys(GLOSSARY_FILES[0].1);
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/i18n/variants.rs");
         let text = fs::read_to_string(source).expect("a readable source");
-        let (_, kinds) = text
-            .split_once("fn message_key(")
-            .expect("message_key should exist");
+        let (_, kinds) = text.split_once("fn message_key(").expect("message_key should exist");
         let (kinds, _) = kinds.split_once("\n}").expect("message_key should end");
         let kinds: Vec<&str> = kinds.split('"').skip(1).step_by(2).collect();
         assert!(kinds.len() >= 20, "{kinds:?}");
-        let missing: Vec<_> = kinds
-            .iter()
-            .filter(|kind| !explained.contains(**kind))
-            .collect();
+        let missing: Vec<_> = kinds.iter().filter(|kind| !explained.contains(**kind)).collect();
         assert_eq!(missing, Vec::<&&str>::new());
     }
 
@@ -221,9 +190,7 @@ mod tests {
         }
         found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
         let mut known = message_keys(EN);
-        known.extend(message_keys(include_str!(
-            "../../../../../www/locales/own-raft.en.ftl"
-        )));
+        known.extend(message_keys(include_str!("../../../../../www/locales/own-raft.en.ftl")));
         let missing: Vec<_> = found.difference(&known).collect();
         assert_eq!(missing, Vec::<&String>::new());
         assert!(found.len() > 100, "only {} keys were found", found.len());
@@ -253,9 +220,7 @@ mod tests {
         let scenes = protocol::SCENES.into_iter();
         let expected = scenes
             .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scene-{id}{end}")));
-        let known = message_keys(EN)
-            .into_iter()
-            .filter(|key| key.starts_with("scene-"));
+        let known = message_keys(EN).into_iter().filter(|key| key.starts_with("scene-"));
         assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
     }
 
@@ -277,13 +242,10 @@ mod tests {
     fn every_injected_bug_has_name_and_symptom() {
         let bugs_of = |chapter: &(&str, &'static [&'static str])| chapter.1;
         let rules = injected_bugs::CHAPTERS.iter().flat_map(bugs_of);
-        let named: BTreeSet<String> = rules
-            .map(|name| format!("bug-{}", name.replace('_', "-")))
-            .collect();
-        let known: BTreeSet<String> = message_keys(EN)
-            .into_iter()
-            .filter(|key| key.starts_with("bug-"))
-            .collect();
+        let named: BTreeSet<String> =
+            rules.map(|name| format!("bug-{}", name.replace('_', "-"))).collect();
+        let known: BTreeSet<String> =
+            message_keys(EN).into_iter().filter(|key| key.starts_with("bug-")).collect();
         // Every selectable bug needs a title. The reverse does not hold, because some bugs with a
         // title appear only in the symptom finder.
         let unknown: Vec<_> = named.difference(&known).collect();
@@ -291,10 +253,7 @@ mod tests {
         for lang in [Lang::En, Lang::Zh] {
             let texts = locale(lang);
             for name in injected_bugs::CHAPTERS.iter().flat_map(bugs_of) {
-                assert!(
-                    !injected_bugs::symptom(&texts, name).is_empty(),
-                    "{lang:?}: {name}"
-                );
+                assert!(!injected_bugs::symptom(&texts, name).is_empty(), "{lang:?}: {name}");
             }
         }
     }
@@ -316,10 +275,7 @@ mod tests {
         let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
         assert_eq!(format("history-behind", 1), "checking 1 event");
         assert_eq!(format("checks-hold", 1), "invariants hold · 1 check");
-        assert_eq!(
-            format("checks-hold", 3_296),
-            "invariants hold · 3\u{2009}296 checks"
-        );
+        assert_eq!(format("checks-hold", 3_296), "invariants hold · 3\u{2009}296 checks");
     }
 
     #[test]

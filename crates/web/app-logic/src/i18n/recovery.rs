@@ -24,9 +24,8 @@ fn stores_message(key: &'static str, stores: &[StoreId]) -> Option<Message> {
 
 fn describe_writes(key: &'static str, Writes { count, listed }: &Writes, text: &mut Vec<Message>) {
     text.push(Message::new(key).with("count", count.to_string()));
-    let commands = listed
-        .iter()
-        .map(|it| elide_middle(&command_text(&it.command), MAX_COMMAND_CHARS));
+    let commands =
+        listed.iter().map(|it| elide_middle(&command_text(&it.command), MAX_COMMAND_CHARS));
     let commands = commands.collect::<Vec<_>>().join(" · ");
     let key = match count.saturating_sub(listed.len() as u64) {
         _ if listed.is_empty() => return,
@@ -43,11 +42,7 @@ fn describe_report(report: &RecoveryReport) -> Vec<Message> {
     describe_writes("recovery-lost", &report.lost, &mut text);
     describe_writes("recovery-committed", &report.committed, &mut text);
     text.extend((!report.is_exact).then(|| Message::new("recovery-inexact")));
-    text.extend(
-        report
-            .rival
-            .map(|store| store_message("recovery-split-brain", store)),
-    );
+    text.extend(report.rival.map(|store| store_message("recovery-split-brain", store)));
     text.extend(stores_message("recovery-stale", &report.stale));
     text.extend(stores_message("recovery-tombstoned", &report.tombstoned));
     text
@@ -72,10 +67,7 @@ impl State {
             Some(store) => store_message("outage-survivor", store),
             None => region_message("misuse-no-survivor", outage.region),
         });
-        let others = self
-            .frame
-            .as_ref()
-            .map_or(0, |it| it.recovery.outages.len() - 1);
+        let others = self.frame.as_ref().map_or(0, |it| it.recovery.outages.len() - 1);
         text.extend(
             (others > 0).then(|| Message::new("outage-others").with("count", others.to_string())),
         );

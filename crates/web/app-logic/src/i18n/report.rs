@@ -52,10 +52,7 @@ impl State {
             }
         };
         let has_quorum = self.describe_region_status(report, &mut sentences);
-        Headline {
-            sentences,
-            is_warning: !has_quorum || report.failure.is_some(),
-        }
+        Headline { sentences, is_warning: !has_quorum || report.failure.is_some() }
     }
 
     /// Appends the shown region's status at the displayed time. Returns whether it has a quorum.
@@ -97,12 +94,7 @@ impl State {
 impl Report {
     /// The title for a completed action, or `None` if the request itself is the best description.
     fn describe_result(&self, after: &Frame) -> Option<Message> {
-        let is_running = |store| {
-            after
-                .stores
-                .iter()
-                .any(|it| it.id == store && is_alive(&it.life))
-        };
+        let is_running = |store| after.stores.iter().any(|it| it.id == store && is_alive(&it.life));
         let title = match &self.action {
             Action::Crash { store } if *store != StoreId::SCHEDULER => {
                 store_message("headline-crashed", *store)
@@ -164,11 +156,7 @@ impl Report {
         };
         let old = voters(self.region_in(&self.before)?);
         let new = voters(self.region_in(after)?);
-        (old != new).then(|| {
-            Message::new("headline-voters")
-                .with("old", old)
-                .with("new", new)
-        })
+        (old != new).then(|| Message::new("headline-voters").with("old", old).with("new", new))
     }
 
     /// Returns `title`, followed by a sentence for each consequence of the action.

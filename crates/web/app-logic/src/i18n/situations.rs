@@ -94,10 +94,7 @@ mod tests {
     #[test]
     fn operation_that_ended_unsent_has_no_detail_text() {
         let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
-        for end in [
-            OperationState::NeverSent { at },
-            OperationState::Unknown { since: at },
-        ] {
+        for end in [OperationState::NeverSent { at }, OperationState::Unknown { since: at }] {
             assert!(state.operation_detail(&make_operation(1, end, 0)).is_none());
         }
     }
@@ -114,10 +111,7 @@ mod tests {
 
     #[test]
     fn cost_sums_requests_of_one_operation() {
-        let (at, result) = (
-            VirtualTime::ZERO,
-            types::store::CommandResult::Get { value: None },
-        );
+        let (at, result) = (VirtualTime::ZERO, types::store::CommandResult::Get { value: None });
         let mut read = make_operation(1, OperationState::Done { at, result }, 1);
         let mut frame = frame(1_000);
         frame.costs = Vec::from([1, 2, 1].map(|id| types::replica_read::RequestCost {
@@ -129,10 +123,7 @@ mod tests {
         let text = |read: &OperationFrame| {
             Some(crate::i18n::english().translate(&state.operation_cost(read)?))
         };
-        assert_eq!(
-            text(&read).as_deref(),
-            Some("follower read, 12 Raft messages")
-        );
+        assert_eq!(text(&read).as_deref(), Some("follower read, 12 Raft messages"));
         read.id = OperationId::new(3);
         assert_eq!(text(&read), None);
         read.command = read.command.with_consistency(Consistency::Stale);

@@ -276,24 +276,19 @@ pub fn describe_setting_error(error: &SettingError) -> Message {
         SettingError::NotANumber { name, text } => Message::new("setting-error-not-a-number")
             .with("setting", name.clone())
             .with("text", text.clone()),
-        SettingError::NoSuchChoice {
-            name,
-            text,
-            choices,
-        } => Message::new("setting-error-no-such-choice")
-            .with("setting", name.clone())
-            .with("text", text.clone())
-            .with("choices", choices.clone()),
-        SettingError::OutOfRange {
-            name,
-            value,
-            min,
-            max,
-        } => Message::new("setting-error-out-of-range")
-            .with("setting", name.clone())
-            .with("value", value.to_string())
-            .with("min", min.to_string())
-            .with("max", max.to_string()),
+        SettingError::NoSuchChoice { name, text, choices } => {
+            Message::new("setting-error-no-such-choice")
+                .with("setting", name.clone())
+                .with("text", text.clone())
+                .with("choices", choices.clone())
+        }
+        SettingError::OutOfRange { name, value, min, max } => {
+            Message::new("setting-error-out-of-range")
+                .with("setting", name.clone())
+                .with("value", value.to_string())
+                .with("min", min.to_string())
+                .with("max", max.to_string())
+        }
         SettingError::Order { smaller, larger } => Message::new("setting-error-order")
             .with("smaller", smaller.clone())
             .with("larger", larger.clone()),
@@ -304,10 +299,7 @@ pub fn describe_setting_error(error: &SettingError) -> Message {
 #[must_use]
 pub fn describe_election_warning(warning: ElectionWarning) -> Message {
     match warning {
-        ElectionWarning::TooSlow {
-            vote_ms,
-            timeout_ms,
-        } => Message::new("election-too-slow")
+        ElectionWarning::TooSlow { vote_ms, timeout_ms } => Message::new("election-too-slow")
             .with("vote", vote_ms.to_string())
             .with("timeout", timeout_ms.to_string()),
         ElectionWarning::TooLossy { loss_permille } => {
@@ -325,21 +317,17 @@ pub fn describe_setup_error(error: &SetupError) -> Message {
     match error {
         SetupError::Cluster(text) => Message::new("setup-bad-cluster").with("text", text.clone()),
         SetupError::Setting(error) => describe_setting_error(error),
-        SetupError::Misspelled { name, meant } => Message::new("setup-misspelt")
-            .with("name", name.clone())
-            .with("meant", *meant),
-        SetupError::Choice {
-            name,
-            text,
-            choices,
-        } => Message::new("setup-bad-choice")
+        SetupError::Misspelled { name, meant } => {
+            Message::new("setup-misspelt").with("name", name.clone()).with("meant", *meant)
+        }
+        SetupError::Choice { name, text, choices } => Message::new("setup-bad-choice")
             .with("name", name.clone())
             .with("text", text.clone())
             .with("choices", choices.clone()),
         SetupError::Duplicate(name) => Message::new("setup-twice").with("name", name.clone()),
-        SetupError::Requires(name, needed) => Message::new("setup-without")
-            .with("name", *name)
-            .with("needed", *needed),
+        SetupError::Requires(name, needed) => {
+            Message::new("setup-without").with("name", *name).with("needed", *needed)
+        }
         SetupError::NotEmbedded(name) => Message::new("setup-not-embedded").with("name", *name),
     }
 }
@@ -394,20 +382,16 @@ pub fn describe_stop_reason(stop: &Stop) -> Message {
         Stop::ForeignDisk { found, expected } => Message::new("stop-foreign-disk")
             .with("found", found.to_string())
             .with("expected", expected.to_string()),
-        Stop::CommittedOverwritten {
-            region,
-            index,
-            term,
-        } => region_message("stop-committed-overwritten", *region)
-            .with("index", index.to_string())
-            .with("term", term.get().to_string()),
-        Stop::EntriesSkipped {
-            region,
-            expected,
-            found,
-        } => region_message("stop-entries-skipped", *region)
-            .with("expected", expected.to_string())
-            .with("found", found.to_string()),
+        Stop::CommittedOverwritten { region, index, term } => {
+            region_message("stop-committed-overwritten", *region)
+                .with("index", index.to_string())
+                .with("term", term.get().to_string())
+        }
+        Stop::EntriesSkipped { region, expected, found } => {
+            region_message("stop-entries-skipped", *region)
+                .with("expected", expected.to_string())
+                .with("found", found.to_string())
+        }
         Stop::Panic { message } => Message::new("stop-panic").with("message", message.clone()),
     }
 }
@@ -442,10 +426,9 @@ fn describe_notice(notice: &Notice) -> Vec<Message> {
             vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())]
         }
         Notice::Unsaved { reason } => vec![with_reason("notice-unsaved", reason)],
-        Notice::StoreStopped { store, stop } => vec![
-            store_message("notice-store-stopped", *store),
-            describe_stop_reason(stop),
-        ],
+        Notice::StoreStopped { store, stop } => {
+            vec![store_message("notice-store-stopped", *store), describe_stop_reason(stop)]
+        }
         Notice::Refused { reason } => vec![with_reason("notice-refused", reason)],
     }
 }
@@ -512,9 +495,9 @@ pub fn describe_action(action: &Action) -> Message {
         Action::Submit { command, .. } => {
             Message::new("done-submit").with("command", command_text(command))
         }
-        Action::Set { name, value } => Message::new("done-set")
-            .with("setting", name.clone())
-            .with("value", value.to_string()),
+        Action::Set { name, value } => {
+            Message::new("done-set").with("setting", name.clone()).with("value", value.to_string())
+        }
         Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => Message::new(match plan {
@@ -539,10 +522,9 @@ pub fn describe_action(action: &Action) -> Message {
         Action::Recover { region } => region_message("done-recover", *region),
         Action::ForgetRoutes => Message::new("done-forget-routes"),
         Action::Rule { store, name: None } => store_message("done-rule-correct", *store),
-        Action::Rule {
-            store,
-            name: Some(name),
-        } => store_message("done-rule", *store).with("rule", injected_bugs::title(name)),
+        Action::Rule { store, name: Some(name) } => {
+            store_message("done-rule", *store).with("rule", injected_bugs::title(name))
+        }
         _ => match commands::store_command_for_action(action) {
             Some((command, store)) => store_message(command.done, store),
             None => Message::new(<&str>::from(action)),
@@ -598,10 +580,7 @@ pub fn describe_student_cluster_links(blocked: &[Way]) -> Message {
 #[must_use]
 pub fn describe_student_cluster_action(action: &Action) -> Message {
     let mut sentence = describe_action(action);
-    let stores = sentence
-        .args
-        .iter_mut()
-        .filter(|(name, _)| *name == "store");
+    let stores = sentence.args.iter_mut().filter(|(name, _)| *name == "store");
     for ((_, name), store) in stores.zip(action.store()) {
         *name = store.to_string().into();
     }
@@ -631,17 +610,9 @@ pub fn command_text(command: &Command) -> String {
         }
         Command::Get { cf, key } => format!("get {}", display_key(*cf, key)),
         Command::Delete { cf, key } => format!("delete {}", display_key(*cf, key)),
-        Command::Scan {
-            cf,
-            start,
-            end,
-            limit,
-        } => {
+        Command::Scan { cf, start, end, limit } => {
             let (start, end) = display_bounds(start, end);
-            format!(
-                "scan {}[{start}, {end}) ≤ {limit}",
-                column_family_prefix(*cf)
-            )
+            format!("scan {}[{start}, {end}) ≤ {limit}", column_family_prefix(*cf))
         }
         Command::ReplicaRead { consistency, .. } => {
             format!("{}-{}", consistency.name(), command_text(&command.plain()))
@@ -650,14 +621,8 @@ pub fn command_text(command: &Command) -> String {
             format!("append {} += {}", display_bytes(key), display_bytes(value))
         }
         Command::CompareAndSet { key, expected, new } => {
-            let expected = expected
-                .as_ref()
-                .map_or("∅".to_owned(), |value| display_bytes(value));
-            format!(
-                "compare-and-set {} = {expected} → {}",
-                display_bytes(key),
-                display_bytes(new)
-            )
+            let expected = expected.as_ref().map_or("∅".to_owned(), |value| display_bytes(value));
+            format!("compare-and-set {} = {expected} → {}", display_bytes(key), display_bytes(new))
         }
         Command::Batch { changes } => {
             let changes: Vec<String> = changes.iter().map(format_change).collect();

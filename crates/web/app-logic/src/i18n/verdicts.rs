@@ -156,11 +156,7 @@ pub fn describe_trace_event(seen: &TraceEvent, region: &Region) -> Message {
             .with("match", matched.to_string())
             .with("next", next.to_string()),
         TraceEvent::Membership(voters, is_joint) => {
-            let key = if *is_joint {
-                "seen-membership-joint"
-            } else {
-                "seen-membership"
-            };
+            let key = if *is_joint { "seen-membership-joint" } else { "seen-membership" };
             Message::new(key).with("voters", Arg::Count(u64::from(*voters)))
         }
         TraceEvent::SnapshotMade(peer, last) => {
@@ -231,31 +227,18 @@ mod tests {
     fn violation_text_includes_stores_and_counts() {
         let texts = english();
         let translate = |invariant, index, holders, other| {
-            texts.translate(&describe_violation(
-                &make_violation(invariant, index),
-                holders,
-                other,
-            ))
+            texts.translate(&describe_violation(&make_violation(invariant, index), holders, other))
         };
         let quorum = |holders| translate(Invariant::CommittedOnQuorum, 7, holders, None);
-        assert_eq!(
-            quorum(Some((1, 3))),
-            "S2 committed entry 7, but only 1 of 3 disks has it."
-        );
-        assert_eq!(
-            quorum(Some((2, 4))),
-            "S2 committed entry 7, but only 2 of 4 disks have it."
-        );
+        assert_eq!(quorum(Some((1, 3))), "S2 committed entry 7, but only 1 of 3 disks has it.");
+        assert_eq!(quorum(Some((2, 4))), "S2 committed entry 7, but only 2 of 4 disks have it.");
         // A majority has the entry, so the counts would not explain the violation.
         assert_eq!(quorum(Some((2, 3))), "S2 committed entry 7 too early.");
         assert_eq!(
             translate(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
             "S2 and S1 both became leader in term 6."
         );
-        assert_eq!(
-            translate(Invariant::KeyCoverage, 0, None, None),
-            "S2 violated a rule in R1."
-        );
+        assert_eq!(translate(Invariant::KeyCoverage, 0, None, None), "S2 violated a rule in R1.");
     }
 
     #[test]
@@ -270,10 +253,7 @@ mod tests {
                         None,
                     ));
                     let is_complete = text.contains("S2") && !text.contains("  ");
-                    assert!(
-                        is_complete && !text.contains("entry 0"),
-                        "{invariant}: {text}"
-                    );
+                    assert!(is_complete && !text.contains("entry 0"), "{invariant}: {text}");
                 }
             }
         }
@@ -281,20 +261,11 @@ mod tests {
 
     #[test]
     fn disk_write_text_is_fully_localized() {
-        let seen = TraceEvent::Disk(
-            Some(Term::new(6)),
-            Some(PeerId::new(12)),
-            Some(LogIndex::new(7)),
-        );
+        let seen =
+            TraceEvent::Disk(Some(Term::new(6)), Some(PeerId::new(12)), Some(LogIndex::new(7)));
         let translate =
             |lang| locale(lang).translate(&describe_trace_event(&seen, &frame(1).region));
-        assert_eq!(
-            translate(Lang::En),
-            "wrote to its disk: term 6, vote for S2, log up to 7"
-        );
-        assert_eq!(
-            translate(Lang::Zh),
-            "写入磁盘：任期 6，投给 S2 的票，日志到 7"
-        );
+        assert_eq!(translate(Lang::En), "wrote to its disk: term 6, vote for S2, log up to 7");
+        assert_eq!(translate(Lang::Zh), "写入磁盘：任期 6，投给 S2 的票，日志到 7");
     }
 }

@@ -46,10 +46,9 @@ impl AdminEntries {
             };
             let (index, kind) = match fact.fact.body {
                 // A store reports the split entry as applied just before it reports the split.
-                FactBody::RegionChanged {
-                    by: RegionChange::Split,
-                    ..
-                } => (facts[..at].last().and_then(applied), AdminEntry::Split),
+                FactBody::RegionChanged { by: RegionChange::Split, .. } => {
+                    (facts[..at].last().and_then(applied), AdminEntry::Split)
+                }
                 // The entry is somewhere after `to` among those that were just applied, so its
                 // index is certain only if there is a single such entry.
                 FactBody::Raft(RaftFact::Compacted { to }) => {

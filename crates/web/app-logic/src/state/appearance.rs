@@ -25,9 +25,7 @@ impl Theme {
     /// The theme with this name.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
-        [Self::Auto, Self::Light, Self::Dark]
-            .into_iter()
-            .find(|theme| theme.name() == name)
+        [Self::Auto, Self::Light, Self::Dark].into_iter().find(|theme| theme.name() == name)
     }
 
     /// The theme that the theme button switches to next.
@@ -54,11 +52,6 @@ pub struct Appearance {
 
 impl Default for Appearance {
     fn default() -> Self {
-        Self {
-            theme: Theme::default(),
-            lang: Lang::default(),
-            letters: true,
-            projector: false,
-        }
+        Self { theme: Theme::default(), lang: Lang::default(), letters: true, projector: false }
     }
 }

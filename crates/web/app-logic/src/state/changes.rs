@@ -43,9 +43,7 @@ impl<'a> RowChanges<'a> {
     }
 
     pub(crate) fn deleted(&self) -> impl Iterator<Item = &RowKey> {
-        self.0[0]
-            .iter()
-            .filter_map(|(old, _)| Some(&(*old)?.row.key))
+        self.0[0].iter().filter_map(|(old, _)| Some(&(*old)?.row.key))
     }
 }
 
@@ -95,11 +93,7 @@ impl State {
             region: if was_current { newest } else { &peer.region }.clone(),
             role: old.role,
             leader: peer_on(old.leader),
-            hard_state: HardState {
-                term: old.term,
-                vote: peer_on(old.vote),
-                commit: old.commit,
-            },
+            hard_state: HardState { term: old.term, vote: peer_on(old.vote), commit: old.commit },
             truncated: old.truncated,
             last: old.last,
             persisted: old.durable,

@@ -158,11 +158,7 @@ impl ClientForm {
         let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
         let (cf, key) = (self.cf, bytes(&self.key));
         let command = match kind {
-            CommandKind::Put => Command::Put {
-                cf,
-                key,
-                value: bytes(&self.value),
-            },
+            CommandKind::Put => Command::Put { cf, key, value: bytes(&self.value) },
             CommandKind::Get => Command::Get { cf, key },
             CommandKind::Delete => Command::Delete { cf, key },
             CommandKind::Scan => Command::Scan {
@@ -171,10 +167,7 @@ impl ClientForm {
                 end: bytes(&self.end),
                 limit: self.limit.trim().parse().unwrap_or(20),
             },
-            CommandKind::Append => Command::Append {
-                key,
-                value: bytes(&self.value),
-            },
+            CommandKind::Append => Command::Append { key, value: bytes(&self.value) },
             CommandKind::CompareAndSet => Command::CompareAndSet {
                 key,
                 expected: (!self.expected.is_empty()).then(|| bytes(&self.expected)),

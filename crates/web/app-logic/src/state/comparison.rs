@@ -40,10 +40,8 @@ impl Comparison {
     /// runs are identical.
     pub(crate) fn new(compared: Compared, page: &State) -> Self {
         let Compared { runs, difference } = compared;
-        let mut comparison = Self {
-            runs: runs.map(|frames| ComparedRun::new(frames, page)),
-            difference,
-        };
+        let mut comparison =
+            Self { runs: runs.map(|frames| ComparedRun::new(frames, page)), difference };
         let (begin, end) = comparison.span();
         let (shown, length) = match &comparison.difference {
             Some(first) => (first.at.plus(MARGIN_US).min(end), 2 * MARGIN_US),
@@ -51,10 +49,7 @@ impl Comparison {
         };
         for run in &mut comparison.runs {
             run.state.dock.viewport.pin_right_edge(shown);
-            run.state
-                .dock
-                .viewport
-                .zoom_in_to_fit(length, TIMELINE_WIDTH);
+            run.state.dock.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
         comparison.seek_to(shown);
         comparison
@@ -99,21 +94,11 @@ impl ComparedRun {
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
         let store = self.state.store(store)?;
-        Some((
-            &store.life,
-            store.role,
-            store.term,
-            store.last,
-            store.commit,
-        ))
+        Some((&store.life, store.role, store.term, store.last, store.commit))
     }
 
     fn new(frames: Vec<Frame>, page: &State) -> Self {
-        let mut state = State::new(
-            Setup::default(),
-            page.appearance.theme,
-            page.appearance.lang,
-        );
+        let mut state = State::new(Setup::default(), page.appearance.theme, page.appearance.lang);
         (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE_SIZE, true);
         let record = |mut frame: Frame| {
             frame.pace.running = false;
@@ -140,15 +125,11 @@ mod tests {
             later.stores[1].commit = LogIndex::new(commit);
             vec![frame(1_000), later]
         };
-        let compared = Compared {
-            runs: [replay_frames(7), replay_frames(6)],
-            difference: None,
-        };
+        let compared = Compared { runs: [replay_frames(7), replay_frames(6)], difference: None };
         let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
-            runs.map(|run| run.state.demo.different_stores.clone())
-                .collect::<Vec<_>>()
+            runs.map(|run| run.state.demo.different_stores.clone()).collect::<Vec<_>>()
         };
         assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
         comparison.seek_to(VirtualTime::new(1_000));

@@ -46,11 +46,7 @@ impl State {
     pub fn shown_test(&self) -> Option<(&OpenTest, &CourseTest)> {
         let open = self.course.open.as_ref()?;
         let is_shown = self.past.is_some() || open.run.is_none();
-        self.course
-            .all
-            .get(open.nth)
-            .filter(|_| is_shown)
-            .map(|test| (open, test))
+        self.course.all.get(open.nth).filter(|_| is_shown).map(|test| (open, test))
     }
 
     /// The position of the first test of `course` that fails with this injected bug.
@@ -74,10 +70,7 @@ impl State {
     /// The start time of the failing step, or `None` if the shown test passed.
     pub(crate) fn failed_step_start(&self) -> Option<VirtualTime> {
         let run = self.shown_test()?.0.run.as_ref()?;
-        run.step_starts
-            .last()
-            .copied()
-            .filter(|_| run.failure.is_some())
+        run.step_starts.last().copied().filter(|_| run.failure.is_some())
     }
 
     /// Whether the panel of a lesson or of a course test is beside the stage.

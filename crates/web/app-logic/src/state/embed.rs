@@ -230,9 +230,7 @@ fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
 fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
-    let names = names
-        .split_whitespace()
-        .map(|name| lookup_by_name(all, name));
+    let names = names.split_whitespace().map(|name| lookup_by_name(all, name));
     let values: Option<Vec<T>> = names.collect();
     values.filter(|values| !values.is_empty())
 }
@@ -339,10 +337,7 @@ mod tests {
     #[test]
     fn empty_caption_is_kept_and_empty_title_is_ignored() {
         let options = parse(&[("caption", ""), ("title", "")]).options;
-        assert_eq!(
-            (options.caption.as_deref(), options.title),
-            (Some(""), None)
-        );
+        assert_eq!((options.caption.as_deref(), options.title), (Some(""), None));
         assert_eq!(parse(&[]).options.caption, None);
     }
 
@@ -384,9 +379,7 @@ mod tests {
         assert_eq!(parse_speed("0.1"), Some(100));
         assert_eq!(parse_speed("10"), Some(10_000));
         assert_eq!(parse_speed("0.0123"), Some(12));
-        for text in [
-            "", "0", "0.001", "-1", "11", "NaN", "inf", "1e99", "fast", "1.", ".5",
-        ] {
+        for text in ["", "0", "0.001", "-1", "11", "NaN", "inf", "1e99", "fast", "1.", ".5"] {
             assert_eq!(parse_speed(text), None, "{text}");
         }
     }

@@ -71,10 +71,8 @@ impl State {
     #[must_use]
     pub fn is_replacement_committed(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
         let current = self.explain_entry(store, entry.index)?;
-        let is_committed = matches!(
-            current.status,
-            CommitStatus::Committed | CommitStatus::CommittedElsewhere
-        );
+        let is_committed =
+            matches!(current.status, CommitStatus::Committed | CommitStatus::CommittedElsewhere);
         (current.entry.term != entry.term).then_some(is_committed)
     }
 
@@ -101,9 +99,7 @@ impl State {
         let joint =
             joint.map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
         let has_quorum = match joint {
-            Some(sets) => sets
-                .iter()
-                .all(|(count, total)| is_majority(*count, *total)),
+            Some(sets) => sets.iter().all(|(count, total)| is_majority(*count, *total)),
             None => holders >= self.quorum(),
         };
         let status = match self.leader() {
@@ -122,12 +118,7 @@ impl State {
             Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
             Some(leader) => CommitStatus::AwaitingReplies(leader.id),
         };
-        Some(EntryExplanation {
-            entry,
-            holders,
-            joint,
-            status,
-        })
+        Some(EntryExplanation { entry, holders, joint, status })
     }
 }
 

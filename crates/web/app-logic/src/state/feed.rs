@@ -138,9 +138,9 @@ fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
             RaftFact::RoleChanged { role, leader, .. } if *role != Role::Leader => {
                 GroupKey::Role(*role, *leader)
             }
-            RaftFact::VoteDecided {
-                candidate, verdict, ..
-            } => GroupKey::Vote(*candidate, discriminant(verdict)),
+            RaftFact::VoteDecided { candidate, verdict, .. } => {
+                GroupKey::Vote(*candidate, discriminant(verdict))
+            }
             RaftFact::Committed { .. }
             | RaftFact::ConflictsDeleted { .. }
             | RaftFact::Compacted { .. }
@@ -236,10 +236,9 @@ impl Feed {
         };
         let what = match action {
             Action::Submit { .. } => return,
-            Action::Block { ways } => What::Links {
-                blocked: only_in(ways, blocked),
-                unblocked: only_in(blocked, ways),
-            },
+            Action::Block { ways } => {
+                What::Links { blocked: only_in(ways, blocked), unblocked: only_in(blocked, ways) }
+            }
             action => What::Action(action.clone()),
         };
         self.push_line(at, what);
@@ -252,10 +251,7 @@ impl Feed {
 
     /// Clears the feed. Line numbers keep increasing.
     pub fn reset(&mut self) {
-        *self = Self {
-            next: self.next,
-            ..Self::default()
-        };
+        *self = Self { next: self.next, ..Self::default() };
     }
 
     /// Merges a fact into a recent line for the same kind of event, or adds a new line.
@@ -274,10 +270,8 @@ impl Feed {
                 break;
             }
             if old == new {
-                let repeats = line.repeats.get_or_insert_with(|| Repeats {
-                    count: 1,
-                    first: before.clone(),
-                });
+                let repeats =
+                    line.repeats.get_or_insert_with(|| Repeats { count: 1, first: before.clone() });
                 **before = fact.clone();
                 repeats.count += 1;
                 return;
@@ -289,12 +283,7 @@ impl Feed {
     fn push_line(&mut self, at: VirtualTime, what: What) {
         let number = self.next;
         self.next += 1;
-        self.lines.push_front(Line {
-            number,
-            at,
-            what,
-            repeats: None,
-        });
+        self.lines.push_front(Line { number, at, what, repeats: None });
         self.lines.truncate(MAX_LINES);
     }
 
@@ -395,27 +384,20 @@ mod tests {
         let mut feed = Feed::default();
         for term in 14..=204 {
             let mut frame = frame(term);
-            frame.facts = vec![
-                role_fact(5, term, Role::Candidate),
-                role_fact(4, term, Role::Follower),
-            ];
+            frame.facts =
+                vec![role_fact(5, term, Role::Candidate), role_fact(4, term, Role::Follower)];
             feed.record(&frame);
         }
         let counts = |feed: &Feed| -> Vec<u64> {
             let counts = feed.lines.iter().map(|line| line.repeats.as_ref());
-            counts
-                .map(|repeats| repeats.map_or(1, |entry| entry.count))
-                .collect()
+            counts.map(|repeats| repeats.map_or(1, |entry| entry.count)).collect()
         };
         assert_eq!(counts(&feed), [191, 191]);
         let first = feed.lines[1].repeats.as_ref().map(|entry| entry.first.at);
         assert_eq!(first, Some(VirtualTime::new(14)));
         // A new leader starts a new group of repeated events.
         let mut next = frame(205);
-        next.facts = vec![
-            role_fact(5, 205, Role::Leader),
-            role_fact(5, 206, Role::Candidate),
-        ];
+        next.facts = vec![role_fact(5, 205, Role::Leader), role_fact(5, 206, Role::Candidate)];
         feed.record(&next);
         assert_eq!(counts(&feed), [1, 1, 191, 191]);
     }
@@ -451,15 +433,8 @@ mod tests {
         feed.record(&frame);
         feed.record_action(VirtualTime::new(2), &Action::Heal, &[]);
         let count = |store, kind| {
-            let filter = Filter {
-                store,
-                kind,
-                older: 0,
-            };
-            feed.lines
-                .iter()
-                .filter(|line| line.matches(filter))
-                .count()
+            let filter = Filter { store, kind, older: 0 };
+            feed.lines.iter().filter(|line| line.matches(filter)).count()
         };
         assert_eq!(count(None, None), 3);
         assert_eq!(count(Some(StoreId::new(5)), None), 2);
@@ -481,10 +456,7 @@ mod tests {
             yes: 2,
             no: 0,
             needed: 2,
-            joint: Some(JointCount {
-                old: (2, 3),
-                new: (0, 4),
-            }),
+            joint: Some(JointCount { old: (2, 3), new: (0, 4) }),
             pre_vote: false,
         });
         assert_eq!(

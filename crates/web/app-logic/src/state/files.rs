@@ -73,10 +73,7 @@ impl Setup {
     /// The URL that opens the exercise in `file`.
     #[must_use]
     pub fn exercise_url(&self, file: &str) -> String {
-        let setup = Self {
-            simulated: Some(true),
-            ..self.clone()
-        };
+        let setup = Self { simulated: Some(true), ..self.clone() };
         let cluster = parse_cluster_name(EXERCISE_CLUSTER).unwrap_or_else(|_| self.named.clone());
         let goal = url_param("goal", self.options.goal.as_deref());
         setup.url(&cluster, default_settings()) + &url_param("scenario", Some(file)) + &goal
@@ -86,11 +83,7 @@ impl Setup {
     #[must_use]
     pub fn without_exercise(&self) -> Self {
         match self.named.as_str() == EXERCISE_CLUSTER {
-            true => Self {
-                simulated: None,
-                options: Options::default(),
-                ..self.clone()
-            },
+            true => Self { simulated: None, options: Options::default(), ..self.clone() },
             false => self.clone(),
         }
     }

@@ -79,10 +79,7 @@ impl Finder {
     /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
     /// is expanded only if it is an exact match.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
-        let is_new = self
-            .answer
-            .as_ref()
-            .is_none_or(|old| old.found != answer.found);
+        let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
         let symptom = (answer.outcome == Outcome::Match).then_some(0);
         self.answer = Some(answer);
         if is_new {
@@ -94,18 +91,14 @@ impl Finder {
     /// Expands a symptom. If it has several causes, none is preselected.
     pub(crate) fn expand(&mut self, symptom: Option<usize>) {
         self.symptom = symptom;
-        self.cause = self
-            .expanded_symptom()
-            .and_then(|found| (found.causes.len() == 1).then_some(0));
+        self.cause =
+            self.expanded_symptom().and_then(|found| (found.causes.len() == 1).then_some(0));
     }
 
     /// The causes of the expanded symptom that have a replayable demo, each with its index.
     #[must_use]
     pub fn demonstrable_causes(&self) -> Vec<(usize, &Cause)> {
-        let causes = self
-            .expanded_symptom()
-            .into_iter()
-            .flat_map(|found| &found.causes);
+        let causes = self.expanded_symptom().into_iter().flat_map(|found| &found.causes);
         let numbered = causes.enumerate();
         let can_replay = |demo: &Demo| !demo.is_fatal;
         let can_replay = |cause: &Cause| cause.demo.as_ref().is_some_and(can_replay);
@@ -142,23 +135,13 @@ mod tests {
         let english = english();
         let catalogs = Course::ALL.map(|course| {
             let course = Some(course);
-            library
-                .answer(&Question {
-                    course,
-                    ..Question::default()
-                })
-                .found
+            library.answer(&Question { course, ..Question::default() }).found
         });
         for cause in catalogs.iter().flatten().flat_map(|found| &found.causes) {
-            let Cause {
-                lesson, scene, bug, ..
-            } = cause;
+            let Cause { lesson, scene, bug, .. } = cause;
             let has_lesson = lessons.contains(&format!("id = \"{lesson}\""));
             assert!(lesson.is_empty() || has_lesson, "{lesson}");
-            assert!(
-                scene.is_empty() || protocol::SCENES.contains(&scene.as_str()),
-                "{scene}"
-            );
+            assert!(scene.is_empty() || protocol::SCENES.contains(&scene.as_str()), "{scene}");
             let is_described =
                 cause.demo.is_some() || !injected_bugs::symptom(&english, bug).is_empty();
             assert!(bug.is_empty() || is_described, "{bug}");

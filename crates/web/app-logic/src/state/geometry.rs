@@ -28,10 +28,7 @@ impl Point {
     /// Linear interpolation: the point at fraction `share` of the way to `other`.
     #[must_use]
     pub fn lerp(self, other: Self, share: f64) -> Self {
-        Self::new(
-            self.x + (other.x - self.x) * share,
-            self.y + (other.y - self.y) * share,
-        )
+        Self::new(self.x + (other.x - self.x) * share, self.y + (other.y - self.y) * share)
     }
 
     /// The distance to `other`.
@@ -159,10 +156,7 @@ impl Geometry {
     /// The position of `store`, if it is on the stage.
     #[must_use]
     pub fn place(&self, store: StoreId) -> Option<Place> {
-        self.places
-            .iter()
-            .copied()
-            .find(|place| place.store == store)
+        self.places.iter().copied().find(|place| place.store == store)
     }
 
     /// The island of `store`, or `None` without a partition.
@@ -244,9 +238,7 @@ impl Geometry {
         for group in &mut groups {
             types::sort::by_key(group, place);
         }
-        types::sort::by_key(&mut groups, |group| {
-            (group.len(), group.first().and_then(place))
-        });
+        types::sort::by_key(&mut groups, |group| (group.len(), group.first().and_then(place)));
         let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
         // Clamp to zero, because the stage has no width until the page is first laid out.
@@ -261,17 +253,12 @@ impl Geometry {
         };
         let by_edge = height / groups.iter().map(tall).fold(1.0, f64::max);
         // Dials in the inner columns need extra height for the names below them.
-        let in_columns = groups
-            .iter()
-            .filter(|group| !is_arc(self.room, group.len()));
+        let in_columns = groups.iter().filter(|group| !is_arc(self.room, group.len()));
         let inner = in_columns.map(|group| group.len() - outer_column_len(group.len()));
         let inner = inner.max().unwrap_or(0).max(1) as f64;
         let by_partition = (height - 40.0 - inner * NAME_HEIGHT) / (inner * 108.0);
         // On a small stage, the outer column also needs space for names between its dials.
-        let gaps = groups
-            .iter()
-            .map(|group| outer_column_len(group.len()))
-            .max();
+        let gaps = groups.iter().map(|group| outer_column_len(group.len())).max();
         let gaps = gaps.unwrap_or(0).saturating_sub(1) as f64;
         if small {
             let by_names = (height - 102.0 - 20.0 * gaps) / (108.0 + 96.0 * gaps);
@@ -356,10 +343,7 @@ fn ring_bounds(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (
     let wide = (room.width / 2.0 - reach - card) / widest;
     let radius = Point::new(wide.clamp(60.0, 440.0), tall.clamp(50.0, 280.0));
     let spare = room.height - top - bottom - below - 2.0 * reach - radius.y * (1.0 + lowest);
-    let center = Point::new(
-        room.width / 2.0,
-        top + spare.max(0.0) / 2.0 + reach + radius.y,
-    );
+    let center = Point::new(room.width / 2.0, top + spare.max(0.0) / 2.0 + reach + radius.y);
     (center, radius)
 }
 
@@ -444,11 +428,7 @@ fn place_on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<P
         (false, false) => (Side::Right, CARD_WIDTH + reach),
     };
     let from_edge = |inset: f64| {
-        if first {
-            island.x + inset
-        } else {
-            island.x + island.width - inset
-        }
+        if first { island.x + inset } else { island.x + island.width - inset }
     };
     let middle = island.x + island.width / 2.0;
     let outer_x = match (two_columns, narrow) {
@@ -469,13 +449,7 @@ fn place_on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<P
         }
     }
     let mut places = place_in_column(island, dial, (outer_x, -shift), outer_side, &at_edge);
-    places.extend(place_in_column(
-        island,
-        dial,
-        (inner_x, shift),
-        Side::Below,
-        &at_partition,
-    ));
+    places.extend(place_in_column(island, dial, (inner_x, shift), Side::Below, &at_partition));
     places
 }
 
@@ -519,12 +493,7 @@ mod tests {
 
     /// Creates a stage of the given size. Narrow stages use the small layout.
     const fn room(width: f64, height: f64) -> Room {
-        Room {
-            width,
-            height,
-            small: width < 1_000.0,
-            has_tools: true,
-        }
+        Room { width, height, small: width < 1_000.0, has_tools: true }
     }
 
     fn store_ids(count: u64) -> Vec<StoreId> {
@@ -601,27 +570,16 @@ mod tests {
                 let geometry = Geometry::new(room, &all, &cut);
                 let reach = 48.0 * geometry.dial;
                 let links = cut.iter().flat_map(|island| {
-                    let pairs = island
-                        .iter()
-                        .flat_map(|a| island.iter().map(move |b| (*a, *b)));
+                    let pairs = island.iter().flat_map(|a| island.iter().map(move |b| (*a, *b)));
                     pairs.filter(|(a, b)| a < b)
                 });
                 for (a, b) in links {
-                    let (from, to) = geometry
-                        .link_ends(a, b, 0.0)
-                        .expect("both stores are placed");
-                    for place in geometry
-                        .places
-                        .iter()
-                        .filter(|it| ![a, b].contains(&it.store))
-                    {
+                    let (from, to) = geometry.link_ends(a, b, 0.0).expect("both stores are placed");
+                    for place in geometry.places.iter().filter(|it| ![a, b].contains(&it.store)) {
                         let near =
                             |step: i32| from.lerp(to, f64::from(step) / 50.0).distance(place.at);
                         let nearest = (0..=50).map(near).fold(f64::MAX, f64::min);
-                        assert!(
-                            nearest > 0.6 * reach,
-                            "{a}–{b} behind {place:?} in {room:?}"
-                        );
+                        assert!(nearest > 0.6 * reach, "{a}–{b} behind {place:?} in {room:?}");
                     }
                     for place in &geometry.places {
                         let beyond = |step: i32| {
@@ -632,10 +590,7 @@ mod tests {
                             };
                             out > reach + 8.0 && (at.y - place.at.y).abs() < 16.0
                         };
-                        assert!(
-                            !(0..=50).any(beyond),
-                            "{a}–{b} crosses {place:?} in {room:?}"
-                        );
+                        assert!(!(0..=50).any(beyond), "{a}–{b} crosses {place:?} in {room:?}");
                     }
                 }
             }
@@ -652,23 +607,14 @@ mod tests {
         for place in &geometry.places {
             assert_eq!(place.at.x < partition, place.store <= all[1]);
         }
-        let (a, b) = geometry
-            .link_ends(all[0], all[4], 0.0)
-            .expect("both stores are placed");
-        let share = geometry
-            .partition_crossing(a, b)
-            .expect("link crosses the partition");
+        let (a, b) = geometry.link_ends(all[0], all[4], 0.0).expect("both stores are placed");
+        let share = geometry.partition_crossing(a, b).expect("link crosses the partition");
         assert!(a.lerp(b, share).x < partition);
     }
 
     #[test]
     fn dials_fit_islands_when_lesson_panel_is_open() {
-        let room = Room {
-            width: 737.0,
-            height: 572.0,
-            small: false,
-            has_tools: true,
-        };
+        let room = Room { width: 737.0, height: 572.0, small: false, has_tools: true };
         let all = store_ids(5);
         for split in 1..=4_usize {
             let geometry =
@@ -721,11 +667,7 @@ mod tests {
             let after = Geometry::new(LARGE, &again, &cut(&again));
             for (old, new) in all.iter().zip(&again) {
                 let place = |geometry: &Geometry, store| geometry.place(store).map(|it| it.at);
-                assert_eq!(
-                    place(&before, *old),
-                    place(&after, *new),
-                    "{old}, {split} cut off"
-                );
+                assert_eq!(place(&before, *old), place(&after, *new), "{old}, {split} cut off");
             }
         }
     }

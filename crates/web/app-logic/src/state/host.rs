@@ -178,9 +178,7 @@ impl State {
     pub fn format_event(&self, name: &str, detail: &str) -> String {
         let now = self.frame.as_ref().map_or(0, |frame| frame.now.get());
         let time = decimals(now as f64 / 1e6, 6);
-        add_prefix(&format!(
-            r#"{{"event":"{name}","time":{time},"detail":{detail}}}"#
-        ))
+        add_prefix(&format!(r#"{{"event":"{name}","time":{time},"detail":{detail}}}"#))
     }
 
     /// The state of the cluster as JSON, without the time.
@@ -196,9 +194,7 @@ impl State {
             number(leader.map(|leader| leader.id.get())),
             number(leader.map(|leader| leader.term.get())),
             self.commit_index().get(),
-            self.frame
-                .as_deref()
-                .map_or("null".to_owned(), violation_json),
+            self.frame.as_deref().map_or("null".to_owned(), violation_json),
             stores.join(",")
         )
     }
@@ -249,10 +245,7 @@ mod tests {
             parse_valid("until leader"),
             HostCommand::Run(Run::Until(UntilEvent::Leader.anywhere()))
         );
-        assert_eq!(
-            parse_valid("go 1.5"),
-            HostCommand::Go(VirtualTime::new(1_500_000))
-        );
+        assert_eq!(parse_valid("go 1.5"), HostCommand::Go(VirtualTime::new(1_500_000)));
         assert_eq!(parse_valid("link"), HostCommand::Link(None));
         for line in ["pause S4", "crash S2", "put play = 1"] {
             assert_eq!(parse_valid(line), HostCommand::Line(line.to_owned()));
@@ -315,9 +308,7 @@ mod tests {
     fn state_event_is_json_with_all_stores() {
         let state = open_page(frame(1_500_000));
         let event = state.format_event("state", &state.state_json());
-        let json = event
-            .strip_prefix("raft-playground/1 ")
-            .expect("missing prefix");
+        let json = event.strip_prefix("raft-playground/1 ").expect("missing prefix");
         let event: serde_json::Value = serde_json::from_str(json).expect("valid JSON");
         assert_eq!(event["time"], 1.5);
         let detail = &event["detail"];

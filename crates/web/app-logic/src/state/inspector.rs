@@ -40,13 +40,7 @@ pub enum Tab {
 
 impl Tab {
     /// Every tab, from left to right.
-    pub const ALL: [Self; 5] = [
-        Self::Store,
-        Self::Raft,
-        Self::Log,
-        Self::Storage,
-        Self::Data,
-    ];
+    pub const ALL: [Self; 5] = [Self::Store, Self::Raft, Self::Log, Self::Storage, Self::Data];
 
     /// The identifier used in HTML attributes and locale keys.
     #[must_use]
@@ -79,10 +73,7 @@ pub struct Inspector {
 impl Inspector {
     /// Clears the store's data but keeps the open tab.
     pub fn clear(&mut self) {
-        *self = Self {
-            tab: self.tab,
-            ..Self::default()
-        };
+        *self = Self { tab: self.tab, ..Self::default() };
     }
 
     /// Opens a tab.
@@ -170,9 +161,7 @@ mod tests {
         inspector.open(Tab::Raft);
         let mut queries = 0;
         for at in 0..100 {
-            queries += inspector
-                .due_queries(STORE, version_at_event(at), 10.0 * at as f64)
-                .len();
+            queries += inspector.due_queries(STORE, version_at_event(at), 10.0 * at as f64).len();
         }
         assert_eq!(queries, 4);
     }
@@ -181,27 +170,10 @@ mod tests {
     fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Storage);
-        assert_eq!(
-            inspector.due_queries(STORE, version_at_event(1), 0.0).len(),
-            2
-        );
-        assert!(
-            inspector
-                .due_queries(STORE, version_at_event(1), 900.0)
-                .is_empty()
-        );
-        assert_eq!(
-            inspector
-                .due_queries(STORE, version_at_event(2), 901.0)
-                .len(),
-            2
-        );
-        assert_eq!(
-            inspector
-                .due_queries(STORE, version_at_event(2), 1_950.0)
-                .len(),
-            2
-        );
+        assert_eq!(inspector.due_queries(STORE, version_at_event(1), 0.0).len(), 2);
+        assert!(inspector.due_queries(STORE, version_at_event(1), 900.0).is_empty());
+        assert_eq!(inspector.due_queries(STORE, version_at_event(2), 901.0).len(), 2);
+        assert_eq!(inspector.due_queries(STORE, version_at_event(2), 1_950.0).len(), 2);
     }
 
     #[test]

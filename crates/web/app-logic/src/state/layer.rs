@@ -164,10 +164,9 @@ mod tests {
                 };
                 match msg_for_key(&press, &state) {
                     Some(msg) => dispatch(&mut state, msg),
-                    None => assert_eq!(
-                        now, [""; 0],
-                        "Escape should be handled while a layer is open"
-                    ),
+                    None => {
+                        assert_eq!(now, [""; 0], "Escape should be handled while a layer is open")
+                    }
                 }
             }
         }

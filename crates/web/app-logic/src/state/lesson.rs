@@ -71,12 +71,8 @@ impl State {
     #[must_use]
     pub fn next_lesson(&self) -> Option<(&str, &Text)> {
         let open = self.setup.lesson.as_deref()?;
-        let mut after = { self.lessons.all() }
-            .skip_while(|lesson| lesson.id != open)
-            .skip(1);
-        after
-            .next()
-            .map(|lesson| (lesson.id.as_str(), &lesson.title))
+        let mut after = { self.lessons.all() }.skip_while(|lesson| lesson.id != open).skip(1);
+        after.next().map(|lesson| (lesson.id.as_str(), &lesson.title))
     }
 }
 
@@ -98,10 +94,7 @@ pub(crate) mod tests {
     };
 
     pub(crate) fn with_lesson_step(step: StepState) -> State {
-        let text = || Text {
-            en: String::new(),
-            zh: String::new(),
-        };
+        let text = || Text { en: String::new(), zh: String::new() };
         let mut state = open_page(frame(1_000));
         state.setup.lesson = Some("partition".to_owned());
         state.dock.panel = Panel::Lesson;
@@ -143,10 +136,7 @@ pub(crate) mod tests {
         });
         assert!(!state.should_hide_verdicts());
         state.findings.verdict = Some(Verdict::Invariant);
-        assert!(
-            state.should_hide_verdicts(),
-            "open details replace the verdicts"
-        );
+        assert!(state.should_hide_verdicts(), "open details replace the verdicts");
         state.findings.verdict = None;
         state.dock.panel = Panel::Timeline;
         assert!(!state.should_hide_verdicts());

@@ -125,22 +125,12 @@ impl State {
                 Some(change) => plan = change.apply_to(plan),
             }
             let (from, to) = way;
-            let action = Action::Link {
-                from,
-                to,
-                plan: (plan != default).then_some(plan),
-            };
+            let action = Action::Link { from, to, plan: (plan != default).then_some(plan) };
             (plan != self.effective_link_plan(way)).then_some(action)
         };
         let ways = self.directed_links(links);
-        let unblock = change
-            .is_none()
-            .then(|| self.unblock_action(&ways))
-            .flatten();
-        ways.into_iter()
-            .filter_map(changed)
-            .chain(unblock)
-            .collect()
+        let unblock = change.is_none().then(|| self.unblock_action(&ways)).flatten();
+        ways.into_iter().filter_map(changed).chain(unblock).collect()
     }
 
     /// Returns the action that unblocks `links` in both directions, or `None` if none is blocked or

@@ -93,10 +93,8 @@ mod tests {
     /// Builds a store whose log is compacted up to `truncated`, followed by one entry per element
     /// of `terms`.
     fn store_with_log(id: u64, truncated: (u64, u64), terms: &[u64], commit: u64) -> StoreFrame {
-        let position = |index, term| LogPosition {
-            index: LogIndex::new(index),
-            term: Term::new(term),
-        };
+        let position =
+            |index, term| LogPosition { index: LogIndex::new(index), term: Term::new(term) };
         let entry = |(at, term): (usize, &u64)| EntryBrief {
             index: LogIndex::new(truncated.0 + 1 + at as u64),
             term: Term::new(*term),
@@ -128,10 +126,7 @@ mod tests {
             panic!("entry 13 is missing")
         };
         assert_eq!(entry.term, Term::new(6));
-        let non_member = StoreFrame {
-            peer: None,
-            ..compacted
-        };
+        let non_member = StoreFrame { peer: None, ..compacted };
         assert_eq!(slot(&non_member, LogIndex::new(3)), Slot::Missing);
     }
 
@@ -185,27 +180,15 @@ mod tests {
     fn earlier_term_entry_is_not_committed_by_replica_count() {
         let (leader, term) = (StoreId::new(1), Term::new(9));
         let state = figure_8_state(Some(1));
-        assert_eq!(
-            commit_status(&state, 2, 7),
-            (4, CommitStatus::EarlierTerm(leader, term))
-        );
-        assert_eq!(
-            commit_status(&state, 5, 7),
-            (1, CommitStatus::Contradicted(leader, term))
-        );
+        assert_eq!(commit_status(&state, 2, 7), (4, CommitStatus::EarlierTerm(leader, term)));
+        assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::Contradicted(leader, term)));
         let mut few = figure_8_state(Some(1));
         for store in &mut Rc::make_mut(few.frame.as_mut().expect("a frame")).stores[2..4] {
             store.durable = LogIndex::new(6);
         }
-        assert_eq!(
-            commit_status(&few, 2, 7),
-            (2, CommitStatus::EarlierTermNoQuorum(leader, term))
-        );
+        assert_eq!(commit_status(&few, 2, 7), (2, CommitStatus::EarlierTermNoQuorum(leader, term)));
         assert_eq!(commit_status(&state, 2, 6), (5, CommitStatus::Committed));
-        assert_eq!(
-            commit_status(&figure_8_state(None), 2, 7),
-            (4, CommitStatus::NoLeader)
-        );
+        assert_eq!(commit_status(&figure_8_state(None), 2, 7), (4, CommitStatus::NoLeader));
     }
 
     #[test]
@@ -227,28 +210,19 @@ mod tests {
     fn current_term_entry_waits_for_disks_then_replies() {
         let leader = StoreId::new(5);
         let mut state = figure_8_state(Some(5));
-        assert_eq!(
-            commit_status(&state, 5, 7),
-            (1, CommitStatus::AwaitingDisks)
-        );
+        assert_eq!(commit_status(&state, 5, 7), (1, CommitStatus::AwaitingDisks));
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         for store in &mut frame.stores[..2] {
             store.entries[1].term = Term::new(9);
         }
-        assert_eq!(
-            commit_status(&state, 5, 7),
-            (3, CommitStatus::AwaitingReplies(leader))
-        );
+        assert_eq!(commit_status(&state, 5, 7), (3, CommitStatus::AwaitingReplies(leader)));
     }
 
     #[test]
     fn has_all_committed_entries_requires_persistence() {
         let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
         unsynced.durable = LogIndex::new(6);
-        let state = page_with_stores(vec![
-            store_with_log(1, (5, 5), &[6, 6], 7),
-            unsynced.clone(),
-        ]);
+        let state = page_with_stores(vec![store_with_log(1, (5, 5), &[6, 6], 7), unsynced.clone()]);
         assert_eq!(state.committed_prefix_end(&unsynced), LogIndex::new(7));
         assert!(!state.has_all_committed_entries(&unsynced));
     }

@@ -22,10 +22,7 @@ pub fn parse_name(name: &str) -> Option<MessageKey> {
     let duplicate = id != name;
     let (event, nth) = id.split_once('#')?;
     let (segment, seq) = event.split_once('.')?;
-    let event = EventId {
-        segment: segment.parse().ok()?,
-        seq: seq.parse().ok()?,
-    };
+    let event = EventId { segment: segment.parse().ok()?, seq: seq.parse().ok()? };
     let nth = nth.parse().ok()?;
     Some((OutputId { event, nth }, duplicate))
 }

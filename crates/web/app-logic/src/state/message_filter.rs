@@ -19,12 +19,7 @@ impl MessageFilter {
                 Kind::PreVote,
                 Kind::PreVoteResponse,
             ]),
-            Self(&[
-                Kind::Snapshot,
-                Kind::ChunkRequest,
-                Kind::Chunk,
-                Kind::ChunkRefused,
-            ]),
+            Self(&[Kind::Snapshot, Kind::ChunkRequest, Kind::Chunk, Kind::ChunkRefused]),
             Self(&[Kind::ReadIndex, Kind::ReadIndexResponse]),
         ]
     };

@@ -273,20 +273,10 @@ impl State {
     pub fn new(setup: Setup, theme: Theme, lang: Lang) -> Self {
         let state = Self {
             phase: Phase::initial(&setup),
-            dock: Dock {
-                panel: Panel::initial(&setup),
-                ..Dock::default()
-            },
+            dock: Dock { panel: Panel::initial(&setup), ..Dock::default() },
             setup,
-            appearance: Appearance {
-                theme,
-                lang,
-                ..Appearance::default()
-            },
-            requests: Requests {
-                next_id: 1,
-                ..Requests::default()
-            },
+            appearance: Appearance { theme, lang, ..Appearance::default() },
+            requests: Requests { next_id: 1, ..Requests::default() },
             next_notice: 1,
             ..Self::default()
         };
@@ -421,9 +411,7 @@ impl State {
     #[must_use]
     pub fn has_quorum(&self, stores: &[StoreId]) -> bool {
         match self.running_joint_voter_counts(stores) {
-            Some(sets) => sets
-                .iter()
-                .all(|(votes, total)| is_majority(*votes, *total)),
+            Some(sets) => sets.iter().all(|(votes, total)| is_majority(*votes, *total)),
             None => self.count_running_voters(stores) >= self.quorum(),
         }
     }
@@ -522,11 +510,7 @@ pub(crate) mod tests {
             regions: 1,
             roles: Vec::new(),
             members: None,
-            role: if id == 1 {
-                Role::Leader
-            } else {
-                Role::Follower
-            },
+            role: if id == 1 { Role::Leader } else { Role::Follower },
             term: Term::new(6),
             vote: Some(StoreId::new(1)),
             leader: Some(StoreId::new(1)),
@@ -548,23 +532,13 @@ pub(crate) mod tests {
 
     pub(crate) fn frame(now: u64) -> Frame {
         let peers = (1..=5)
-            .map(|id| PeerMeta {
-                id: PeerId::new(id + 10),
-                store: StoreId::new(id),
-            })
+            .map(|id| PeerMeta { id: PeerId::new(id + 10), store: StoreId::new(id) })
             .collect();
         Frame {
-            event: EventId {
-                segment: 1,
-                seq: now,
-            },
+            event: EventId { segment: 1, seq: now },
             now: VirtualTime::new(now),
             run_hash: 7,
-            pace: Pace {
-                running: true,
-                requested_permille: 1_000,
-                ..Pace::default()
-            },
+            pace: Pace { running: true, requested_permille: 1_000, ..Pace::default() },
             settings: Settings::default(),
             regions: Vec::new(),
             scheduler: None,

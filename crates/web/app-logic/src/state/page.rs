@@ -46,11 +46,7 @@ pub struct Window {
 
 impl Default for Window {
     fn default() -> Self {
-        Self {
-            small: false,
-            low: false,
-            stage: (1084.0, 582.0),
-        }
+        Self { small: false, low: false, stage: (1084.0, 582.0) }
     }
 }
 

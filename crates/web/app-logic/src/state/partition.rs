@@ -89,9 +89,8 @@ mod tests {
                 frame.into()
             });
             let store = StoreId::new(store);
-            groups = state
-                .split_partition_groups(|other| *other == store)
-                .expect("group should split");
+            groups =
+                state.split_partition_groups(|other| *other == store).expect("group should split");
         }
         assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));
     }
@@ -99,16 +98,9 @@ mod tests {
     #[test]
     fn isolated_store_cannot_be_isolated_again() {
         let state = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
-        let isolate = |store| {
-            state
-                .command(commands::ISOLATE.on(StoreId::new(store)))
-                .availability
-        };
+        let isolate = |store| state.command(commands::ISOLATE.on(StoreId::new(store))).availability;
         assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
-        assert_eq!(
-            isolate(1),
-            Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1))))
-        );
+        assert_eq!(isolate(1), Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1)))));
     }
 
     #[test]

@@ -74,9 +74,7 @@ impl State {
     /// Whether a recording, a prepared run or the slow replay of an action is being played.
     #[must_use]
     pub fn is_playing_recording(&self) -> bool {
-        self.past
-            .as_ref()
-            .is_some_and(|past| past.played_ms.is_some())
+        self.past.as_ref().is_some_and(|past| past.played_ms.is_some())
     }
 
     /// Whether a recording or a prepared run is shown instead of the page's own cluster.
@@ -173,8 +171,6 @@ impl State {
     /// Whether a seek is pending.
     #[must_use]
     pub fn is_seeking(&self) -> bool {
-        self.past
-            .as_ref()
-            .is_some_and(|past| past.pending_seek.is_some())
+        self.past.as_ref().is_some_and(|past| past.pending_seek.is_some())
     }
 }

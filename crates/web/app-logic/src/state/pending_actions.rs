@@ -47,29 +47,16 @@ impl State {
             Some(past) if past.is_playback() => Some(past.played_ms.is_some()),
             _ => self.frame.as_ref().map(|frame| frame.pace.running),
         };
-        self.phase == Phase::Open
-            && self
-                .requests
-                .pending_speed
-                .running
-                .or(shown)
-                .unwrap_or(false)
+        self.phase == Phase::Open && self.requests.pending_speed.running.or(shown).unwrap_or(false)
     }
 
     /// The requested speed, in thousandths of real time.
     #[must_use]
     pub fn speed(&self) -> u32 {
         let chosen = self.past.as_ref().and_then(|past| past.speed);
-        let shown = self
-            .frame
-            .as_ref()
-            .map(|frame| frame.pace.requested_permille);
+        let shown = self.frame.as_ref().map(|frame| frame.pace.requested_permille);
         let shown = chosen.or(shown);
-        self.requests
-            .pending_speed
-            .permille
-            .or(shown)
-            .unwrap_or(1_000)
+        self.requests.pending_speed.permille.or(shown).unwrap_or(1_000)
     }
 
     /// Clears the pending speed on the second call after it was requested, because the first frame
@@ -82,31 +69,20 @@ impl State {
 
     pub(crate) fn add_pending_action(&mut self, id: RequestId, action: &Action) {
         let (action, is_done) = (action.clone(), false);
-        self.requests.pending_actions.push(PendingAction {
-            request_id: id,
-            action,
-            is_done,
-        });
+        self.requests.pending_actions.push(PendingAction { request_id: id, action, is_done });
     }
 
     /// Handles the conductor's response to an action. The next frame shows its result.
     pub(crate) fn acknowledge_action(&mut self, id: RequestId, is_accepted: bool) {
-        self.requests
-            .pending_actions
-            .retain(|pending| is_accepted || pending.request_id != id);
-        let matching = self
-            .requests
-            .pending_actions
-            .iter_mut()
-            .filter(|pending| pending.request_id == id);
+        self.requests.pending_actions.retain(|pending| is_accepted || pending.request_id != id);
+        let matching =
+            self.requests.pending_actions.iter_mut().filter(|pending| pending.request_id == id);
         matching.for_each(|pending| pending.is_done = true);
     }
 
     /// Drops the pending actions that a new frame reflects.
     pub(crate) fn drop_applied_actions(&mut self) {
-        self.requests
-            .pending_actions
-            .retain(|pending| !pending.is_done);
+        self.requests.pending_actions.retain(|pending| !pending.is_done);
         self.expire_pending_speed();
     }
 
@@ -115,11 +91,7 @@ impl State {
         &'a self,
         read: impl Fn(&'a Action) -> Option<T>,
     ) -> Option<T> {
-        self.requests
-            .pending_actions
-            .iter()
-            .rev()
-            .find_map(|pending| read(&pending.action))
+        self.requests.pending_actions.iter().rev().find_map(|pending| read(&pending.action))
     }
 
     /// The process state of a store or the scheduler, or `None` if it does not exist. A slow
@@ -129,15 +101,9 @@ impl State {
         // In a student's cluster, the first server has the same id as the scheduler.
         let status = match self.store(machine) {
             Some(store) => &store.life,
-            None => self
-                .scheduler_status()
-                .filter(|_| machine == StoreId::SCHEDULER)?,
+            None => self.scheduler_status().filter(|_| machine == StoreId::SCHEDULER)?,
         };
-        let is_late = self
-            .history
-            .late_stores
-            .get(&machine)
-            .is_some_and(|late| late.is_shown);
+        let is_late = self.history.late_stores.get(&machine).is_some_and(|late| late.is_shown);
         let status = match status {
             ProcessStatus::Late if !is_late => &ProcessStatus::Up,
             status => status,

@@ -19,9 +19,7 @@ impl Options {
     #[must_use]
     pub fn allow_parameter(&self) -> Option<String> {
         let allowed = self.allowed.as_ref()?;
-        let names = PERMISSIONS
-            .iter()
-            .filter(|(_, permission)| allowed.contains(permission));
+        let names = PERMISSIONS.iter().filter(|(_, permission)| allowed.contains(permission));
         let names: Vec<&str> = names.map(|(name, _)| *name).collect();
         Some(match names.is_empty() {
             true => NONE.to_owned(),
@@ -64,19 +62,10 @@ mod tests {
     #[test]
     fn disallowed_actions_are_rejected() {
         let mut state = page_allowing(&[Permission::Crash]);
-        let (crash, pause) = (
-            Action::Crash { store: STORE },
-            Action::Pause { store: STORE },
-        );
+        let (crash, pause) = (Action::Crash { store: STORE }, Action::Pause { store: STORE });
         assert_eq!(dispatch_actions(&mut state, Msg::Act(pause)), []);
-        assert_eq!(
-            state.notices.last().map(|notice| &notice.what),
-            Some(&PageNotice::NotAllowed)
-        );
-        assert_eq!(
-            dispatch_actions(&mut state, Msg::Act(crash.clone())),
-            [crash]
-        );
+        assert_eq!(state.notices.last().map(|notice| &notice.what), Some(&PageNotice::NotAllowed));
+        assert_eq!(dispatch_actions(&mut state, Msg::Act(crash.clone())), [crash]);
         let start = Msg::Cluster(ClusterMsg::Start);
         state.dialogs.forms.keeps_cluster = false;
         assert_eq!(state.update(Event::Msg(start), 0.0), []);
@@ -95,11 +84,7 @@ mod tests {
                 continue;
             };
             for action in dispatch_actions(&mut state.clone(), msg) {
-                assert_eq!(
-                    command.allowed_by(),
-                    Some(action.permission()),
-                    "{command:?}"
-                );
+                assert_eq!(command.allowed_by(), Some(action.permission()), "{command:?}");
                 count += 1;
             }
         }
@@ -113,12 +98,7 @@ mod tests {
         assert!(state.availability(commands::CRASH.on(STORE)).is_ok());
         assert_eq!(state.availability(commands::PAUSE.on(STORE)), refusal);
         for command in [&commands::PARTITION, &commands::SETTINGS] {
-            assert_eq!(
-                state.availability(command.command()),
-                refusal,
-                "{}",
-                command.id
-            );
+            assert_eq!(state.availability(command.command()), refusal, "{}", command.id);
         }
     }
 
@@ -130,10 +110,7 @@ mod tests {
             state.update(Event::Lesson(FromLesson::Line { id: 7, result }), 0.0)
         };
         let refused = request(Action::Pause { store: STORE });
-        assert_eq!(
-            refused,
-            [Effect::RejectHostRequest(7, PageNotice::NotAllowed)]
-        );
+        assert_eq!(refused, [Effect::RejectHostRequest(7, PageNotice::NotAllowed)]);
         let crash = Action::Crash { store: STORE };
         assert_eq!(actions(&request(crash.clone())), [crash]);
     }
@@ -144,10 +121,7 @@ mod tests {
         let form = include_str!("../../../../../www/examples/build.html");
         for (name, _) in PERMISSIONS {
             assert!(page.contains(&format!("`{name}`")), "{name}");
-            assert!(
-                form.contains(&format!("value=\"{name}\" checked")),
-                "{name}"
-            );
+            assert!(form.contains(&format!("value=\"{name}\" checked")), "{name}");
         }
     }
 
@@ -155,10 +129,7 @@ mod tests {
     fn allow_parameter_is_parsed() {
         let parse = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
         let setup = parse("restart crash");
-        assert_eq!(
-            setup.options.allow_parameter().as_deref(),
-            Some("crash+restart")
-        );
+        assert_eq!(setup.options.allow_parameter().as_deref(), Some("crash+restart"));
         assert_eq!(parse("none").options.allowed, Some(Vec::new()));
         assert_eq!(Setup::default().options.allow_parameter(), None);
         // A misspelled name is an error, so it never grants extra permissions.

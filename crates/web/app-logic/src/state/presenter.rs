@@ -52,30 +52,24 @@ impl State {
 
     /// The events that the presenter view shows as headlines, newest first.
     pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
-        self.history
-            .feed
-            .lines
-            .iter()
-            .filter(|line| match &line.what {
-                // Skip the campaign request, because the resulting election gets its own headline.
-                What::Action(Action::Admin { request, .. })
-                    if request.command == AdminCommand::Campaign =>
-                {
-                    false
-                }
-                What::Action(_) | What::Links { .. } => true,
-                What::Fact(fact) => self.is_headline(&fact.fact.body),
-                What::Late(_) | What::Skipped(_) => false,
-            })
+        self.history.feed.lines.iter().filter(|line| match &line.what {
+            // Skip the campaign request, because the resulting election gets its own headline.
+            What::Action(Action::Admin { request, .. })
+                if request.command == AdminCommand::Campaign =>
+            {
+                false
+            }
+            What::Action(_) | What::Links { .. } => true,
+            What::Fact(fact) => self.is_headline(&fact.fact.body),
+            What::Late(_) | What::Skipped(_) => false,
+        })
     }
 
     /// The times that the presenter view steps through, in no particular order: every headline, and
     /// the key moment and end of a scene.
     pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
         let past = self.past.as_ref().filter(|past| past.subject.is_some());
-        let scene = past
-            .into_iter()
-            .flat_map(|past| [past.subject, Some(past.live.now)]);
+        let scene = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
         self.headlines().map(|line| line.at).chain(scene.flatten())
     }
 
@@ -109,11 +103,9 @@ impl State {
                     *role != Role::Follower || *reason == RoleReason::QuorumLost
                 }
                 RaftFact::SnapshotRestored { .. } => true,
-                RaftFact::Committed {
-                    to,
-                    evidence: CommitEvidence::Quorum { .. },
-                    ..
-                } => self.is_client_entry(*to),
+                RaftFact::Committed { to, evidence: CommitEvidence::Quorum { .. }, .. } => {
+                    self.is_client_entry(*to)
+                }
                 _ => false,
             },
             _ => false,

@@ -35,8 +35,7 @@ impl State {
     /// peer yet.
     #[must_use]
     pub fn is_member(&self, store: StoreId) -> bool {
-        self.region()
-            .is_some_and(|region| region.peer_on(store).is_some())
+        self.region().is_some_and(|region| region.peer_on(store).is_some())
     }
 
     /// The region that is shown, as its leader reported it to the scheduler.
@@ -64,16 +63,9 @@ impl State {
     pub fn adjacent_region(&self, next: bool) -> Option<RegionId> {
         let frame = self.frame.as_ref()?;
         let is_shown = |id: RegionId| id == frame.region.id;
-        let at = frame
-            .regions
-            .iter()
-            .position(|entry| is_shown(entry.region.id));
+        let at = frame.regions.iter().position(|entry| is_shown(entry.region.id));
         let at = at?;
-        let adjacent = if next {
-            at.checked_add(1)
-        } else {
-            at.checked_sub(1)
-        };
+        let adjacent = if next { at.checked_add(1) } else { at.checked_sub(1) };
         frame.regions.get(adjacent?).map(|entry| entry.region.id)
     }
 

@@ -119,11 +119,7 @@ impl Report {
         if matches!(self.progress, Progress::Sent | Progress::Final) {
             return false;
         }
-        for fact in frame
-            .facts
-            .iter()
-            .filter(|it| it.fact.region == self.region)
-        {
+        for fact in frame.facts.iter().filter(|it| it.fact.region == self.region) {
             match fact.fact.body {
                 FactBody::Raft(RaftFact::SnapshotRestored { last, .. }) => {
                     if self.snapshot.is_none() || Some(fact.store) == self.subject() {
@@ -183,10 +179,7 @@ impl Report {
         let in_log = changes
             .deleted()
             .filter(|key| matches!(key, RowKey::RaftLog { region, .. } if *region == self.region));
-        self.rows = Some(RowCounts {
-            deleted_from_log: in_log.count(),
-            all: changes.counts(),
-        });
+        self.rows = Some(RowCounts { deleted_from_log: in_log.count(), all: changes.counts() });
     }
 
     pub(crate) fn disk(&self, store: StoreId) -> Option<&RowsView> {
@@ -268,10 +261,8 @@ impl Report {
         }
         let after = self.after.as_ref()?;
         let peers = self.before.stores.iter();
-        let in_new_term = peers.filter_map(|old| {
-            self.peer_in(after, old.id)
-                .filter(|new| new.term > old.term)
-        });
+        let in_new_term =
+            peers.filter_map(|old| self.peer_in(after, old.id).filter(|new| new.term > old.term));
         let in_new_term = in_new_term.max_by_key(|new| new.role == Role::Leader);
         let store = self.caught_up().map(|(store, ..)| store);
         let store = store.or(self.deposed_leader());
@@ -299,10 +290,6 @@ impl State {
     #[must_use]
     pub fn can_show_changes(&self) -> bool {
         let has_inspector = !self.setup.embed || self.setup.options.shows(Part::Inspector);
-        has_inspector
-            && self
-                .shown_report()
-                .and_then(Report::changed_store)
-                .is_some()
+        has_inspector && self.shown_report().and_then(Report::changed_store).is_some()
     }
 }

@@ -26,11 +26,7 @@ pub const GROUPS: [Group; 7] = [
             "bytes_per_ms",
         ],
     },
-    Group {
-        name: "disks",
-        title: "group-disks",
-        settings: &["disk_ms_min", "disk_ms_max"],
-    },
+    Group { name: "disks", title: "group-disks", settings: &["disk_ms_min", "disk_ms_max"] },
     Group {
         name: "elections",
         title: "group-elections",
@@ -83,11 +79,7 @@ pub const GROUPS: [Group; 7] = [
         title: "group-clients",
         settings: &["client_timeout_ms", "read_mode", "sessions"],
     },
-    Group {
-        name: "run",
-        title: "group-run",
-        settings: &["seed"],
-    },
+    Group { name: "run", title: "group-run", settings: &["seed"] },
 ];
 
 #[cfg(test)]
@@ -108,11 +100,7 @@ mod tests {
             locale.t(&format!("settings-{}", name.replace('_', "-"))),
             values.trim_end(),
             spec.format(spec.get(&Settings::default())),
-            if spec.scope == Scope::Live {
-                "yes"
-            } else {
-                "no"
-            },
+            if spec.scope == Scope::Live { "yes" } else { "no" },
         )
     }
 
@@ -129,12 +117,7 @@ mod tests {
         );
         for group in GROUPS {
             expected += &format!("\n## {}\n\n{TABLE_HEADER}", locale.t(group.title));
-            expected.extend(
-                group
-                    .settings
-                    .iter()
-                    .map(|name| docs_table_row(&locale, name)),
-            );
+            expected.extend(group.settings.iter().map(|name| docs_table_row(&locale, name)));
         }
         let manual = include_str!("../../../../../docs/reference/settings.md");
         assert!(
@@ -145,17 +128,11 @@ mod tests {
 
     #[test]
     fn settings_except_stores_and_preset_have_one_group() {
-        let mut grouped: Vec<&str> = GROUPS
-            .iter()
-            .flat_map(|group| group.settings)
-            .copied()
-            .collect();
+        let mut grouped: Vec<&str> =
+            GROUPS.iter().flat_map(|group| group.settings).copied().collect();
         grouped.extend(["stores", "preset"]);
         grouped.sort_unstable();
-        let mut all: Vec<&str> = types::settings::TABLE
-            .iter()
-            .map(|spec| spec.name)
-            .collect();
+        let mut all: Vec<&str> = types::settings::TABLE.iter().map(|spec| spec.name).collect();
         all.sort_unstable();
         assert_eq!(grouped, all);
     }

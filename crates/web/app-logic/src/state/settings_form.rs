@@ -30,8 +30,7 @@ impl SettingsForm {
     /// Discards edits that match the current settings.
     pub fn drop_unchanged(&mut self, in_force: Settings) {
         let untouched = Self::default();
-        self.touched
-            .retain(|(name, text)| untouched.text(name, in_force) != *text);
+        self.touched.retain(|(name, text)| untouched.text(name, in_force) != *text);
     }
 
     /// The text to show for a setting.

@@ -251,10 +251,7 @@ impl Setup {
     /// Returns a copy of this setup that uses real disks instead of simulated ones.
     #[must_use]
     pub fn with_real_disks(&self) -> Self {
-        Self {
-            simulated: self.embed.then_some(false),
-            ..self.clone()
-        }
+        Self { simulated: self.embed.then_some(false), ..self.clone() }
     }
 
     fn parse_setting(&mut self, settings: &mut Settings, name: &str, text: &str) {
@@ -288,11 +285,7 @@ impl Setup {
         let value = parse(text);
         if value.is_none() {
             let (name, text) = (name.to_owned(), truncate(text, 80));
-            self.errors.push(SetupError::Choice {
-                name,
-                text,
-                choices: choices.to_owned(),
-            });
+            self.errors.push(SetupError::Choice { name, text, choices: choices.to_owned() });
         }
         value
     }
@@ -312,10 +305,7 @@ impl Setup {
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
         let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
-        let (allow, show) = (
-            self.options.allow_parameter(),
-            self.options.show_parameter(),
-        );
+        let (allow, show) = (self.options.allow_parameter(), self.options.show_parameter());
         let parameters = [
             ("embed", self.embed.then_some("1")),
             ("disks", self.simulated.map(disks_value)),
@@ -452,9 +442,9 @@ fn embed_cluster_name(cluster: &str, settings: Settings) -> ClusterName {
 /// Builds a cluster name from `stem` and the hash of `text`.
 fn hashed_name(stem: &str, text: &str) -> ClusterName {
     // FNV-1a is short and gives the same hash in every build.
-    let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
-        (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
-    });
+    let hash = text
+        .bytes()
+        .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
     parse_cluster_name(&format!("{stem}-{hash:08x}")).unwrap_or_else(|error| panic!("{error}"))
 }
 
@@ -506,9 +496,7 @@ pub fn ordered_setting_changes(mut from: Settings, to: Settings) -> Vec<(&'stati
             let _ = spec.set(&mut next, *value);
             next
         };
-        let valid = remaining
-            .iter()
-            .position(|change| apply(change).validate().is_ok());
+        let valid = remaining.iter().position(|change| apply(change).validate().is_ok());
         let change = remaining.remove(valid.unwrap_or(0));
         from = apply(&change);
         changes.push((change.0.name, change.1));

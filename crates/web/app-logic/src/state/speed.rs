@@ -80,11 +80,7 @@ mod tests {
         slow.pace.actual_permille = 400;
         for (real_ms, expected) in [(0.0, None), (1_000.0, None), (1_600.0, Some(400))] {
             monitor.record(&slow, real_ms);
-            assert_eq!(
-                monitor.slow.map(|slow| slow.permille),
-                expected,
-                "{real_ms}"
-            );
+            assert_eq!(monitor.slow.map(|slow| slow.permille), expected, "{real_ms}");
         }
         let mut recovered = frame(1_000);
         recovered.pace.actual_permille = 980;

@@ -54,11 +54,7 @@ mod tests {
             ("键", "", "键m"),
             ("", "0", ""),
         ] {
-            let region = Region {
-                start: start.into(),
-                end: end.into(),
-                ..frame(0).region
-            };
+            let region = Region { start: start.into(), end: end.into(), ..frame(0).region };
             assert_eq!(default_split_key(&region), expected, "[{start}, {end})");
         }
     }

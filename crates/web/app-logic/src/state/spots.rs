@@ -51,10 +51,8 @@ impl Geometry {
         let mut polygon = Vec::new();
         for (at, corner) in corners.into_iter().enumerate() {
             let next = corners[(at + 1) % corners.len()];
-            let (here, there) = (
-                side_of_line(line, corner) * sign,
-                side_of_line(line, next) * sign,
-            );
+            let (here, there) =
+                (side_of_line(line, corner) * sign, side_of_line(line, next) * sign);
             if here >= 0.0 {
                 polygon.push(corner);
             }
@@ -82,32 +80,20 @@ impl Geometry {
             let count = ((to - from) / LABEL_GRID_STEP).max(0.0) as usize;
             (0..=count).map(move |nth| from + nth as f64 * LABEL_GRID_STEP)
         };
-        let (left, right) = (
-            LABEL_SIZE.x / 2.0 + 8.0,
-            self.room.width - LABEL_SIZE.x / 2.0 - 8.0,
-        );
-        let (top, bottom) = (
-            VERTICAL_MARGINS.0 + LABEL_SIZE.y / 2.0,
-            self.room.height - VERTICAL_MARGINS.1,
-        );
+        let (left, right) = (LABEL_SIZE.x / 2.0 + 8.0, self.room.width - LABEL_SIZE.x / 2.0 - 8.0);
+        let (top, bottom) =
+            (VERTICAL_MARGINS.0 + LABEL_SIZE.y / 2.0, self.room.height - VERTICAL_MARGINS.1);
         let places = steps(top, bottom - LABEL_SIZE.y / 2.0)
             .flat_map(|y| steps(left, right).map(move |x| Point::new(x, y)));
-        places
-            .filter(is_free)
-            .min_by(|a, b| a.distance(target).total_cmp(&b.distance(target)))
+        places.filter(is_free).min_by(|a, b| a.distance(target).total_cmp(&b.distance(target)))
     }
 
     fn side_of_stores(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
-        self.centroid(stores)
-            .map_or(1.0, |middle| side_of_line(line, middle).signum())
+        self.centroid(stores).map_or(1.0, |middle| side_of_line(line, middle).signum())
     }
 
     fn centroid(&self, stores: &[StoreId]) -> Option<Point> {
-        let places = || {
-            self.places
-                .iter()
-                .filter(|place| stores.contains(&place.store))
-        };
+        let places = || self.places.iter().filter(|place| stores.contains(&place.store));
         let count = places().count() as f64;
         let sum =
             |axis: fn(Point) -> f64| places().map(|place| axis(place.at)).sum::<f64>() / count;
@@ -124,11 +110,7 @@ impl Geometry {
                 Side::Left => (-reach - 88.0, 0.0),
                 Side::Below => (0.0, reach + 38.0),
             };
-            let y = if self.is_card_below_link(*place) {
-                24.0
-            } else {
-                y
-            };
+            let y = if self.is_card_below_link(*place) { 24.0 } else { y };
             let card = Point::new(place.at.x + x, place.at.y + y);
             [
                 Rect(place.at, Point::new(2.0 * reach, 2.0 * reach)),
@@ -144,12 +126,7 @@ mod tests {
     use crate::state::geometry;
 
     fn stage_geometry(stores: u64) -> Geometry {
-        let room = geometry::Room {
-            width: 1084.0,
-            height: 482.0,
-            small: false,
-            has_tools: true,
-        };
+        let room = geometry::Room { width: 1084.0, height: 482.0, small: false, has_tools: true };
         let stores: Vec<StoreId> = (1..=stores).map(StoreId::new).collect();
         Geometry::new(room, &stores, &[])
     }
@@ -160,19 +137,11 @@ mod tests {
         let line = (Point::new(380.0, 30.0), Point::new(540.0, 470.0));
         let (a, b) = geometry.split_by_line(line.0, line.1);
         for stores in [a, b] {
-            let spot = geometry
-                .label_position(line, &stores)
-                .expect("label should fit");
+            let spot = geometry.label_position(line, &stores).expect("label should fit");
             let at = geometry.place(stores[0]).expect("store is placed").at;
-            assert!(
-                side_of_line(line, spot) * side_of_line(line, at) > 0.0,
-                "{stores:?}"
-            );
+            assert!(side_of_line(line, spot) * side_of_line(line, at) > 0.0, "{stores:?}");
             let label = Rect(spot, LABEL_SIZE);
-            assert!(
-                !geometry.occupied_rects().any(|rect| rect.intersects(label)),
-                "{spot:?}"
-            );
+            assert!(!geometry.occupied_rects().any(|rect| rect.intersects(label)), "{spot:?}");
         }
     }
 
@@ -186,10 +155,7 @@ mod tests {
             let cross = |(at, a): (usize, &Point)| a.x * next(at).y - next(at).x * a.y;
             (points.iter().enumerate().map(cross).sum::<f64>() / 2.0).abs()
         };
-        let (a, b) = (
-            geometry.side_polygon(line, &a),
-            geometry.side_polygon(line, &b),
-        );
+        let (a, b) = (geometry.side_polygon(line, &a), geometry.side_polygon(line, &b));
         let (a, b) = (area(&a), area(&b));
         assert!((a.min(b) - 300.0 * 482.0).abs() < 1.0, "{a} {b}");
         assert!((a + b - 1084.0 * 482.0).abs() < 1.0, "{a} {b}");

@@ -169,23 +169,12 @@ mod tests {
                 change(&mut frame);
                 stalls.record(&frame);
             }
-            stalls
-                .longest_stall(VirtualTime::new(9_000_000))
-                .map(|stall| stall.need)
+            stalls.longest_stall(VirtualTime::new(9_000_000)).map(|stall| stall.need)
         };
         assert_eq!(reported(&|_| {}), Some(Need::Entries));
-        assert_eq!(
-            reported(&|frame| frame.stores[3].peer = None),
-            Some(Need::Peer)
-        );
-        assert_eq!(
-            reported(&|frame| frame.stores[3].life = ProcessStatus::Crashed),
-            None
-        );
-        assert_eq!(
-            reported(&|frame| frame.blocked = vec![(S4, StoreId::new(1))]),
-            None
-        );
+        assert_eq!(reported(&|frame| frame.stores[3].peer = None), Some(Need::Peer));
+        assert_eq!(reported(&|frame| frame.stores[3].life = ProcessStatus::Crashed), None);
+        assert_eq!(reported(&|frame| frame.blocked = vec![(S4, StoreId::new(1))]), None);
         let catch_up = |frame: &mut Frame| frame.stores[3].last.index = LogIndex::new(30);
         assert_eq!(reported(&catch_up), None);
     }

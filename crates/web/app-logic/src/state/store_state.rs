@@ -99,10 +99,7 @@ mod tests {
     fn two_region_frame() -> Frame {
         let mut frame = frame(10_000_000);
         let region = |id| RegionFrame {
-            region: Region {
-                id,
-                ..frame.region.clone()
-            },
+            region: Region { id, ..frame.region.clone() },
             leader: Some(StoreId::new(1)),
             term: Term::new(6),
             size: None,
@@ -129,10 +126,8 @@ mod tests {
     fn follower_is_silent_after_missed_heartbeats() {
         let mut frame = two_region_frame();
         let [recent, silent] = [2, 3].map(StoreId::new);
-        frame.stores[0].received_at = vec![
-            (recent, VirtualTime::new(9_950_000)),
-            (silent, VirtualTime::new(7_000_000)),
-        ];
+        frame.stores[0].received_at =
+            vec![(recent, VirtualTime::new(9_950_000)), (silent, VirtualTime::new(7_000_000))];
         let state = open_page(frame.clone());
         assert_eq!(state.silence_us(&frame.stores[0], recent), None);
         assert_eq!(state.silence_us(&frame.stores[0], silent), Some(3_000_000));
@@ -141,26 +136,14 @@ mod tests {
     #[test]
     fn stale_candidate_uses_its_own_voter_set() {
         let mut frame = two_region_frame();
-        let joint = Some(JointVoters {
-            old: store_ids(&[1, 2, 3]),
-            new: store_ids(&[3, 4, 5]),
-        });
+        let joint = Some(JointVoters { old: store_ids(&[1, 2, 3]), new: store_ids(&[3, 4, 5]) });
         frame.regions[0].joint.clone_from(&joint);
-        frame.stores[0].members = Some(Members {
-            joint,
-            ..Members::default()
-        });
+        frame.stores[0].members = Some(Members { joint, ..Members::default() });
         let stale = &mut frame.stores[1];
         (stale.role, stale.term) = (Role::Candidate, Term::new(9));
-        stale.members = Some(Members {
-            voters: store_ids(&[1, 2, 3]),
-            ..Members::default()
-        });
+        stale.members = Some(Members { voters: store_ids(&[1, 2, 3]), ..Members::default() });
         let state = open_page(frame.clone());
-        assert_eq!(
-            state.voters_seen_by(&frame.stores[1]),
-            store_ids(&[1, 2, 3])
-        );
+        assert_eq!(state.voters_seen_by(&frame.stores[1]), store_ids(&[1, 2, 3]));
         let subject = state.joint_progress().map(|progress| progress.of);
         assert!(matches!(subject, Some(JointSubject::Entry(_))));
     }

@@ -160,10 +160,8 @@ impl Timeline {
         self.admin_entries.record(&frame.facts);
         let known = self.load.back().map(|sample| sample.number);
         let samples = frame.load.samples.iter();
-        self.load
-            .extend(samples.filter(|sample| Some(sample.number) > known));
-        self.load
-            .drain(..self.load.len().saturating_sub(MAX_LOAD_SAMPLES));
+        self.load.extend(samples.filter(|sample| Some(sample.number) > known));
+        self.load.drain(..self.load.len().saturating_sub(MAX_LOAD_SAMPLES));
         self.seen = Some((frame.event, frame.now));
     }
 
@@ -193,12 +191,8 @@ impl Timeline {
     #[must_use]
     pub fn has_workload_at(&self, at: VirtualTime) -> bool {
         let number = at.get() / SAMPLE_INTERVAL_US;
-        let before = self
-            .load
-            .partition_point(|sample| sample.number + 1 < number);
-        self.load
-            .get(before)
-            .is_some_and(|sample| sample.number <= number)
+        let before = self.load.partition_point(|sample| sample.number + 1 < number);
+        self.load.get(before).is_some_and(|sample| sample.number <= number)
     }
 
     /// The roles of a store in a region over time.
@@ -210,15 +204,8 @@ impl Timeline {
     /// When the store last became leader of the region, if ever.
     #[must_use]
     pub fn last_elected_at(&self, region: RegionId, store: StoreId) -> Option<VirtualTime> {
-        let is_leader = |role: &RegionRole| {
-            matches!(
-                role,
-                RegionRole::Peer {
-                    role: Role::Leader,
-                    ..
-                }
-            )
-        };
+        let is_leader =
+            |role: &RegionRole| matches!(role, RegionRole::Peer { role: Role::Leader, .. });
         let spans = self.role(region, store)?.spans();
         let led = spans.filter(|(_, _, role)| is_leader(role));
         led.last().map(|(begin, ..)| begin)
@@ -278,18 +265,13 @@ impl Timeline {
             self.traces.clear();
         }
         let is_complete = frame.arrived.len() < MAX_FRAME_ARRIVALS;
-        self.missed = if is_complete {
-            self.missed.saturating_sub(1)
-        } else {
-            MIN_COMPLETE_FRAMES
-        };
+        self.missed = if is_complete { self.missed.saturating_sub(1) } else { MIN_COMPLETE_FRAMES };
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
         // A lost message appears in several consecutive frames, so record it only once.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
         let flights = Flight::all_in(frame).filter(|flight| flight.message.region == region);
-        let mut flights: SortedMap<MessageKey, Flight> = flights
-            .map(|flight| (key(&flight.message), flight))
-            .collect();
+        let mut flights: SortedMap<MessageKey, Flight> =
+            flights.map(|flight| (key(&flight.message), flight)).collect();
         for lost in frame.lost.iter().filter(|lost| !is_new(lost)) {
             flights.remove(&key(&lost.message));
         }
@@ -301,10 +283,7 @@ impl Timeline {
             }
         }
         for flight in flights.into_values() {
-            self.traces.push_back(Trace {
-                flight,
-                is_complete,
-            });
+            self.traces.push_back(Trace { flight, is_complete });
         }
         self.evict_messages();
     }
@@ -314,10 +293,7 @@ impl Timeline {
     fn evict_messages(&mut self) {
         let is_rare = |trace: &Trace| {
             use MessageKind::{RequestVote, RequestVoteResponse, Snapshot};
-            matches!(
-                trace.flight.message.kind,
-                RequestVote | RequestVoteResponse | Snapshot
-            )
+            matches!(trace.flight.message.kind, RequestVote | RequestVoteResponse | Snapshot)
         };
         let mut rare = self.traces.iter().filter(|trace| is_rare(trace)).count();
         let mut surplus = self.traces.len().saturating_sub(MAX_MESSAGE_TRACES);
@@ -375,9 +351,7 @@ const fn process_state(status: &ProcessStatus) -> ProcessState {
 /// A store's role in a region after a fact, or `None` if the fact does not affect it.
 fn role_after_fact(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole> {
     let (old, is_learner) = match before {
-        Some(RegionRole::Peer {
-            role, is_learner, ..
-        }) => (*role, *is_learner),
+        Some(RegionRole::Peer { role, is_learner, .. }) => (*role, *is_learner),
         Some(RegionRole::Unknown | RegionRole::None) | None => (Role::Follower, false),
     };
     let peer = |role: Role, term: Term| RegionRole::Peer {
@@ -457,11 +431,7 @@ mod tests {
             (31_000, Some((Role::Leader, 7))),
         ];
         assert_eq!(role_history(&timeline, S2), expected);
-        let ends: Vec<_> = timeline
-            .role(R1, S2)
-            .expect("track should exist")
-            .spans()
-            .collect();
+        let ends: Vec<_> = timeline.role(R1, S2).expect("track should exist").spans().collect();
         assert_eq!(ends[0].1, Some(VirtualTime::new(20_000)));
         assert_eq!(ends[2].1, None);
     }
@@ -474,10 +444,7 @@ mod tests {
         next.facts_skipped = 1;
         next.stores[1].term = Term::new(8);
         timeline.record(&next);
-        assert_eq!(
-            role_history(&timeline, S1),
-            [(1_000, Some((Role::Leader, 6)))]
-        );
+        assert_eq!(role_history(&timeline, S1), [(1_000, Some((Role::Leader, 6)))]);
         let expected = [(1_000, None), (90_000, Some((Role::Follower, 8)))];
         assert_eq!(role_history(&timeline, S2), expected);
     }
@@ -495,10 +462,7 @@ mod tests {
         timeline.add_marks(&feed);
         let at = VirtualTime::new(20_000);
         assert_eq!(timeline.marks().front().map(|mark| mark.at), Some(at));
-        assert_eq!(
-            timeline.first_down_time_since(S1, VirtualTime::ZERO),
-            Some(at)
-        );
+        assert_eq!(timeline.first_down_time_since(S1, VirtualTime::ZERO), Some(at));
     }
 
     #[test]
@@ -510,15 +474,10 @@ mod tests {
             next.stores[0].life = ProcessStatus::Crashed;
             timeline.record(&next);
         }
-        let elected = timeline
-            .last_elected_at(R1, S1)
-            .expect("S1 should have been leader");
+        let elected = timeline.last_elected_at(R1, S1).expect("S1 should have been leader");
         assert_eq!(timeline.first_down_time_since(S1, elected), Some(elected));
         timeline.record(&frame(9_000));
-        assert_eq!(
-            timeline.first_down_time_since(S1, VirtualTime::new(9_000)),
-            None
-        );
+        assert_eq!(timeline.first_down_time_since(S1, VirtualTime::new(9_000)), None);
     }
 
     fn frame_with_messages(now: u64, messages: Vec<MessageFrame>) -> Frame {
@@ -558,17 +517,12 @@ mod tests {
             let now = tenth * 100_000;
             let mut next = frame_with_messages(now, Vec::new());
             next.arrived = (0..200).map(|nth| message(nth, now - 2, now - 1)).collect();
-            next.arrived
-                .iter_mut()
-                .for_each(|arrived| arrived.kind = MessageKind::Append);
+            next.arrived.iter_mut().for_each(|arrived| arrived.kind = MessageKind::Append);
             next.arrived[0].kind = MessageKind::RequestVote;
             timeline.record(&next);
         }
         let oldest = &timeline.traces()[0].flight.message;
-        assert_eq!(
-            (oldest.kind, oldest.sent.get()),
-            (MessageKind::RequestVote, 99_998)
-        );
+        assert_eq!((oldest.kind, oldest.sent.get()), (MessageKind::RequestVote, 99_998));
         assert_eq!(timeline.traces().len(), MAX_MESSAGE_TRACES);
     }
 
@@ -579,11 +533,7 @@ mod tests {
         let mut next = frame_with_messages(101_000, Vec::new());
         next.arrived = vec![message(1, 20_000, 31_000)];
         timeline.record(&next);
-        let ends: Vec<_> = timeline
-            .traces()
-            .iter()
-            .map(|trace| trace.flight.end)
-            .collect();
+        let ends: Vec<_> = timeline.traces().iter().map(|trace| trace.flight.end).collect();
         assert_eq!(ends, [Some(VirtualTime::new(31_000))]);
         assert!(timeline.has_all_messages());
         next = frame_with_messages(201_000, Vec::new());

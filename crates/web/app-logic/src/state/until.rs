@@ -25,10 +25,7 @@ impl State {
             ("until-event-term", UntilEvent::Term(term)),
             ("until-event-index", UntilEvent::Index(index)),
             ("until-event-sent", UntilEvent::Sent(MessageKind::Append)),
-            (
-                "until-event-received",
-                UntilEvent::Received(MessageKind::Append),
-            ),
+            ("until-event-received", UntilEvent::Received(MessageKind::Append)),
             ("until-event-operation", UntilEvent::Operation),
             ("until-event-violation", UntilEvent::Violation),
         ]
@@ -45,10 +42,7 @@ impl State {
     #[must_use]
     pub fn chosen_stop_condition(&self) -> Until {
         let region = self.region().map(|region| region.id);
-        Until {
-            region,
-            ..self.custom_until()
-        }
+        Until { region, ..self.custom_until() }
     }
 
     /// Whether the stop condition `until` can still be met after the displayed time. A term or
@@ -84,15 +78,9 @@ mod tests {
         let next = state.selectable_stop_events();
         assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();
-        let at = |store: StoreId| Until {
-            store: Some(store),
-            ..reached
-        };
+        let at = |store: StoreId| Until { store: Some(store), ..reached };
         assert!(!state.can_still_occur(reached));
         assert!(state.can_still_occur(at(behind)));
-        assert!(
-            next.iter()
-                .all(|(_, event)| state.can_still_occur(event.anywhere()))
-        );
+        assert!(next.iter().all(|(_, event)| state.can_still_occur(event.anywhere())));
     }
 }

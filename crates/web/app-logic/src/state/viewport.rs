@@ -38,9 +38,7 @@ impl Viewport {
     #[must_use]
     pub fn scale(&self, speed: u32) -> f64 {
         let default = DEFAULT_SCALE * 1_000.0 / f64::from(speed.max(1));
-        self.scale
-            .unwrap_or(default)
-            .clamp(SCALE_RANGE.0, SCALE_RANGE.1)
+        self.scale.unwrap_or(default).clamp(SCALE_RANGE.0, SCALE_RANGE.1)
     }
 
     /// The time at the right edge, or `None` while following the latest time.
@@ -118,10 +116,7 @@ impl Viewport {
 pub fn tick_interval(scale: f64, min_gap: f64) -> u64 {
     let min_step = min_gap / scale * US_PER_SECOND;
     let steps = (0..).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
-    steps
-        .take(48)
-        .find(|step| *step as f64 >= min_step)
-        .unwrap_or(US_PER_SECOND as u64)
+    steps.take(48).find(|step| *step as f64 >= min_step).unwrap_or(US_PER_SECOND as u64)
 }
 
 #[cfg(test)]
@@ -133,10 +128,7 @@ mod tests {
     #[test]
     fn scale_follows_speed_until_user_zooms() {
         let mut viewport = Viewport::default();
-        assert_eq!(
-            (viewport.scale(1_000), viewport.scale(100)),
-            (100.0, 1_000.0)
-        );
+        assert_eq!((viewport.scale(1_000), viewport.scale(100)), (100.0, 1_000.0));
         viewport.apply(ViewportChange::Zoom(2.0, 0.0), NOW, 1_000);
         assert_eq!((viewport.scale(1_000), viewport.scale(100)), (200.0, 200.0));
         assert_eq!(viewport.end(), None);

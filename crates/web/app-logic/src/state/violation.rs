@@ -60,10 +60,7 @@ impl State {
         if self.is_violating_server(store) {
             return Some(Mark::Violation);
         }
-        self.demo
-            .different_stores
-            .contains(&store)
-            .then_some(Mark::Difference)
+        self.demo.different_stores.contains(&store).then_some(Mark::Difference)
     }
 
     /// The log index of the visible violation, if it concerns an entry of the shown region.
@@ -94,10 +91,7 @@ impl State {
             Slot::Compacted | Slot::Missing => false,
         };
         let voters = self.voting_stores();
-        let holders = voters
-            .iter()
-            .filter_map(|voter| store(*voter))
-            .filter(holds);
+        let holders = voters.iter().filter_map(|voter| store(*voter)).filter(holds);
         let is_region = frame.region.id == violation.region;
         is_region.then(|| (holders.count(), voters.len()))
     }
@@ -135,10 +129,8 @@ impl State {
             What::Late(_) | What::Skipped(_) => return false,
             What::Fact(fact) => &fact.fact,
         };
-        let is_about_votes = matches!(
-            violation.invariant,
-            Invariant::ElectionSafety | Invariant::OneVotePerTerm
-        );
+        let is_about_votes =
+            matches!(violation.invariant, Invariant::ElectionSafety | Invariant::OneVotePerTerm);
         fact.region == violation.region
             && match &fact.body {
                 FactBody::RegionChanged { .. } => true,
@@ -197,10 +189,7 @@ mod tests {
             index: LogIndex::new(7),
             moment: Moment {
                 at: VirtualTime::new(4_000),
-                event: EventId {
-                    segment: 1,
-                    seq: 4_000,
-                },
+                event: EventId { segment: 1, seq: 4_000 },
             },
             message: String::new(),
             trace: Vec::new(),
@@ -218,14 +207,8 @@ mod tests {
 
     #[test]
     fn replica_count_includes_only_matching_entries() {
-        assert_eq!(
-            page_with_violation(4_000).replica_count_at_violation(),
-            Some((1, 5))
-        );
-        assert_eq!(
-            page_with_violation(3_999).replica_count_at_violation(),
-            None
-        );
+        assert_eq!(page_with_violation(4_000).replica_count_at_violation(), Some((1, 5)));
+        assert_eq!(page_with_violation(3_999).replica_count_at_violation(), None);
     }
 
     #[test]
@@ -248,20 +231,11 @@ mod tests {
         };
         let mut earlier = frame(3_000);
         earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
-        state
-            .history
-            .feed
-            .record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        state.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
         state.history.feed.record(&earlier);
-        state
-            .history
-            .feed
-            .record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        state.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
         let reasons = state.violation_causes();
-        let times: Vec<u64> = reasons
-            .iter()
-            .map(|line| line.latest_event_time().get())
-            .collect();
+        let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
         assert_eq!(times, [2_000, 2_900]);
     }
 }

@@ -105,11 +105,7 @@ impl State {
                 && store_state::joint(store).is_some()
         };
         let leader = self.leader();
-        let candidate = frame
-            .stores
-            .iter()
-            .filter(is_candidate)
-            .max_by_key(|store| store.term);
+        let candidate = frame.stores.iter().filter(is_candidate).max_by_key(|store| store.term);
         let candidate =
             candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
         // Use the configuration that the candidate or leader has applied, because it counts its
@@ -128,10 +124,7 @@ impl State {
         let set = |voters: &[StoreId]| VoterSet {
             voters: voters.iter().map(|voter| (*voter, holds(*voter))).collect(),
         };
-        Some(JointProgress {
-            of,
-            sets: [set(&joint.old), set(&joint.new)],
-        })
+        Some(JointProgress { of, sets: [set(&joint.old), set(&joint.new)] })
     }
 
     /// For the old and the new voter set, whether a majority has yet to persist the leader's entry

@@ -22,10 +22,7 @@ impl State {
             None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
         };
         let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
-        for AdminOperation {
-            id, action, state, ..
-        } in changed
-        {
+        for AdminOperation { id, action, state, .. } in changed {
             match *state {
                 AdminState::Pending => {}
                 AdminState::Failed(error) => {
@@ -42,8 +39,7 @@ impl State {
     /// Removes the notices about blocked operators once the scheduler is able to run them.
     pub(super) fn clear_blocked_operator_notices(&mut self) {
         if self.ensure_scheduler_can_act().is_ok() {
-            self.notices
-                .retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
+            self.notices.retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
         }
     }
 }

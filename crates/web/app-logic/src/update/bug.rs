@@ -209,16 +209,7 @@ mod tests {
         state.phase = Phase::Open;
         let frame = FromConductor::Frame(Box::new(frame(9_000)));
         match &receive(&mut state, frame)[..] {
-            [
-                ToConductor::Watch {
-                    id,
-                    run:
-                        OtherRun::Bug {
-                            demo,
-                            has_bug: true,
-                        },
-                },
-            ] => {
+            [ToConductor::Watch { id, run: OtherRun::Bug { demo, has_bug: true } }] => {
                 assert_eq!(demo.bug, BUG_NAME);
                 (state, *id, (**demo).clone())
             }
@@ -232,10 +223,9 @@ mod tests {
         let result = Ok(bug_run_result(demo));
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         let seeks = sent.iter().any(|message| match message {
-            ToConductor::Replay {
-                job: ReplayJob::Go { to, .. },
-                ..
-            } => *to == Goal::Time(VirtualTime::new(499_999)),
+            ToConductor::Replay { job: ReplayJob::Go { to, .. }, .. } => {
+                *to == Goal::Time(VirtualTime::new(499_999))
+            }
             _ => false,
         });
         assert!(seeks, "{sent:?}");
@@ -248,10 +238,7 @@ mod tests {
         let bug = state.demo.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
         let violation = None;
-        let result = Ok(ReplayResult {
-            violation,
-            ..bug_run_result(demo)
-        });
+        let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
         receive(&mut state, FromConductor::Replay { id, result });
         assert_eq!(state.stage.selected, Some(StoreId::new(2)));
         assert_eq!(state.dock.panel, Panel::Client);
@@ -267,18 +254,11 @@ mod tests {
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("{requests:?}");
         };
-        assert_eq!(
-            state.update(search.clone(), 0.0),
-            [],
-            "one search at a time"
-        );
+        assert_eq!(state.update(search.clone(), 0.0), [], "one search at a time");
         let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
         let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
-        assert_eq!(
-            state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed),
-            Some(7)
-        );
+        assert_eq!(state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
         assert!(!state.is_running());
         let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
         let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
@@ -291,13 +271,7 @@ mod tests {
     #[test]
     fn failed_schedule_search_keeps_run_and_notifies() {
         let (mut state, id, demo) = page_with_bug_link();
-        receive(
-            &mut state,
-            FromConductor::Replay {
-                id,
-                result: Ok(bug_run_result(demo)),
-            },
-        );
+        receive(&mut state, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
         let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
         let requests = sent_messages(state.update(search, 0.0));
         let [ToConductor::Replay { id, .. }] = requests[..] else {

@@ -99,9 +99,7 @@ impl State {
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
             ClusterMsg::OpenPlainUrl => {
                 let setup = &self.setup;
-                vec![Effect::Navigate(
-                    setup.url(&setup.named, default_settings()),
-                )]
+                vec![Effect::Navigate(setup.url(&setup.named, default_settings()))]
             }
             ClusterMsg::Choose(cluster) => {
                 if let Some((_, chosen)) = &mut self.storage.full {
@@ -110,11 +108,7 @@ impl State {
                 Vec::new()
             }
             ClusterMsg::Delete => {
-                let chosen = self
-                    .storage
-                    .full
-                    .as_mut()
-                    .and_then(|(_, chosen)| chosen.take());
+                let chosen = self.storage.full.as_mut().and_then(|(_, chosen)| chosen.take());
                 let delete = chosen.map(|cluster| Effect::send(ToConductor::Delete(cluster)));
                 delete.into_iter().collect()
             }
@@ -190,10 +184,7 @@ impl State {
         let is_scene = self.past.is_some() || self.host.part.is_some();
         let is_intended = self.phase != Phase::Open || self.shows_lesson() || is_scene;
         let frame = self.frame.as_ref().filter(|_| !is_intended)?;
-        frame
-            .settings
-            .election_warning()
-            .filter(|_| self.leader().is_none())
+        frame.settings.election_warning().filter(|_| self.leader().is_none())
     }
 
     /// Commits the text of a settings field. In the settings dialog, all edits are applied to the
@@ -205,10 +196,7 @@ impl State {
         };
         let mut effects = Vec::new();
         for (name, value) in setup::ordered_setting_changes(self.settings(), wanted) {
-            let action = Action::Set {
-                name: name.to_owned(),
-                value,
-            };
+            let action = Action::Set { name: name.to_owned(), value };
             effects.extend(self.send_action(action, Purpose::Setting(name)));
         }
         effects
@@ -269,10 +257,7 @@ impl State {
             return self.restart_worker();
         }
         let is_paused = self.starts_paused();
-        let reset = Effect::send(ToConductor::Reset {
-            settings,
-            is_paused,
-        });
+        let reset = Effect::send(ToConductor::Reset { settings, is_paused });
         let url_update = url_has_settings.then(|| self.update_url()).flatten();
         std::iter::once(reset).chain(url_update).collect()
     }
@@ -316,8 +301,6 @@ impl State {
     /// Opens another cluster with the URL's settings and keeps this one.
     pub(crate) fn open_alternate_cluster(&self) -> Vec<Effect> {
         let cluster = self.setup.alternate_cluster_name();
-        vec![Effect::Navigate(
-            self.setup.url(&cluster, self.setup.settings),
-        )]
+        vec![Effect::Navigate(self.setup.url(&cluster, self.setup.settings))]
     }
 }

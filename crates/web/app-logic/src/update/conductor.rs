@@ -104,11 +104,9 @@ impl State {
                 self.phase = Phase::WrongBuild;
                 vec![Effect::StopWorker]
             }
-            FromConductor::Opened {
-                cluster,
-                disks,
-                resumed,
-            } => self.on_opened(cluster, disks, resumed),
+            FromConductor::Opened { cluster, disks, resumed } => {
+                self.on_opened(cluster, disks, resumed)
+            }
             FromConductor::StorageFull(usage) => {
                 self.storage.full = usage.map(|usage| (usage, None));
                 Vec::new()
@@ -232,18 +230,11 @@ impl State {
         for chosen in [&mut tool.far_side, &mut tool.voters] {
             chosen.retain(|store| stores.contains(store));
         }
-        if self
-            .stage
-            .selected
-            .take_if(|store| !stores.contains(store))
-            .is_some()
-        {
+        if self.stage.selected.take_if(|store| !stores.contains(store)).is_some() {
             self.inspector.clear();
         }
         self.client.via.take_if(|store| !stores.contains(store));
-        self.client
-            .replica
-            .take_if(|(store, _)| !stores.contains(store));
+        self.client.replica.take_if(|(store, _)| !stores.contains(store));
         if self.stage.selected.is_none() {
             self.stage.selected = self.leader().map(|store| store.id);
         }
@@ -290,10 +281,7 @@ impl State {
         if self.phase == Phase::Opening {
             self.phase = Phase::Open;
         }
-        if self
-            .selected_message()
-            .is_some_and(|key| self.message(key).is_none())
-        {
+        if self.selected_message().is_some_and(|key| self.message(key).is_none()) {
             self.overlay = None;
         }
         self.clear_blocked_operator_notices();
@@ -347,15 +335,11 @@ impl State {
         for (store, late) in self.history.late_stores.iter_mut() {
             if !late.is_reported && now.since(late.since) >= timeout {
                 late.is_reported = true;
-                self.history
-                    .feed
-                    .record_unresponsive_store(late.since, *store);
+                self.history.feed.record_unresponsive_store(late.since, *store);
             }
             late.is_shown = real_ms - late.since_real_ms >= STORE_LAG_THRESHOLD_MS;
         }
-        self.history
-            .late_stores
-            .retain(|store, _| late().any(|late| late == *store));
+        self.history.late_stores.retain(|store, _| late().any(|late| late == *store));
     }
 
     fn on_action_result(&mut self, id: RequestId, result: Result<ActionOutcome, Misuse>) {
@@ -380,10 +364,8 @@ impl State {
         result: Result<Answer, QueryError>,
     ) -> Vec<Effect> {
         let cluster = self.setup.cluster.as_str();
-        let file = |extension: &str, bytes| Effect::Save {
-            name: format!("{cluster}.{extension}"),
-            bytes,
-        };
+        let file =
+            |extension: &str, bytes| Effect::Save { name: format!("{cluster}.{extension}"), bytes };
         match (self.requests.queries.remove(&id), result) {
             (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => {
                 vec![file("raftrec", bytes)]

@@ -67,11 +67,7 @@ impl State {
             if self.window.small {
                 self.dock.panel = Panel::Lesson;
             }
-            self.course.open = Some(OpenTest {
-                nth,
-                has_bug,
-                run: None,
-            });
+            self.course.open = Some(OpenTest { nth, has_bug, run: None });
         }
         effects
     }
@@ -98,10 +94,7 @@ mod tests {
     };
 
     fn course_test(name: &str) -> CourseTest {
-        let text = || Text {
-            en: String::new(),
-            zh: String::new(),
-        };
+        let text = || Text { en: String::new(), zh: String::new() };
         CourseTest {
             name: name.to_owned(),
             other_names: vec![name.replace("2B", "3B")],
@@ -133,10 +126,9 @@ mod tests {
     fn played_test(effects: &[Effect]) -> Option<&str> {
         effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match &**message {
-                ToConductor::Watch {
-                    run: OtherRun::Test { test, .. },
-                    ..
-                } => Some(test.name.as_str()),
+                ToConductor::Watch { run: OtherRun::Test { test, .. }, .. } => {
+                    Some(test.name.as_str())
+                }
                 _ => None,
             },
             _ => None,
@@ -168,10 +160,7 @@ mod tests {
 
         // The lab number in a test's name varies between editions of the course.
         let mut state = page_with_url_test(Some("TestBasic3B"));
-        assert_eq!(
-            played_test(&receive_tests(&mut state, &["TestBasic2B"])),
-            None
-        );
+        assert_eq!(played_test(&receive_tests(&mut state, &["TestBasic2B"])), None);
         assert_eq!(played_test(&receive_frame(&mut state)), Some("TestBasic2B"));
         assert_eq!(played_test(&receive_frame(&mut state)), None, "only once");
     }
@@ -248,9 +237,6 @@ mod tests {
             let effects = state.update(Event::Msg(msg), 0.0);
             effects.contains(&Effect::FetchTests)
         };
-        assert_eq!(
-            [type_text("T"), type_text("Te"), type_text("Tes")],
-            [false, true, false]
-        );
+        assert_eq!([type_text("T"), type_text("Te"), type_text("Tes")], [false, true, false]);
     }
 }

@@ -145,22 +145,14 @@ impl State {
     /// Reports which line of the scene failed, and drops the goal that depended on it.
     fn abandon_scene(&mut self, reason: &str) {
         self.setup.options.goal = None;
-        let name = self
-            .files
-            .live
-            .as_ref()
-            .map_or("scenario", |file| &file.name);
+        let name = self.files.live.as_ref().map_or("scenario", |file| &file.name);
         self.notify(PageNotice::File(format!("{name}, {reason}")));
     }
 
     /// Applies the region, speed, goal and pause state from the URL, and marks the embed as ready.
     fn start_with_url_options(&mut self) -> Vec<Effect> {
         let options = self.start_options();
-        let restored = self
-            .reload
-            .exercise
-            .as_ref()
-            .filter(|_| self.reload.replays_exercise);
+        let restored = self.reload.exercise.as_ref().filter(|_| self.reload.replays_exercise);
         self.host.is_reached = restored.and_then(|run| run.is_reached);
         let ready = self.mark_ready();
         let mut effects = Vec::new();
@@ -255,18 +247,14 @@ impl State {
     /// Shows a notice for an invalid request from the host page.
     fn report_host_error(&mut self, reason: &str) -> Vec<Effect> {
         // Show only the latest error, so that notices do not cover the stage.
-        self.notices
-            .retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
+        self.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
         self.notify(PageNotice::Host(reason.to_owned()));
         Vec::new()
     }
 
     pub(super) fn reject_request(&mut self, id: RequestId, reason: &str) -> Vec<Effect> {
         self.report_host_error(reason);
-        vec![Effect::RejectHostRequest(
-            id,
-            PageNotice::Host(reason.to_owned()),
-        )]
+        vec![Effect::RejectHostRequest(id, PageNotice::Host(reason.to_owned()))]
     }
 
     fn execute_host_request(&mut self, Request { id, command }: Request) -> Vec<Effect> {
@@ -373,10 +361,7 @@ impl State {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
         let is_right = view.answers.get(nth)?.right;
         let step = view.step + 1;
-        let detail = format!(
-            r#"{{"step":{step},"answer":{},"right":{is_right}}}"#,
-            nth + 1
-        );
+        let detail = format!(r#"{{"step":{step},"answer":{},"right":{is_right}}}"#, nth + 1);
         Some(Effect::PostToHost(self.format_event("answer", &detail)))
     }
 
@@ -418,9 +403,8 @@ impl State {
             return vec![Effect::PostToHost(host::response(host_request, Ok("null")))];
         };
         let earlier = actions.into_iter();
-        let mut effects: Vec<Effect> = earlier
-            .flat_map(|action| self.send_action(action, Purpose::Act))
-            .collect();
+        let mut effects: Vec<Effect> =
+            earlier.flat_map(|action| self.send_action(action, Purpose::Act)).collect();
         effects.extend(self.send_action(last, Purpose::HostAct(host_request)));
         effects
     }
@@ -501,19 +485,14 @@ mod tests {
             let pairs = [("embed", "1"), ("recording", "a"), ("goal", "leads(S1)")];
             let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
             state.setup = crate::state::setup::Setup::from_pairs(pairs);
-            assert_eq!(
-                state.open_cluster(false),
-                [Effect::FetchRecording("a".to_owned())]
-            );
+            assert_eq!(state.open_cluster(false), [Effect::FetchRecording("a".to_owned())]);
             let opened = state.update(Event::Recording(Ok(vec![7])), 0.0);
             let Some(Effect::Send(message)) = opened.first() else {
                 panic!("{opened:?}");
             };
             let recording = Some(vec![7]);
-            assert!(
-                matches!(&**message, ToConductor::Open { recording: sent, .. }
-                if *sent == recording)
-            );
+            assert!(matches!(&**message, ToConductor::Open { recording: sent, .. }
+                if *sent == recording));
             state.phase = Phase::Open;
             assert_eq!(state.start_embed(), []);
             let is_replayed = result.is_ok();
@@ -558,10 +537,7 @@ mod tests {
         assert_eq!(state.start_embed(), [Effect::send(script)]);
         assert!(!state.host.is_ready);
         state.phase = Phase::Open;
-        assert_eq!(
-            sent_run_commands(state.on_script_finished(Ok(false))).last(),
-            Some(&Run::Play)
-        );
+        assert_eq!(sent_run_commands(state.on_script_finished(Ok(false))).last(), Some(&Run::Play));
         assert!(state.host.is_ready);
     }
 }

@@ -36,10 +36,7 @@ impl State {
         (self.files.awaited, self.files.chapters) = (1, Vec::new());
         self.overlay = None;
         let (url, text) = (None, Some(text));
-        vec![Effect::Lesson(Box::new(ToLesson::Read {
-            address: url,
-            text,
-        }))]
+        vec![Effect::Lesson(Box::new(ToLesson::Read { address: url, text }))]
     }
 
     /// Whether the cluster is waiting for its scenario file before opening.

@@ -97,10 +97,7 @@ impl State {
             }
             FinderMsg::RuleOut(id, is_ruled_out) => {
                 self.dialogs.finder.ruled_out.retain(|other| *other != id);
-                self.dialogs
-                    .finder
-                    .ruled_out
-                    .extend(is_ruled_out.then_some(id));
+                self.dialogs.finder.ruled_out.extend(is_ruled_out.then_some(id));
             }
             FinderMsg::Symptom(nth) => self.dialogs.finder.expand(nth),
             FinderMsg::Cause(nth) => self.dialogs.finder.cause = nth,
@@ -137,9 +134,7 @@ impl State {
         let nth = *nth;
         let guess = |(_, cause): &(usize, &Cause)| Guess {
             title: cause.title.clone(),
-            effect: { cause.demo.iter() }
-                .map(|demo| demo.effect.as_str())
-                .collect(),
+            effect: { cause.demo.iter() }.map(|demo| demo.effect.as_str()).collect(),
             is_wrong: false,
         };
         let guesses = causes.iter().map(guess).collect();
@@ -165,16 +160,12 @@ impl State {
             return Ok(leader);
         }
         let is_follower = |store: &StoreId| {
-            let is_running = self
-                .store(*store)
-                .is_some_and(|store| is_alive(&store.life));
+            let is_running = self.store(*store).is_some_and(|store| is_alive(&store.life));
             *store != leader && is_running
         };
         let voting = self.voting_stores();
-        let selected = self
-            .stage
-            .selected
-            .filter(|store| voting.contains(store) && is_follower(store));
+        let selected =
+            self.stage.selected.filter(|store| voting.contains(store) && is_follower(store));
         let other = || voting.iter().copied().find(is_follower);
         selected.or_else(other).ok_or(DisabledReason::NoPeer)
     }
@@ -205,24 +196,13 @@ impl State {
             return effects;
         };
         effects.extend(self.remove_bug(real_ms));
-        let stores = if demo.is_everywhere {
-            self.stores()
-        } else {
-            vec![store]
-        };
+        let stores = if demo.is_everywhere { self.stores() } else { vec![store] };
         let rules = stores.iter().map(|store| rule_msg(*store, Some(&demo.bug)));
         let select = Msg::Store(StoreMsg::Select(Some(store)));
         effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
         self.overlay = None;
-        self.dialogs.finder.guide = Some(Guide {
-            title,
-            demo,
-            store,
-            stores,
-            done: 0,
-            written: 0,
-            leaving: None,
-        });
+        self.dialogs.finder.guide =
+            Some(Guide { title, demo, store, stores, done: 0, written: 0, leaving: None });
         effects
     }
 
@@ -250,12 +230,7 @@ impl State {
 
     /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
     pub(crate) fn isolate_removed_leader(&mut self, real_ms: f64) -> Vec<Effect> {
-        let leaving = self
-            .dialogs
-            .finder
-            .guide
-            .as_ref()
-            .and_then(|guide| guide.leaving);
+        let leaving = self.dialogs.finder.guide.as_ref().and_then(|guide| guide.leaving);
         let is_gone = |store: &StoreId| self.store(*store).is_none_or(|it| it.peer.is_none());
         let Some(store) = leaving.filter(is_gone) else {
             return Vec::new();
@@ -264,10 +239,7 @@ impl State {
             guide.leaving = None;
         }
         self.dispatch_all(
-            vec![
-                Msg::Network(NetworkMsg::Isolate(store)),
-                Msg::Time(TimeMsg::Speed(NORMAL_SPEED)),
-            ],
+            vec![Msg::Network(NetworkMsg::Isolate(store)), Msg::Time(TimeMsg::Speed(NORMAL_SPEED))],
             real_ms,
         )
     }
@@ -283,10 +255,7 @@ impl State {
             return Err(DisabledReason::IsLeader);
         }
         let campaign = self.availability(commands::CAMPAIGN.on(store))?;
-        let clogged = LinkPlan {
-            clogged: true,
-            ..LinkPlan::from_settings(&self.settings())
-        };
+        let clogged = LinkPlan { clogged: true, ..LinkPlan::from_settings(&self.settings()) };
         let (from, to, plan) = (leader, store, Some(clogged));
         let others = self.stores().into_iter();
         let others = others.filter(|other| ![store, leader].contains(other));
@@ -337,11 +306,9 @@ impl State {
             Step::CutOff => single(commands::ISOLATE.on(store)),
             Step::Heal => single(commands::HEAL.command()),
             Step::Write => Ok(build_put_msgs(KEYS_PER_STEP, guide.written, None)),
-            Step::WriteHere => Ok(build_put_msgs(
-                KEYS_PER_ISOLATED_STEP,
-                guide.written,
-                Some(store),
-            )),
+            Step::WriteHere => {
+                Ok(build_put_msgs(KEYS_PER_ISOLATED_STEP, guide.written, Some(store)))
+            }
             Step::ReadHere => Ok(vec![build_get_msg(store)]),
             Step::Compact => single(commands::COMPACT.command()),
             Step::Lead => self.build_leader_admin_msgs([store], |peer| {
@@ -400,10 +367,7 @@ fn build_put_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
 }
 
 fn build_get_msg(store: StoreId) -> Msg {
-    let command = Command::Get {
-        cf: ColumnFamily::Default,
-        key: nth_key(0),
-    };
+    let command = Command::Get { cf: ColumnFamily::Default, key: nth_key(0) };
     let via = Some(store);
     Msg::Act(Action::Submit { command, via })
 }
@@ -449,12 +413,7 @@ mod tests {
 
     fn expand_cause(state: &mut State, text: &str, id: &str) {
         search(state, text);
-        let causes = &state
-            .dialogs
-            .finder
-            .expanded_symptom()
-            .expect("a match")
-            .causes;
+        let causes = &state.dialogs.finder.expanded_symptom().expect("a match").causes;
         let nth = causes.iter().position(|cause| cause.id == id);
         dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
     }
@@ -474,19 +433,10 @@ mod tests {
         let mut state = page_with_open_cluster();
         expand_cause(&mut state, "panic: request timeout", "last-two");
         let id = "slow-machine".to_owned();
-        dispatch(
-            &mut state,
-            Msg::Finder(FinderMsg::RuleOut(id.clone(), true)),
-        );
+        dispatch(&mut state, Msg::Finder(FinderMsg::RuleOut(id.clone(), true)));
         dispatch_and_answer_query(&mut state, Msg::Open(Overlay::Finder));
         assert_eq!(state.dialogs.finder.ruled_out, [id]);
-        assert!(
-            state
-                .dialogs
-                .finder
-                .expanded_cause()
-                .is_some_and(|cause| cause.id == "last-two")
-        );
+        assert!(state.dialogs.finder.expanded_cause().is_some_and(|cause| cause.id == "last-two"));
         search(&mut state, "find no region");
         assert!(state.dialogs.finder.ruled_out.is_empty() && state.dialogs.finder.cause.is_none());
     }
@@ -504,16 +454,8 @@ mod tests {
     fn stale_answer_is_ignored() {
         let mut state = page_with_open_cluster();
         search(&mut state, "request timeout");
-        let old = state
-            .dialogs
-            .finder
-            .answer
-            .clone()
-            .expect("answer should be set");
-        dispatch(
-            &mut state,
-            Msg::Finder(FinderMsg::Query("something else".to_owned())),
-        );
+        let old = state.dialogs.finder.answer.clone().expect("answer should be set");
+        dispatch(&mut state, Msg::Finder(FinderMsg::Query("something else".to_owned())));
         state.update(Event::Finder(Ok(old)), 0.0);
         assert!(state.dialogs.finder.is_query_pending());
     }
@@ -522,11 +464,7 @@ mod tests {
     fn demo_injects_and_removes_bug() {
         let mut state = page_with_open_cluster();
         dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(
-            &mut state,
-            "lastIndex 9 < appliedIndex 26",
-            "snapshot-keeps-log",
-        );
+        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
         let bug = Some("snapshot_keeps_the_old_log".to_owned());
         let shown = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
         let store = StoreId::new(1);
@@ -536,10 +474,7 @@ mod tests {
 
         let cut = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         assert!(matches!(cut[..], [Action::Partition { .. }]), "{cut:?}");
-        assert_eq!(
-            state.dialogs.finder.guide.as_ref().map(|guide| guide.done),
-            Some(1)
-        );
+        assert_eq!(state.dialogs.finder.guide.as_ref().map(|guide| guide.done), Some(1));
 
         let ended = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Remove)));
         assert_eq!(ended, [Action::Rule { store, name: None }]);
@@ -553,11 +488,7 @@ mod tests {
         early.stores[0].role = Role::Follower;
         state.frame = Some(early.into());
         dispatch(&mut state, Msg::Open(Overlay::Finder));
-        expand_cause(
-            &mut state,
-            "lastIndex 9 < appliedIndex 26",
-            "snapshot-keeps-log",
-        );
+        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
         let shown = dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         assert_eq!(actions(&shown), []);
         let frame = FromConductor::Frame(Box::new(frame(2_000)));
@@ -569,11 +500,7 @@ mod tests {
     #[test]
     fn bug_can_be_injected_after_watching_run() {
         let mut state = page_with_open_cluster();
-        expand_cause(
-            &mut state,
-            "lastIndex 9 < appliedIndex 26",
-            "snapshot-keeps-log",
-        );
+        expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
         let effects = dispatch(&mut state, Msg::Finder(FinderMsg::Watch));
         let watched = effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match **message {
@@ -600,21 +527,11 @@ mod tests {
         let mut state = page_with_open_cluster();
         search(&mut state, "find no region");
         dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
-        assert_eq!(
-            state.dialogs.finder.cause, None,
-            "the finder does not show the answer"
-        );
+        assert_eq!(state.dialogs.finder.cause, None, "the finder does not show the answer");
         let bug = state.demo.shown_bug.clone().expect("a run was opened");
         let is_right = |guess: &Guess| guess.title == bug.title;
-        let right = bug
-            .guesses
-            .iter()
-            .position(is_right)
-            .expect("correct guess is offered");
-        for nth in (0..bug.guesses.len())
-            .filter(|nth| *nth != right)
-            .chain([right])
-        {
+        let right = bug.guesses.iter().position(is_right).expect("correct guess is offered");
+        for nth in (0..bug.guesses.len()).filter(|nth| *nth != right).chain([right]) {
             let shown = state.demo.shown_bug.as_ref();
             assert!(shown.is_some_and(|bug| !bug.is_guessed && !bug.guesses.is_empty()));
             assert!(!bug.guesses[nth].effect.is_empty());
@@ -631,20 +548,14 @@ mod tests {
         let store = state.dialogs.finder.guide.as_ref().map(|guide| guide.store);
         let leader = state.leader().map(|leader| leader.id);
         let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
-        let [
-            Action::Link { from, to, plan },
-            Action::Block { ways },
-            Action::Admin { .. },
-        ] = &done[..]
+        let [Action::Link { from, to, plan }, Action::Block { ways }, Action::Admin { .. }] =
+            &done[..]
         else {
             panic!("{done:?}");
         };
         assert_eq!((Some(*from), Some(*to)), (leader, store));
         assert!(plan.is_some_and(|plan| plan.clogged));
-        assert!(
-            !ways.contains(&(*to, *from)),
-            "leader must receive the request"
-        );
+        assert!(!ways.contains(&(*to, *from)), "leader must receive the request");
         assert!(ways.iter().all(|(a, b)| a == to || b == to));
     }
 
@@ -656,13 +567,7 @@ mod tests {
         let guide = state.dialogs.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
         let heal = heal.expect("demo has a heal step");
-        assert_eq!(
-            state.demo_step_msgs(heal),
-            Some(Err(DisabledReason::NoPartition))
-        );
-        assert_eq!(
-            dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(heal))),
-            []
-        );
+        assert_eq!(state.demo_step_msgs(heal), Some(Err(DisabledReason::NoPartition)));
+        assert_eq!(dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(heal))), []);
     }
 }

@@ -17,10 +17,8 @@ impl Purpose {
 
     /// Whether the request is a replay job that the user is waiting for.
     const fn is_job(&self) -> bool {
-        let is_about_moment = matches!(
-            self,
-            Self::Moment | Self::Why | Self::Share | Self::Scenario | Self::Branch
-        );
+        let is_about_moment =
+            matches!(self, Self::Moment | Self::Why | Self::Share | Self::Scenario | Self::Branch);
         self.changes_view() || is_about_moment
     }
 }
@@ -36,8 +34,7 @@ impl State {
     #[must_use]
     pub fn pending_job(&self) -> Option<RequestId> {
         let mut jobs = self.requests.queries.iter().rev();
-        jobs.find(|(_, purpose)| purpose.is_job())
-            .map(|(id, _)| *id)
+        jobs.find(|(_, purpose)| purpose.is_job()).map(|(id, _)| *id)
     }
 
     /// Whether a pending replay job will replace the displayed run or time when it completes.
@@ -77,18 +74,10 @@ impl State {
         self.requests.queries.retain(|_, purpose| !purpose.is_job());
         self.requests.job_at = None;
         self.course.open.take_if(|open| open.run.is_none());
-        if self
-            .findings
-            .why
-            .take_if(|why| why.reasons.is_none())
-            .is_some()
-        {
+        if self.findings.why.take_if(|why| why.reasons.is_none()).is_some() {
             self.findings.verdict.take_if(|open| *open == Verdict::Why);
         }
-        let ends = [
-            Some(ToConductor::EndReplay),
-            opens_run.then_some(ToConductor::EndWatch),
-        ];
+        let ends = [Some(ToConductor::EndReplay), opens_run.then_some(ToConductor::EndWatch)];
         ends.into_iter().flatten().map(Effect::send).collect()
     }
 }

@@ -339,13 +339,7 @@ mod tests {
     }
 
     fn key_press(key: &str, modified: bool) -> KeyPress {
-        KeyPress {
-            key: key.to_owned(),
-            modified,
-            alt: false,
-            held: false,
-            focus: Focus::Page,
-        }
+        KeyPress { key: key.to_owned(), modified, alt: false, held: false, focus: Focus::Page }
     }
 
     #[test]
@@ -371,11 +365,7 @@ mod tests {
         }
         let search = msg_for_key(&key_press("k", true), &state);
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
-        for msg in [
-            Msg::Open(Overlay::Search),
-            Msg::Close,
-            Msg::Page(PageMsg::NextTheme),
-        ] {
+        for msg in [Msg::Open(Overlay::Search), Msg::Close, Msg::Page(PageMsg::NextTheme)] {
             dispatch(&mut state, msg);
             assert!(state.setup.own_raft);
         }

@@ -101,15 +101,9 @@ impl State {
         let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
             return;
         };
-        if let Some(begin) = self
-            .history
-            .timeline
-            .last_elected_at(frame.region.id, leader.id)
-        {
+        if let Some(begin) = self.history.timeline.last_elected_at(frame.region.id, leader.id) {
             let length = frame.now.since(begin);
-            self.dock
-                .viewport
-                .fit(length + length / 4, self.window.stage.0 * 0.6);
+            self.dock.viewport.fit(length + length / 4, self.window.stage.0 * 0.6);
         }
     }
 
@@ -216,11 +210,8 @@ mod tests {
         let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
         let mut opened = || {
             let cluster = state.setup.cluster.clone();
-            let message = FromConductor::Opened {
-                cluster,
-                resumed: false,
-                disks: DiskKind::IndexedDb,
-            };
+            let message =
+                FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
             state.update(Event::Conductor(Box::new(message)), 0.0)
         };
         let fetch = Effect::FetchLesson("partition".to_owned(), 2);
@@ -258,20 +249,14 @@ mod tests {
 
     #[test]
     fn lesson_opens_by_index() {
-        let text = |en: &str| Text {
-            en: en.to_owned(),
-            zh: String::new(),
-        };
+        let text = |en: &str| Text { en: en.to_owned(), zh: String::new() };
         let entry = |id: &str| Entry {
             id: id.to_owned(),
             title: text(id),
             minutes: 5,
             paper: text("figure 8"),
         };
-        let chapter = |id| Chapter {
-            title: text("a subject"),
-            lessons: vec![entry(id)],
-        };
+        let chapter = |id| Chapter { title: text("a subject"), lessons: vec![entry(id)] };
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.lessons.index = Some(Index {
             chapters: vec![chapter("partition"), chapter("four-disks")],
@@ -295,10 +280,7 @@ mod tests {
         state.on_lesson_message(FromLesson::Show(view), 0.0);
         // The leader was elected three seconds ago.
         let scale = state.dock.viewport.scale(50);
-        assert!(
-            scale * 3.0 < state.window.stage.0,
-            "{scale} pixels per second"
-        );
+        assert!(scale * 3.0 < state.window.stage.0, "{scale} pixels per second");
     }
 
     #[test]
@@ -320,10 +302,7 @@ mod tests {
 
     #[test]
     fn new_step_is_flagged_while_lesson_panel_is_hidden() {
-        let is_open = StepState::Open {
-            is_scripted: false,
-            is_late: false,
-        };
+        let is_open = StepState::Open { is_scripted: false, is_late: false };
         let mut state = with_lesson_step(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.update_dock(DockMsg::Panel(Panel::Client), 0.0);

@@ -72,9 +72,7 @@ impl State {
             NetworkMsg::MoveLine(at) => self.move_partition_line(at),
             NetworkMsg::ChangeLinks(links, change) => {
                 let actions = self.link_change_actions(links, change).into_iter();
-                return actions
-                    .flat_map(|action| self.send_action(action, Purpose::Act))
-                    .collect();
+                return actions.flat_map(|action| self.send_action(action, Purpose::Act)).collect();
             }
             // A line that separates no stores has no effect.
             NetworkMsg::EndLine { one_way } => match self.stage.partition.line.take() {
@@ -82,14 +80,7 @@ impl State {
                 _ => {}
             },
             NetworkMsg::CancelLine => {
-                if self
-                    .stage
-                    .partition
-                    .line
-                    .take()
-                    .as_ref()
-                    .is_some_and(is_drag)
-                {
+                if self.stage.partition.line.take().as_ref().is_some_and(is_drag) {
                     self.stage.partition.far_side.clear();
                 }
             }

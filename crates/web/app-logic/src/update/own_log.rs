@@ -27,10 +27,7 @@ impl State {
                 self.open_lab_file(files)
             }
             OwnLogMsg::Read(files) => {
-                self.dialogs.own_log = OwnLog {
-                    is_reading: true,
-                    ..OwnLog::default()
-                };
+                self.dialogs.own_log = OwnLog { is_reading: true, ..OwnLog::default() };
                 self.overlay = Some(Overlay::OwnLog);
                 vec![Effect::ReadLog(files)]
             }
@@ -64,10 +61,7 @@ impl State {
             return Vec::new();
         };
         let has_bug = true;
-        let effects = self.open_run(OtherRun::Bug {
-            demo: demo.clone(),
-            has_bug,
-        });
+        let effects = self.open_run(OtherRun::Bug { demo: demo.clone(), has_bug });
         if !effects.is_empty() {
             self.demo.shown_bug = Some(ShownBug {
                 title: String::new(),

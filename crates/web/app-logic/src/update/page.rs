@@ -54,9 +54,7 @@ impl State {
                 self.appearance.lang = lang;
                 let named = self.setup.lang.as_mut().map(|named| *named = lang);
                 let url_update = named.and_then(|()| self.update_url());
-                return std::iter::once(Effect::Lang(lang))
-                    .chain(url_update)
-                    .collect();
+                return std::iter::once(Effect::Lang(lang)).chain(url_update).collect();
             }
             PageMsg::Letters(on) => {
                 self.appearance.letters = on;
@@ -102,10 +100,6 @@ impl State {
         }
         let is_finder = overlay == Overlay::Finder;
         self.overlay = Some(overlay);
-        if is_finder {
-            self.query_finder()
-        } else {
-            Vec::new()
-        }
+        if is_finder { self.query_finder() } else { Vec::new() }
     }
 }

@@ -172,11 +172,7 @@ impl State {
             return Vec::new();
         };
         let region = region.unwrap_or(frame.region.id);
-        if let Some(past) = self
-            .past
-            .as_mut()
-            .filter(|past| past.pending_seek.is_some())
-        {
+        if let Some(past) = self.past.as_mut().filter(|past| past.pending_seek.is_some()) {
             past.next = Some(goal);
             return Vec::new();
         }
@@ -184,11 +180,7 @@ impl State {
             return self.request_seek(goal, region).into_iter().collect();
         }
         let resumes = self.is_running();
-        let pause = if resumes {
-            self.run(Run::Pause)
-        } else {
-            Vec::new()
-        };
+        let pause = if resumes { self.run(Run::Pause) } else { Vec::new() };
         self.overlay = None;
         self.dock.viewport.pin_right_edge(frame.now);
         // A step or a search is relative to the present, so the replay must go there first.
@@ -242,8 +234,7 @@ impl State {
             return effects;
         };
         self.frame = Some(past.live);
-        self.notices
-            .retain(|notice| notice.what != PageNotice::InThePast);
+        self.notices.retain(|notice| notice.what != PageNotice::InThePast);
         self.dock.viewport = Viewport::default();
         self.inspector.clear();
         if let Some(own) = past.own {
@@ -307,9 +298,7 @@ impl State {
         let (Some(frame), Some(settings)) = (&self.frame, self.settings_for_continuation()) else {
             return Vec::new();
         };
-        let changed = TABLE
-            .iter()
-            .filter(|spec| spec.get(&settings) != spec.get(&frame.settings));
+        let changed = TABLE.iter().filter(|spec| spec.get(&settings) != spec.get(&frame.settings));
         let set = |spec: &SettingSpec| Action::Set {
             name: spec.name.to_owned(),
             value: spec.get(&settings),
@@ -421,10 +410,7 @@ impl State {
             return Vec::new();
         };
         bug.has_bug = !bug.has_bug;
-        let effects = self.open_run(OtherRun::Bug {
-            demo: bug.demo.clone(),
-            has_bug: bug.has_bug,
-        });
+        let effects = self.open_run(OtherRun::Bug { demo: bug.demo.clone(), has_bug: bug.has_bug });
         self.demo.shown_bug = Some(bug);
         effects
     }
@@ -484,10 +470,7 @@ impl State {
             own: Some(Box::new(own)),
         });
         let pause = resumes.then(|| Effect::send(ToConductor::Run(Run::Pause)));
-        pause
-            .into_iter()
-            .chain(self.poll_inspector(real_ms))
-            .collect()
+        pause.into_iter().chain(self.poll_inspector(real_ms)).collect()
     }
 
     /// Fills the timeline with the history of a run.
@@ -543,11 +526,7 @@ impl State {
         real_ms: f64,
     ) -> Vec<Effect> {
         self.requests.job_at = None;
-        if let Ok(ReplayResult {
-            answer: Some(answer),
-            ..
-        }) = result
-        {
+        if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
             return self.on_query_result(id, answer);
         }
         match (self.requests.queries.remove(&id), result) {
@@ -641,11 +620,7 @@ impl State {
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        let Some(past) = self
-            .past
-            .as_mut()
-            .filter(|past| past.pending_seek == Some(id))
-        else {
+        let Some(past) = self.past.as_mut().filter(|past| past.pending_seek == Some(id)) else {
             return Vec::new();
         };
         past.pending_seek = None;
@@ -660,9 +635,7 @@ impl State {
                 let region = self.frame.as_ref().map(|frame| frame.region.id);
                 let next = next.zip(region);
                 let next = next.and_then(|(next, region)| self.request_seek(next, region));
-                let advance = self
-                    .is_playing_recording()
-                    .then_some(Effect::AdvancePlayback);
+                let advance = self.is_playing_recording().then_some(Effect::AdvancePlayback);
                 let next = next.or(advance).into_iter();
                 next.chain(self.poll_inspector(real_ms)).collect()
             }
@@ -684,9 +657,7 @@ impl State {
         frame.pace.running = past.played_ms.is_some();
         frame.checks = past.live.checks.clone();
         let end = past.live.now;
-        self.dock
-            .viewport
-            .scroll_into_view(frame.now, end, speed, self.window.stage.0);
+        self.dock.viewport.scroll_into_view(frame.now, end, speed, self.window.stage.0);
         self.frame = Some(Rc::new(frame));
     }
 
@@ -706,17 +677,9 @@ impl State {
         self.overlay = None;
         let id = self.new_request(Purpose::Why);
         self.findings.verdict = Some(Verdict::Why);
-        self.findings.why = Some(Why {
-            topic,
-            store: store.map(Box::new),
-            reasons: None,
-            request_id: id,
-        });
-        let job = ReplayJob::Why {
-            topic,
-            region,
-            is_live: self.past.is_none(),
-        };
+        self.findings.why =
+            Some(Why { topic, store: store.map(Box::new), reasons: None, request_id: id });
+        let job = ReplayJob::Why { topic, region, is_live: self.past.is_none() };
         vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
@@ -725,12 +688,7 @@ impl State {
         id: RequestId,
         result: Result<Vec<TimelineItem>, ReplayError>,
     ) {
-        let Some(why) = self
-            .findings
-            .why
-            .as_mut()
-            .filter(|why| why.request_id == id)
-        else {
+        let Some(why) = self.findings.why.as_mut().filter(|why| why.request_id == id) else {
             return;
         };
         match result {

@@ -132,10 +132,7 @@ impl State {
     }
 
     fn seek_to_saved_moment(&mut self, moment: &ShownMoment) -> Vec<Effect> {
-        let goal = Goal::Moment(ReplayMoment {
-            event: moment.event,
-            now: Some(moment.now),
-        });
+        let goal = Goal::Moment(ReplayMoment { event: moment.event, now: Some(moment.now) });
         self.seek_and_show_region(goal, Some(moment.region))
     }
 
@@ -152,10 +149,7 @@ impl State {
             return None;
         }
         let frame = self.frame.as_ref()?;
-        let request = SaveRequest {
-            moment: (frame.event, frame.now),
-            real_ms,
-        };
+        let request = SaveRequest { moment: (frame.event, frame.now), real_ms };
         let is_saved = self.reload.request.is_some_and(|last| {
             let is_recent = frame.pace.running && real_ms < last.real_ms + SAVE_INTERVAL_MS;
             self.reload.is_reached == self.host.is_reached
@@ -173,10 +167,8 @@ impl State {
     pub(super) fn on_exercise_saved(&mut self, recording: Vec<u8>) {
         // If another run is open, the result is that run's recording, so ignore it.
         if !self.is_opening_run() && !self.shows_recording() {
-            self.reload.exercise = Some(ExerciseRun {
-                recording,
-                is_reached: self.reload.is_reached,
-            });
+            self.reload.exercise =
+                Some(ExerciseRun { recording, is_reached: self.reload.is_reached });
         }
     }
 }

@@ -103,14 +103,8 @@ mod tests {
     fn page_in_presenter_view() -> State {
         let mut state = open_page(frame(9_000));
         let store = StoreId::new(1);
-        for (at, action) in [
-            (2_000, Action::Crash { store }),
-            (5_000, Action::Start { store }),
-        ] {
-            state
-                .history
-                .feed
-                .record_action(VirtualTime::new(at), &action, &[]);
+        for (at, action) in [(2_000, Action::Crash { store }), (5_000, Action::Start { store })] {
+            state.history.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
         state.update_presenter(Present::Enter);
         state
@@ -119,10 +113,7 @@ mod tests {
     #[test]
     fn page_up_seeks_to_previous_headline() {
         let mut state = page_in_presenter_view();
-        assert_eq!(
-            press_key("PageUp", &state),
-            Some(Msg::Presenter(Present::Previous))
-        );
+        assert_eq!(press_key("PageUp", &state), Some(Msg::Presenter(Present::Previous)));
         assert_eq!(state.headline().map(|line| line.at.get()), Some(5_000));
         state.update_presenter(Present::Previous);
         assert!(state.past.is_some());
@@ -134,13 +125,8 @@ mod tests {
         let sent = state.update_presenter(Present::Next);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
         assert_eq!(state.pause_at_new_headline(), []);
-        let crash = Action::Crash {
-            store: StoreId::new(2),
-        };
-        state
-            .history
-            .feed
-            .record_action(VirtualTime::new(9_500), &crash, &[]);
+        let crash = Action::Crash { store: StoreId::new(2) };
+        state.history.feed.record_action(VirtualTime::new(9_500), &crash, &[]);
         let sent = state.pause_at_new_headline();
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
         assert_eq!(state.pause_at_new_headline(), []);
@@ -149,10 +135,7 @@ mod tests {
     #[test]
     fn presenter_keys_apply_only_in_presenter_view() {
         let mut state = page_in_presenter_view();
-        assert_eq!(
-            press_key("b", &state),
-            Some(Msg::Time(TimeMsg::PlayOrPause))
-        );
+        assert_eq!(press_key("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
         state.update_presenter(Present::Leave);
         assert_eq!(press_key("b", &state), None);
         assert_eq!(press_key("f", &state), Some(Msg::Presenter(Present::Enter)));

@@ -88,18 +88,12 @@ impl State {
         // Do not send a recording's region to the live cluster, where it may not exist.
         let is_own = !self.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
-        let moment = self
-            .frame
-            .as_ref()
-            .map(|frame| match self.shows_state_before_reload() {
-                // The last event before a page reload has the same timestamp as the restart after
-                // it, so identify the position by its event id too.
-                true => Goal::Moment(ReplayMoment {
-                    event: frame.event,
-                    now: Some(frame.now),
-                }),
-                false => Goal::Time(frame.now),
-            });
+        let moment = self.frame.as_ref().map(|frame| match self.shows_state_before_reload() {
+            // The last event before a page reload has the same timestamp as the restart after
+            // it, so identify the position by its event id too.
+            true => Goal::Moment(ReplayMoment { event: frame.event, now: Some(frame.now) }),
+            false => Goal::Time(frame.now),
+        });
         let seek = moment.filter(|_| self.past.is_some());
         let seek = seek.and_then(|moment| self.request_seek(moment, region));
         show.into_iter().chain(seek).collect()

@@ -55,10 +55,7 @@ impl State {
                 effects
             }
             ReportMsg::Replay => {
-                let (start, end) = (
-                    report.start(),
-                    report.end.max(report.at.unwrap_or_default()),
-                );
+                let (start, end) = (report.start(), report.end.max(report.at.unwrap_or_default()));
                 let mut effects = self.cancel_view_jobs();
                 effects.extend(self.seek_and_show_region(Goal::Time(start), Some(region)));
                 if let Some(past) = &mut self.past {
@@ -104,8 +101,7 @@ impl State {
     /// Removes the report, together with its pending queries and the notice that it stood in for.
     pub(super) fn close_report(&mut self) {
         let failure = self.report.take().and_then(|report| report.failure);
-        self.notices
-            .retain(|notice| Some(&notice.what) != failure.as_ref());
+        self.notices.retain(|notice| Some(&notice.what) != failure.as_ref());
         self.requests
             .queries
             .retain(|_, purpose| !matches!(purpose, Purpose::RowsBefore | Purpose::RowsAfter));

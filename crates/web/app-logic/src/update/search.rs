@@ -27,10 +27,7 @@ impl State {
         match msg {
             SearchMsg::Type(text) => {
                 let is_long_enough = text.trim().chars().count() >= MIN_QUERY_CHARS;
-                self.dialogs.forms.search = Search {
-                    text: text.clone(),
-                    at: 0,
-                };
+                self.dialogs.forms.search = Search { text: text.clone(), at: 0 };
                 self.dialogs.finder.text = text;
                 if is_long_enough {
                     let mut effects = self.query_finder();

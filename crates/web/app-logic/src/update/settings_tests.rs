@@ -36,10 +36,7 @@ fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
 }
 
 fn frame_with_settings(settings: Settings) -> Frame {
-    Frame {
-        settings,
-        ..frame(1_000)
-    }
+    Frame { settings, ..frame(1_000) }
 }
 
 /// Opens a page at `url` whose cluster has `settings`. `resumed` indicates whether the cluster
@@ -48,18 +45,8 @@ fn opened_page(url: &str, resumed: bool, settings: Settings) -> State {
     let mut state = page_with_query(url);
     let cluster = state.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
-    receive(
-        &mut state,
-        FromConductor::Opened {
-            cluster,
-            resumed,
-            disks,
-        },
-    );
-    receive(
-        &mut state,
-        FromConductor::Frame(Box::new(frame_with_settings(settings))),
-    );
+    receive(&mut state, FromConductor::Opened { cluster, resumed, disks });
+    receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
     state
 }
 
@@ -69,10 +56,9 @@ fn sent_setting_changes(effects: &[Effect]) -> Vec<(&str, u64)> {
             return None;
         };
         match &**message {
-            ToConductor::Act {
-                action: Action::Set { name, value },
-                ..
-            } => Some((name.as_str(), *value)),
+            ToConductor::Act { action: Action::Set { name, value }, .. } => {
+                Some((name.as_str(), *value))
+            }
             _ => None,
         }
     }
@@ -83,17 +69,11 @@ fn type_setting(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
     for end in 1..=text.len() {
         let part = text[..end].to_owned();
         assert_eq!(
-            dispatch(
-                state,
-                Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))
-            ),
+            dispatch(state, Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))),
             []
         );
     }
-    dispatch(
-        state,
-        Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())),
-    )
+    dispatch(state, Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())))
 }
 
 #[test]
@@ -123,13 +103,8 @@ fn latency_range_applies_when_both_bounds_are_valid() {
 fn form_shows_effective_value() {
     let mut state = opened_page("", false, default_settings());
     dispatch(&mut state, Msg::Open(Overlay::Settings));
-    let shown = |state: &State| {
-        state
-            .dialogs
-            .forms
-            .settings
-            .text("loss_permille", state.settings())
-    };
+    let shown =
+        |state: &State| state.dialogs.forms.settings.text("loss_permille", state.settings());
     let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(shown(&state), "200");
     // The setting was refused, so the old value is shown again.
@@ -145,23 +120,12 @@ fn form_shows_effective_value() {
     assert_eq!((shown(&state), state.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.
     type_setting(&mut state, "loss_permille", "200");
-    let id = state
-        .requests
-        .pending_actions
-        .last()
-        .expect("action should be pending")
-        .request_id;
+    let id = state.requests.pending_actions.last().expect("action should be pending").request_id;
     let result = Ok(ActionOutcome::Done);
     receive(&mut state, FromConductor::Acted { id, result });
     for loss_permille in [200, 7] {
-        let settings = Settings {
-            loss_permille,
-            ..default_settings()
-        };
-        receive(
-            &mut state,
-            FromConductor::Frame(Box::new(frame_with_settings(settings))),
-        );
+        let settings = Settings { loss_permille, ..default_settings() };
+        receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
     }
     assert_eq!(shown(&state), "7");
 }
@@ -171,50 +135,27 @@ fn existing_cluster_reports_ignored_url_settings() {
     let url = "stores=3&preset=etcd";
     let names = |state: &State| {
         let ignored_settings = state.ignored_settings();
-        ignored_settings
-            .iter()
-            .map(|(spec, _)| spec.name)
-            .collect::<Vec<_>>()
+        ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
     };
-    assert_eq!(
-        names(&opened_page(url, true, default_settings())),
-        ["stores", "preset"]
-    );
+    assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
     let from_url = page_with_query(url).setup.settings;
     assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
-    assert_eq!(
-        names(&opened_page(url, false, default_settings())),
-        Vec::<&str>::new()
-    );
+    assert_eq!(names(&opened_page(url, false, default_settings())), Vec::<&str>::new());
     let embed = format!("{url}&embed=1");
-    assert_eq!(
-        names(&opened_page(&embed, true, default_settings())),
-        Vec::<&str>::new()
-    );
+    assert_eq!(names(&opened_page(&embed, true, default_settings())), Vec::<&str>::new());
 }
 
 #[test]
 fn reset_to_url_settings_requires_confirmation() {
     let mut state = opened_page("stores=3&lang=zh", true, default_settings());
-    let first = state
-        .command(commands::RESET_TO_URL.command())
-        .availability
-        .expect("command is available");
+    let first =
+        state.command(commands::RESET_TO_URL.command()).availability.expect("command is available");
     assert_eq!(dispatch(&mut state, first), []);
-    assert_eq!(
-        state.overlay,
-        Some(Overlay::Confirm(commands::RESET_TO_URL.command()))
-    );
+    assert_eq!(state.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
     let effects = dispatch(&mut state, Msg::Confirm(commands::RESET_TO_URL.command()));
-    let settings = Settings {
-        stores: 3,
-        ..default_settings()
-    };
+    let settings = Settings { stores: 3, ..default_settings() };
     let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
-    let reset = Effect::send(ToConductor::Reset {
-        settings,
-        is_paused: false,
-    });
+    let reset = Effect::send(ToConductor::Reset { settings, is_paused: false });
     assert_eq!(effects, [reset, Effect::ReplaceUrl(url)]);
     assert_eq!(state.ignored_settings().len(), 0);
 }
@@ -269,19 +210,13 @@ fn tracking_parameter_is_ignored_with_notice() {
     let mut state = page_with_query("utm_source=mail&stores=3");
     assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
-    assert_eq!(
-        state.notices.first().map(|notice| &notice.what),
-        Some(&ignored)
-    );
+    assert_eq!(state.notices.first().map(|notice| &notice.what), Some(&ignored));
 }
 
 #[test]
 fn changing_preset_resets_derived_settings() {
-    let fixed = Settings {
-        preset: types::raft::Preset::Mit6824,
-        replicas: 5,
-        ..default_settings()
-    };
+    let fixed =
+        Settings { preset: types::raft::Preset::Mit6824, replicas: 5, ..default_settings() };
     let mut state = opened_page("cluster=x", true, fixed);
     dispatch(&mut state, Msg::Open(Overlay::NewCluster));
     let mut choose = |name: &str, text: &str| {

@@ -48,11 +48,7 @@ fn opened_page() -> State {
     let cluster = state.setup.cluster.clone();
     receive(
         &mut state,
-        FromConductor::Opened {
-            cluster,
-            resumed: false,
-            disks: DiskKind::IndexedDb,
-        },
+        FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
     );
     receive_frame(&mut state, frame(1_000));
     state
@@ -88,13 +84,7 @@ fn cluster_opens_after_hello() {
     assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let build = BUILD.to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
-    assert!(matches!(
-        sent_messages(&effects)[..],
-        [ToConductor::Open {
-            take_over: false,
-            ..
-        }]
-    ));
+    assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
     assert_eq!(state.phase, Phase::Opening);
 }
 
@@ -122,18 +112,9 @@ fn cluster_open_elsewhere_can_be_taken_over() {
     receive(&mut state, FromConductor::OpenElsewhere);
     assert_eq!(state.phase, Phase::Elsewhere);
     let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
-    assert!(matches!(
-        sent_messages(&effects)[..],
-        [ToConductor::Open {
-            take_over: true,
-            ..
-        }]
-    ));
+    assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: true, .. }]));
     let mut other = opened_page();
-    assert_eq!(
-        receive(&mut other, FromConductor::TakenOver),
-        [Effect::StopWorker]
-    );
+    assert_eq!(receive(&mut other, FromConductor::TakenOver), [Effect::StopWorker]);
 }
 
 #[test]
@@ -143,10 +124,7 @@ fn conductor_panic_is_shown_and_restartable() {
     receive(&mut state, FromConductor::Fatal { message });
     state.update(Event::Died("unreachable".to_owned()), 0.0);
     assert_eq!(state.phase, Phase::Died("injected".to_owned()));
-    assert_eq!(
-        dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)),
-        [Effect::StartWorker]
-    );
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
     assert_eq!(state.phase, Phase::Booting);
 }
 
@@ -190,48 +168,24 @@ fn speed_is_clamped() {
     receive_frame(&mut state, fast);
     assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Faster)), []);
     let effects = dispatch(&mut state, Msg::Time(TimeMsg::Slower));
-    assert_eq!(
-        sent_messages(&effects),
-        [&ToConductor::Run(Run::Speed(4_000))]
-    );
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Speed(4_000))]);
 }
 
 #[test]
 fn partition_separates_selected_stores() {
     let mut state = opened_page();
-    dispatch(
-        &mut state,
-        Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
-    );
+    dispatch(&mut state, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
     // A side that has every store separates nothing.
     state.stage.partition.far_side = state.stores().into_iter().collect();
-    assert_eq!(
-        dispatch(
-            &mut state,
-            Msg::Network(NetworkMsg::Partition { one_way: false })
-        ),
-        []
-    );
+    assert_eq!(dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
     for store in [1, 2, 3, 4, 4] {
-        dispatch(
-            &mut state,
-            Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))),
-        );
+        dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
     }
-    let effects = dispatch(
-        &mut state,
-        Msg::Network(NetworkMsg::Partition { one_way: false }),
-    );
-    let groups = vec![
-        [1, 2, 3].map(StoreId::new).to_vec(),
-        [4, 5].map(StoreId::new).to_vec(),
-    ];
+    let effects = dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false }));
+    let groups = vec![[1, 2, 3].map(StoreId::new).to_vec(), [4, 5].map(StoreId::new).to_vec()];
     assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
     assert_eq!(
-        (
-            state.stage.partition.tool,
-            state.stage.partition.far_side.len()
-        ),
+        (state.stage.partition.tool, state.stage.partition.far_side.len()),
         (Tool::Select, 0)
     );
 }
@@ -252,10 +206,7 @@ fn crash_or_start_toggles_store() {
 #[test]
 fn rejected_command_shows_error_in_form() {
     let mut state = opened_page();
-    dispatch(
-        &mut state,
-        Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())),
-    );
+    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())));
     let effects = dispatch(&mut state, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
     let [ToConductor::Act { id, .. }] = sent_messages(&effects)[..] else {
         panic!("expected one action, got {effects:?}");
@@ -264,10 +215,7 @@ fn rejected_command_shows_error_in_form() {
     receive(&mut state, FromConductor::Acted { id, result });
     assert_eq!(state.client.error, Some(Misuse::EmptyKey));
     assert_eq!(state.notices.len(), 0);
-    dispatch(
-        &mut state,
-        Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())),
-    );
+    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
     assert_eq!(state.client.error, None);
 }
 
@@ -301,27 +249,17 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
 fn new_cluster_keeps_or_replaces_current() {
     let mut state = opened_page();
     dispatch(&mut state, Msg::Open(Overlay::NewCluster));
-    let stores = |count: &str| {
-        Msg::Cluster(ClusterMsg::EditSetting(
-            "stores".to_owned(),
-            count.to_owned(),
-        ))
-    };
+    let stores =
+        |count: &str| Msg::Cluster(ClusterMsg::EditSetting("stores".to_owned(), count.to_owned()));
     dispatch(&mut state, stores("12"));
     assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
     dispatch(&mut state, stores("7"));
     let url = "?cluster=new&stores=7&scheduler=off".to_owned();
-    assert_eq!(
-        dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)),
-        [Effect::Navigate(url)]
-    );
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
     let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
     dispatch(&mut state, name);
     let url = "?cluster=exam&stores=7&scheduler=off&new=1".to_owned();
-    assert_eq!(
-        dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)),
-        [Effect::Navigate(url)]
-    );
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
     dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
     let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::Start));
     assert!(matches!(
@@ -360,16 +298,10 @@ fn opening_panel_closes_verdict_in_small_layout() {
     let mut state = opened_page();
     for small in [false, true] {
         state.window.small = small;
-        dispatch(
-            &mut state,
-            Msg::Page(PageMsg::ShowVerdict(Some(Verdict::History))),
-        );
+        dispatch(&mut state, Msg::Page(PageMsg::ShowVerdict(Some(Verdict::History))));
         dispatch(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
         let card = (!small).then_some(Verdict::History);
-        assert_eq!(
-            (state.findings.verdict, state.dock.panel),
-            (card, Panel::Client)
-        );
+        assert_eq!((state.findings.verdict, state.dock.panel), (card, Panel::Client));
     }
 }
 
@@ -415,10 +347,9 @@ fn enabling_repair_shortens_default_store_down_timeout() {
     let settings = |state: &mut State| -> Vec<(String, u64)> {
         let effects = dispatch(state, Msg::Run(commands::REPAIR.command()));
         let set = |message| match message {
-            &ToConductor::Act {
-                action: Action::Set { ref name, value },
-                ..
-            } => (name.clone(), value),
+            &ToConductor::Act { action: Action::Set { ref name, value }, .. } => {
+                (name.clone(), value)
+            }
             other => panic!("{other:?}"),
         };
         sent_messages(&effects).into_iter().map(set).collect()
@@ -448,11 +379,9 @@ fn store_is_shown_as_late_only_after_threshold() {
         state.update(Event::Conductor(Box::new(message)), real_ms);
         state.process_state(StoreId::new(2))
     };
-    for (at, status) in [
-        (0.0, ProcessStatus::Up),
-        (900.0, ProcessStatus::Up),
-        (1_100.0, ProcessStatus::Late),
-    ] {
+    for (at, status) in
+        [(0.0, ProcessStatus::Up), (900.0, ProcessStatus::Up), (1_100.0, ProcessStatus::Late)]
+    {
         assert_eq!(state_after(&late, at), Some(status), "after {at} ms");
     }
     assert_eq!(state_after(&frame(2_000), 1_200.0), Some(ProcessStatus::Up));
@@ -494,10 +423,7 @@ fn receive_violation(state: &mut State) {
         region: RegionId::new(1),
         term: Term::new(6),
         index: LogIndex::ZERO,
-        moment: Moment {
-            at: VirtualTime::new(2_000),
-            ..Moment::default()
-        },
+        moment: Moment { at: VirtualTime::new(2_000), ..Moment::default() },
         message: String::new(),
         trace: Vec::new(),
     };
@@ -512,10 +438,7 @@ fn covered_inspector_is_not_polled_until_it_reappears() {
     let effects = state.update(Event::Msg(Msg::Close), 5_000.0);
     assert!(matches!(
         sent_messages(&effects)[..],
-        [ToConductor::Query {
-            query: Query::Store(_),
-            ..
-        }]
+        [ToConductor::Query { query: Query::Store(_), .. }]
     ));
 }
 
@@ -526,10 +449,7 @@ fn violation_banner_stays_after_closing_details() {
     let mut stopped = frame(2_000);
     stopped.pace.running = false;
     receive_frame(&mut state, stopped.clone());
-    dispatch(
-        &mut state,
-        Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))),
-    );
+    dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
     assert_eq!(state.findings.verdict, None);
     assert!(state.pausing_violation().is_some());
     // The cluster is now paused at a later time, so the violation is no longer the cause.
@@ -543,9 +463,7 @@ fn leaderless_warning_is_hidden_in_lessons() {
     let mut state = opened_page();
     let mut slow = frame(2_000);
     slow.settings.election_ticks = 1_000;
-    slow.stores
-        .iter_mut()
-        .for_each(|store| store.role = Role::Follower);
+    slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
     receive_frame(&mut state, slow);
     assert!(state.election_warning().is_some());
     state.setup.lesson = Some("partition".to_owned());

@@ -119,9 +119,7 @@ impl State {
             }
             _ => None,
         };
-        known.map_or(Goal::Search { until, is_later }, |moment| {
-            Goal::Event(moment.event)
-        })
+        known.map_or(Goal::Search { until, is_later }, |moment| Goal::Event(moment.event))
     }
 
     /// Handles a failed seek. `next` is the seek that was queued in the meantime.
@@ -140,11 +138,7 @@ impl State {
             keep_view = is_recording || shown < self.live_frame().map(|frame| frame.now);
         }
         self.notify(PageNotice::NoMoment(error));
-        if keep_view {
-            Vec::new()
-        } else {
-            self.go_live()
-        }
+        if keep_view { Vec::new() } else { self.go_live() }
     }
 
     fn next_faster_speed(&self) -> Option<u32> {
@@ -208,19 +202,11 @@ mod tests {
             term: Term::new(at),
             reason: RoleReason::Won,
         });
-        let cause = EventId {
-            segment: 1,
-            seq: at,
-        };
+        let cause = EventId { segment: 1, seq: at };
         FactFrame {
             store: StoreId::new(1),
             at: VirtualTime::new(at),
-            fact: Fact {
-                region: RegionId::new(1),
-                waited_for: None,
-                cause,
-                body,
-            },
+            fact: Fact { region: RegionId::new(1), waited_for: None, cause, body },
         }
     }
 
@@ -247,10 +233,7 @@ mod tests {
         now.facts = vec![election_fact(500)];
         let state = open_page(now.clone());
         let is_searched = |state: &State, until| {
-            let search = Goal::Search {
-                until,
-                is_later: false,
-            };
+            let search = Goal::Search { until, is_later: false };
             state.seek_target(until, false) == search
         };
         let leader = UntilEvent::Leader.anywhere();

@@ -100,11 +100,8 @@ impl State {
             return Vec::new();
         };
         self.requests.queries.retain(|id, _| *id < run.request_id);
-        self.requests
-            .pending_actions
-            .retain(|action| action.request_id < run.request_id);
-        self.notices
-            .retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
+        self.requests.pending_actions.retain(|action| action.request_id < run.request_id);
+        self.notices.retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
         let effects = match self.past.is_some() {
             true => self.go_live(),
             false => Vec::new(),
@@ -226,11 +223,7 @@ impl State {
             return;
         };
         let is_live = self.has_live_servers();
-        let length = if is_live {
-            LIVE_SPAN_US
-        } else {
-            end.since(begin)
-        };
+        let length = if is_live { LIVE_SPAN_US } else { end.since(begin) };
         let moment = self.shown_key_moment().and_then(|moment| moment.server);
         self.stage.selected = moment.or(self.stage.selected);
         if let Some(past) = &mut self.past {
@@ -238,15 +231,10 @@ impl State {
             // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
             self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
             if length < ZOOM_THRESHOLD_US {
-                self.dock
-                    .viewport
-                    .zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
+                self.dock.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
             }
             let permille = length / (MIN_PLAYBACK_SECS * 1_000);
-            let speed = SPEEDS
-                .into_iter()
-                .rev()
-                .find(|speed| u64::from(*speed) <= permille);
+            let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);
             past.speed = speed.or(Some(SPEEDS[0]));
         }
     }
@@ -290,10 +278,7 @@ mod tests {
     }
 
     fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-        sent_messages(receive_lab_reply(
-            state,
-            FromLab::Conductor(Box::new(message)),
-        ))
+        sent_messages(receive_lab_reply(state, FromLab::Conductor(Box::new(message))))
     }
 
     fn receive_lab_reply(state: &mut State, reply: FromLab) -> Vec<Effect> {
@@ -327,12 +312,7 @@ mod tests {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state.setup.own_raft = true;
-        let watch = Watch {
-            at: VirtualTime::new(2_000),
-            entry: 7,
-            schedule,
-            ..Watch::default()
-        };
+        let watch = Watch { at: VirtualTime::new(2_000), entry: 7, schedule, ..Watch::default() };
         open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
         state
     }
@@ -349,19 +329,10 @@ mod tests {
         assert_eq!(*action, Action::Crash { store });
         let result = Ok(ActionOutcome::Done);
         let requests = receive(&mut state, FromConductor::Acted { id: *id, result });
-        let [
-            ToConductor::Replay {
-                id,
-                job: ReplayJob::Frames,
-            },
-        ] = requests[..]
-        else {
+        let [ToConductor::Replay { id, job: ReplayJob::Frames }] = requests[..] else {
             panic!("expected a frames request, got {requests:?}");
         };
-        receive(
-            &mut state,
-            replay_result_message(id, &[1_000, 2_000], 2_001),
-        );
+        receive(&mut state, replay_result_message(id, &[1_000, 2_000], 2_001));
         let end = |state: &State| state.past.as_ref().map(|past| past.live.now);
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
@@ -379,10 +350,7 @@ mod tests {
     fn entry_is_marked_only_near_key_moments() {
         let mut state = page_with_watched_run(None);
         Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
-        assert_eq!(
-            state.key_moment_log_index().map(types::raft::LogIndex::get),
-            Some(7)
-        );
+        assert_eq!(state.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
         state.frame = Some(Rc::new(frame(3_000_000)));
         assert_eq!(state.key_moment_log_index(), None);
     }
@@ -409,10 +377,8 @@ mod tests {
     fn only_held_messages_can_be_delivered() {
         let mut state = page_with_watched_run(Some((3, 7)));
         let mut deliver = |held| {
-            let message = types::frame::MessageFrame {
-                held,
-                ..crate::state::tests::message(1, 100, 2_000)
-            };
+            let message =
+                types::frame::MessageFrame { held, ..crate::state::tests::message(1, 100, 2_000) };
             let command = commands::DELIVER.on(crate::motion::key(&message));
             Rc::make_mut(state.frame.as_mut().expect("a frame")).messages = vec![message];
             state.availability(command).err()
@@ -431,10 +397,7 @@ mod tests {
                 command: Command::Put { key, .. }, ..
             }, .. } if key == INITIAL_COMMAND_TEXT)
         };
-        assert!(
-            matches!(&requests[..], [message] if is_command(message)),
-            "{requests:?}"
-        );
+        assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
         let next = state.watched.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
@@ -472,10 +435,7 @@ mod tests {
     fn run_received_after_leaving_lab_is_closed() {
         let mut state = page_with_watched_run(None);
         dispatch(&mut state, LabMsg::Leave.into());
-        let watch = Watch {
-            run: 4,
-            ..Watch::default()
-        };
+        let watch = Watch { run: 4, ..Watch::default() };
         let effects = open_run_from_lab(&mut state, watch, &[5_000], 5_000);
         assert_eq!(effects, [Effect::Lab(ToLab::Stage(4, StageRequest::Close))]);
     }

@@ -67,24 +67,15 @@ mod tests {
 
     #[test]
     fn welcome_card_suggests_available_action() {
-        assert_eq!(
-            first_visit_page(frame(1_000)).suggested_first_step(),
-            FirstStep::Crash(S1)
-        );
+        assert_eq!(first_visit_page(frame(1_000)).suggested_first_step(), FirstStep::Crash(S1));
         let mut paused = frame(1_000);
         paused.pace.running = false;
-        assert_eq!(
-            first_visit_page(paused).suggested_first_step(),
-            FirstStep::Play
-        );
+        assert_eq!(first_visit_page(paused).suggested_first_step(), FirstStep::Play);
         let mut lost = frame(1_000);
         for store in &mut lost.stores[..3] {
             store.life = ProcessStatus::Crashed;
         }
-        assert_eq!(
-            first_visit_page(lost).suggested_first_step(),
-            FirstStep::Restart(S1)
-        );
+        assert_eq!(first_visit_page(lost).suggested_first_step(), FirstStep::Restart(S1));
     }
 
     #[test]

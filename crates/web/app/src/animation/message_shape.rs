@@ -164,11 +164,7 @@ pub(super) fn draw_message(
     lost: Option<&str>,
 ) -> Option<DrawnMessage> {
     let group = append_element(layer, "g")?;
-    set_attr(
-        &group,
-        "class",
-        &css_classes("msg", message, labels, lost.is_some()),
-    );
+    set_attr(&group, "class", &css_classes("msg", message, labels, lost.is_some()));
     for (name, value) in [
         ("data-name", name(key(message))),
         ("data-message-id", message.id.to_string()),
@@ -201,21 +197,11 @@ pub(super) fn draw_message(
     // Shorten the path at both ends so that the message does not overlap the stores' timer rings.
     // Its position remains linear in time.
     let clear = ((half + 5.0) / path.length).min(0.3);
-    Some(DrawnMessage {
-        trail: part(".grows"),
-        pill: part(".carry")?,
-        path,
-        clear,
-        group,
-    })
+    Some(DrawnMessage { trail: part(".grows"), pill: part(".carry")?, path, clear, group })
 }
 
 fn message_half_width(label: &str) -> f64 {
-    match label
-        .chars()
-        .map(|ch| if ch.is_ascii() { CHAR_WIDTH } else { 12.0 })
-        .sum::<f64>()
-    {
+    match label.chars().map(|ch| if ch.is_ascii() { CHAR_WIDTH } else { 12.0 }).sum::<f64>() {
         0.0 => 11.0,
         width => (30.0 + width) / 2.0,
     }
@@ -227,11 +213,7 @@ fn arrowhead_svg(angle: f64, half: f64) -> String {
     let (along, across) = (angle::cos(angle).abs(), angle::sin(angle).abs());
     let edge = (half / along.max(1e-6)).min(11.0 / across.max(1e-6));
     let ahead = edge.min(half) + 8.0;
-    let place = format!(
-        "rotate({}) translate({} 0)",
-        px(angle.to_degrees()),
-        px(ahead)
-    );
+    let place = format!("rotate({}) translate({} 0)", px(angle.to_degrees()), px(ahead));
     format!(r#"<path class="nose" transform="{place}" d="M-4.5 -4.6L5.5 0L-4.5 4.6L-2 0Z"/>"#)
 }
 
@@ -280,10 +262,7 @@ fn message_svg(
         message_icon(message),
     ));
     if !bare {
-        text.push_str(&format!(
-            r#"<text x="{}" y="4">{label}</text>"#,
-            px(22.0 - half)
-        ));
+        text.push_str(&format!(r#"<text x="{}" y="4">{label}</text>"#, px(22.0 - half)));
     }
     if lost {
         text.push_str(&format!(

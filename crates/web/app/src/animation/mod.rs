@@ -56,12 +56,7 @@ impl MessagePath {
     fn new((from, to): (Point, Point)) -> Self {
         let length = from.distance(to).max(1.0);
         let angle = angle::atan2(to.y - from.y, to.x - from.x);
-        Self {
-            from,
-            to,
-            length,
-            angle,
-        }
+        Self { from, to, length, angle }
     }
 
     /// SVG path data for a horizontal line of the path's length, starting at the origin.
@@ -72,12 +67,7 @@ impl MessagePath {
     /// The SVG transform that moves the line from `svg_path_data` onto the path.
     fn transform(self) -> String {
         let (Point { x, y }, angle) = (self.from, self.angle.to_degrees());
-        format!(
-            "translate({} {}) rotate({})",
-            px(x),
-            px(y),
-            decimals(angle, 2)
-        )
+        format!("translate({} {}) rotate({})", px(x), px(y), decimals(angle, 2))
     }
 }
 
@@ -144,20 +134,13 @@ impl Scene {
         if let [.., (_, at, opacity)] = *stops
             && self.play.from == self.play.to
         {
-            let style = format!(
-                "transform:{};opacity:{}",
-                transform(at),
-                decimals(opacity, 2)
-            );
+            let style = format!("transform:{};opacity:{}", transform(at), decimals(opacity, 2));
             return set_attr(element, "style", &style);
         }
         let at: Vec<f64> = stops.iter().map(|stop| stop.0).collect();
         let transforms: Vec<String> = stops.iter().map(|stop| transform(stop.1)).collect();
         let opacities: Vec<String> = stops.iter().map(|stop| decimals(stop.2, 2)).collect();
-        let both = [
-            ("transform", transforms.as_slice()),
-            ("opacity", opacities.as_slice()),
-        ];
+        let both = [("transform", transforms.as_slice()), ("opacity", opacities.as_slice())];
         let is_solid = stops.iter().all(|stop| stop.2 >= 1.0);
         let values = if is_solid { &both[..1] } else { &both[..] };
         self.playing.push(animate(element, values, &at, self.span));
@@ -215,10 +198,7 @@ impl Painter {
 
     /// Hides message losses up to the latest frame. Called while a lesson step is being prepared.
     pub fn hide_lost_messages(&mut self) {
-        self.prepared = self
-            .motion
-            .newest_frame()
-            .map_or(VirtualTime::ZERO, |frame| frame.now);
+        self.prepared = self.motion.newest_frame().map_or(VirtualTime::ZERO, |frame| frame.now);
     }
 
     /// Removes all drawn messages, flashes and flows from the DOM.
@@ -238,15 +218,8 @@ impl Painter {
         if self.reduced {
             (play.from, play.ms) = (play.to, 0.0);
         }
-        let span = Span {
-            begin_ms: real_ms,
-            ms: play.ms,
-        };
-        let mut scene = Scene {
-            play,
-            span,
-            playing: Vec::new(),
-        };
+        let span = Span { begin_ms: real_ms, ms: play.ms };
+        let mut scene = Scene { play, span, playing: Vec::new() };
         // Without animations, separate compositor layers only add to the cost of each frame.
         browser::set_root_attribute("data-steady", bool_attr(self.motion.is_steady()));
         update_clock(play.from);
@@ -270,17 +243,11 @@ impl Painter {
             let ([Some(first), Some(second), Some(head)], [(_, now), ..]) = (parts, &*turns) else {
                 continue;
             };
-            let hot = if *now > EXPIRY_WARNING_FRACTION {
-                " is-hot"
-            } else {
-                ""
-            };
+            let hot = if *now > EXPIRY_WARNING_FRACTION { " is-hot" } else { "" };
             let angle = |elapsed: f64| format!("rotate({}deg)", px(elapsed * 360.0));
             let mut halves = insert_halfway_keyframe(&turns);
             set_class(&first, &format!("d-arc{hot}"));
-            scene.play(&first, "transform", &halves, |elapsed| {
-                angle(elapsed.min(0.5))
-            });
+            scene.play(&first, "transform", &halves, |elapsed| angle(elapsed.min(0.5)));
             set_class(&second, &format!("d-arc{hot}"));
             for (_, elapsed) in &mut halves {
                 *elapsed = (*elapsed - 0.5).max(0.0);
@@ -299,8 +266,7 @@ impl Painter {
         if !self.reduced && self.flashed != frame.now {
             self.flow_lines.step();
         }
-        self.flow_lines
-            .paint(&layer, &geometry, self.motion.flows());
+        self.flow_lines.paint(&layer, &geometry, self.motion.flows());
         self.paint_flashes(scene, &layer, &geometry);
         self.paint_in_flight_messages(scene, &layer, &geometry, frame);
         self.paint_lost_messages(scene, &layer, &geometry, frame);
@@ -320,9 +286,8 @@ impl Painter {
         for Flight { message, end, .. } in &flights {
             let id = key(message);
             if !self.dots.contains_key(&id) {
-                let path = geometry
-                    .link_ends(message.from, message.to, LANE_OFFSET)
-                    .map(MessagePath::new);
+                let path =
+                    geometry.link_ends(message.from, message.to, LANE_OFFSET).map(MessagePath::new);
                 let drawn = path.and_then(|path| {
                     message_shape::draw_message(layer, message, path, &self.labels, None)
                 });
@@ -339,11 +304,7 @@ impl Painter {
             set_attr(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
             let is_new = frame.now.since(message.sent) < NEW_MESSAGE_AGE_US;
             set_attr(&drawn.group, "data-new", bool_attr(is_new));
-            set_attr(
-                &drawn.group,
-                "data-held",
-                variants::hold_reason_name(message.held),
-            );
+            set_attr(&drawn.group, "data-held", variants::hold_reason_name(message.held));
             set_attr(&drawn.group, "data-picked", bool_attr(is_picked));
             let play = scene.play;
             let mut stops = Vec::new();
@@ -379,12 +340,7 @@ impl Painter {
         // hidden.
         let is_other_run = frame.now < self.prepared;
         let is_shown = |lost: &&LostMessage| is_other_run || lost.at > self.prepared;
-        let lost = frame
-            .lost
-            .iter()
-            .rev()
-            .filter(is_shown)
-            .take(MAX_LOST_MARKS);
+        let lost = frame.lost.iter().rev().filter(is_shown).take(MAX_LOST_MARKS);
         let lost: Vec<&LostMessage> = lost.collect();
         let is_present = |id: &MessageKey| lost.iter().any(|lost| key(&lost.message) == *id);
         retain_drawn_messages(&mut self.lost, layer, is_present);
@@ -409,15 +365,8 @@ impl Painter {
             };
             let begins = play.fraction_at(lost.at);
             let before = [(0.0, position, 0.0), (begins, position, 0.0)];
-            let before = if lost.at > play.from {
-                &before[..]
-            } else {
-                &[]
-            };
-            let after = [
-                fades(lost.at.max(play.from)),
-                (1.0, position, fades(play.to).2),
-            ];
+            let before = if lost.at > play.from { &before[..] } else { &[] };
+            let after = [fades(lost.at.max(play.from)), (1.0, position, fades(play.to).2)];
             animate_message(scene, drawn, &[before, &after].concat());
         }
     }
@@ -429,9 +378,7 @@ impl Painter {
         let Span { begin_ms, ms } = scene.span;
         for message in self.motion.flashes(since) {
             let way = (message.from, message.to);
-            let Some(ends) = geometry
-                .link_ends(way.0, way.1, LANE_OFFSET)
-                .map(MessagePath::new)
+            let Some(ends) = geometry.link_ends(way.0, way.1, LANE_OFFSET).map(MessagePath::new)
             else {
                 continue;
             };
@@ -441,14 +388,7 @@ impl Painter {
                 set_attr(&line, "d", &ends.svg_path_data());
                 set_attr(&line, "transform", &ends.transform());
                 let (lit_ms, next_ms) = (f64::NEG_INFINITY, None);
-                self.flashes.insert(
-                    way,
-                    Flash {
-                        line,
-                        lit_ms,
-                        next_ms,
-                    },
-                );
+                self.flashes.insert(way, Flash { line, lit_ms, next_ms });
             }
             let at = begin_ms + scene.play.fraction_at(message.sent) * ms;
             if let Some(flash) = self.flashes.get_mut(&way).filter(|flash| flash.is_dim(at)) {
@@ -540,9 +480,7 @@ fn animate_message(scene: &mut Scene, drawn: &DrawnMessage, stops: &[Keyframe]) 
         format!("translate({}px,{}px)", px(point.x), px(point.y))
     });
     if let Some(trail) = &drawn.trail {
-        scene.animate_position(trail, stops, |at| {
-            format!("scaleX({})", decimals(share(at), 4))
-        });
+        scene.animate_position(trail, stops, |at| format!("scaleX({})", decimals(share(at), 4)));
     }
 }
 
@@ -565,11 +503,7 @@ fn animate_timeline(scene: &mut Scene) {
         return;
     };
     // Use JavaScript's `parseFloat` to keep Rust's float parsing tables out of the binary.
-    let number = |name: &str| {
-        background
-            .get_attribute(name)
-            .map(|text| js_sys::parse_float(&text))
-    };
+    let number = |name: &str| background.get_attribute(name).map(|text| js_sys::parse_float(&text));
     let scale = number("data-scale").unwrap_or_default();
     let Some(origin) = number("data-origin").filter(|origin| origin.is_finite()) else {
         return set_attr(&background, "style", "");
@@ -586,9 +520,7 @@ fn animate_timeline(scene: &mut Scene) {
         (share(nth), (from + (to - from) * moved).round())
     };
     let stops: Vec<(f64, f64)> = (0..=step_count as u32).map(stop).collect();
-    scene.play(&background, "transform", &stops, |x| {
-        format!("translateX({}px)", px(x))
-    });
+    scene.play(&background, "transform", &stops, |x| format!("translateX({}px)", px(x)));
 }
 
 fn set_class(element: &Element, classes: &str) {

@@ -72,10 +72,7 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
         let values: Array = values.map(|value| JsValue::from_str(value)).collect();
         set_property(&keyframes, name, &values);
     }
-    let offsets = offsets
-        .iter()
-        .map(|at| at / DURATION_PADDING_FACTOR)
-        .chain([1.0]);
+    let offsets = offsets.iter().map(|at| at / DURATION_PADDING_FACTOR).chain([1.0]);
     let offsets: Array = offsets.map(JsValue::from_f64).collect();
     set_property(&keyframes, "offset", &offsets);
     let options = Object::new();
@@ -85,9 +82,7 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
     set_property(&options, "duration", &duration.into());
     set_property(&options, "easing", &easing.into());
     set_property(&options, "fill", &"both".into());
-    let animation = element
-        .unchecked_ref::<Animated>()
-        .animate(&keyframes, &options);
+    let animation = element.unchecked_ref::<Animated>().animate(&keyframes, &options);
     animation.set_start_time(span.begin_ms);
     animation
 }

@@ -187,10 +187,7 @@ fn save_preference(key: &str, value: &str) {
 /// The initial theme: from the URL, the saved preference, or the default.
 #[must_use]
 pub fn initial_theme(setup: &Setup) -> Theme {
-    setup
-        .theme
-        .or_else(|| Theme::from_name(&load_preference(THEME_KEY)?))
-        .unwrap_or_default()
+    setup.theme.or_else(|| Theme::from_name(&load_preference(THEME_KEY)?)).unwrap_or_default()
 }
 
 /// The initial language: from the URL, the saved preference, or the browser.
@@ -446,9 +443,7 @@ pub fn fetch_recording(address: String, callback: impl FnOnce(Result<Vec<u8>, St
         read_recording(&file.unchecked_into()).await
     };
     spawn_local(async move {
-        let found = fetched
-            .await
-            .map_err(|error| port::Error::from(error).to_string());
+        let found = fetched.await.map_err(|error| port::Error::from(error).to_string());
         callback(found.and_then(|found| found.ok_or_else(|| "not a recording file".to_owned())));
     });
 }
@@ -529,19 +524,11 @@ pub fn warn(text: &str) {
 /// Whether a media query matches.
 #[must_use]
 pub fn matches_media(query: &str) -> bool {
-    window()
-        .match_media(query)
-        .ok()
-        .flatten()
-        .is_some_and(|list| list.matches())
+    window().match_media(query).ok().flatten().is_some_and(|list| list.matches())
 }
 
 /// The width of the window in pixels.
 #[must_use]
 pub fn window_width() -> f64 {
-    window()
-        .inner_width()
-        .ok()
-        .and_then(|width| width.as_f64())
-        .unwrap_or(1_440.0)
+    window().inner_width().ok().and_then(|width| width.as_f64()).unwrap_or(1_440.0)
 }

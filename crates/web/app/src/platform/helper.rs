@@ -22,13 +22,7 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
     /// Creates the handle without starting the worker. Responses and errors go to `answers`.
     #[must_use]
     pub const fn new(role: &'static str, answers: Callback<Result<Resp, String>>) -> Self {
-        Self {
-            role,
-            answers,
-            client: None,
-            is_busy: false,
-            next: None,
-        }
+        Self { role, answers, client: None, is_busy: false, next: None }
     }
 
     pub fn send(&mut self, message: &Req) {

@@ -66,11 +66,7 @@ impl SizeObserver {
     #[must_use]
     pub fn new(id: &'static str, changed: Callback<()>) -> Self {
         let on_resize = Closure::<dyn Fn()>::new(move || changed.emit(())).into_js_value();
-        Self {
-            id,
-            element: None,
-            observer: ResizeObserver::new(on_resize.unchecked_ref()).ok(),
-        }
+        Self { id, element: None, observer: ResizeObserver::new(on_resize.unchecked_ref()).ok() }
     }
 
     /// Looks up the element by id and observes it. Call this after each render, which may replace

@@ -85,11 +85,7 @@ fn render_svg(source: &Element) -> Result<Svg, JsValue> {
         "<svg xmlns=\"http://www.w3.org/2000/svg\" {size} data-theme=\"light\">\
          <style><![CDATA[{css}]]></style><foreignObject {size}>{content}</foreignObject></svg>"
     );
-    Ok(Svg {
-        text,
-        width,
-        height,
-    })
+    Ok(Svg { text, width, height })
 }
 
 /// Sets the current values of animated properties on `copy`, which is a deep clone of `source`.

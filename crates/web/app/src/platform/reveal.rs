@@ -46,10 +46,7 @@ fn scroll_into_panel(element: &Element) {
 /// How many pixels to scroll `panel` down to make `element` visible. Both are `(top, bottom)`
 /// coordinates. An element that is taller than the panel is aligned at its top.
 fn scroll_distance(panel: (f64, f64), element: (f64, f64)) -> f64 {
-    let (above, below) = (
-        element.0 - MARGIN_PX - panel.0,
-        element.1 + MARGIN_PX - panel.1,
-    );
+    let (above, below) = (element.0 - MARGIN_PX - panel.0, element.1 + MARGIN_PX - panel.1);
     below.max(0.0).min(above)
 }
 
@@ -60,25 +57,9 @@ mod tests {
     #[test]
     fn panel_scrolls_only_as_far_as_needed() {
         let panel = (100.0, 300.0);
-        assert_eq!(
-            scroll_distance(panel, (120.0, 160.0)),
-            0.0,
-            "already visible"
-        );
-        assert_eq!(
-            scroll_distance(panel, (320.0, 360.0)),
-            68.0,
-            "below the panel"
-        );
-        assert_eq!(
-            scroll_distance(panel, (40.0, 80.0)),
-            -68.0,
-            "above the panel"
-        );
-        assert_eq!(
-            scroll_distance(panel, (150.0, 900.0)),
-            42.0,
-            "taller than the panel"
-        );
+        assert_eq!(scroll_distance(panel, (120.0, 160.0)), 0.0, "already visible");
+        assert_eq!(scroll_distance(panel, (320.0, 360.0)), 68.0, "below the panel");
+        assert_eq!(scroll_distance(panel, (40.0, 80.0)), -68.0, "above the panel");
+        assert_eq!(scroll_distance(panel, (150.0, 900.0)), 42.0, "taller than the panel");
     }
 }

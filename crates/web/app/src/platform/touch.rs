@@ -51,10 +51,7 @@ pub fn listen_for_long_press() {
     let moved = finger.clone();
     browser::listen("pointermove", move |event: PointerEvent| {
         if let TouchState::Pressing(_, x, y) = moved.get()
-            && (event.client_x() - x)
-                .abs()
-                .max((event.client_y() - y).abs())
-                > MOVE_TOLERANCE_PX
+            && (event.client_x() - x).abs().max((event.client_y() - y).abs()) > MOVE_TOLERANCE_PX
         {
             moved.set(TouchState::Idle);
         }

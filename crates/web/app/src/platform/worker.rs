@@ -34,12 +34,7 @@ impl Link {
     /// responses to test hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
-        Self {
-            client: None,
-            events,
-            hooks,
-            tap: Tap::default(),
-        }
+        Self { client: None, events, hooks, tap: Tap::default() }
     }
 
     /// Starts a worker with this role, terminating any previous one.

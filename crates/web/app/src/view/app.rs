@@ -146,9 +146,7 @@ impl Component for App {
         let lang = browser::initial_lang(&setup);
         browser::apply_theme(theme);
         browser::set_root_attribute("lang", lang.tag());
-        let hooks = setup
-            .hooks
-            .then(|| Hooks::install(ctx.link().callback(AppMsg::Hook)));
+        let hooks = setup.hooks.then(|| Hooks::install(ctx.link().callback(AppMsg::Hook)));
         let page = ctx.link().callback(AppMsg::Page);
         let lesson = |answer: Result<_, _>| answer.unwrap_or_else(FromLesson::Refused);
         let mut app = Self {
@@ -158,9 +156,7 @@ impl Component for App {
             has_checker_texts: false,
             terms: None,
             is_loading_locale: lang != Lang::En,
-            fetched: ctx
-                .link()
-                .callback(|(lang, text)| AppMsg::Locale(lang, text)),
+            fetched: ctx.link().callback(|(lang, text)| AppMsg::Locale(lang, text)),
             link: Link::new(page.clone(), hooks),
             finder: Helper::new("finder", page.reform(PageEvent::Finder)),
             own_log: Helper::new("reader", page.reform(PageEvent::OwnLog)),
@@ -278,10 +274,7 @@ impl Component for App {
         }
         render_page(ViewContext {
             state: &self.state,
-            ui: Ui {
-                locale: &self.locale,
-                send: &self.send,
-            },
+            ui: Ui { locale: &self.locale, send: &self.send },
             terms: self.terms.as_ref(),
             lab: &self.lab_assets,
         })
@@ -391,9 +384,7 @@ impl App {
         };
         self.frames = self.frames.wrapping_add(1);
         self.owes_credit = true;
-        self.painter
-            .motion
-            .push_frame(frame.clone(), browser::now_ms());
+        self.painter.motion.push_frame(frame.clone(), browser::now_ms());
         if self.state.is_preparing_step() {
             self.painter.hide_lost_messages();
         }
@@ -449,9 +440,7 @@ impl App {
         }
         let by_user = matches!(event, PageEvent::Msg(_));
         let effects = self.state.update(event, browser::now_ms());
-        let sends = effects
-            .iter()
-            .any(|effect| matches!(effect, Effect::Send(_)));
+        let sends = effects.iter().any(|effect| matches!(effect, Effect::Send(_)));
         self.run_effects(effects);
         if by_user && sends {
             // Allow the next frame now, so that the user sees the action's result immediately.
@@ -528,10 +517,7 @@ impl App {
 
     /// Sends a message to the conductor, or to the lab worker if it concerns the user's own run.
     fn send(&mut self, message: &ToConductor) {
-        let is_about_run = matches!(
-            message,
-            ToConductor::Replay { .. } | ToConductor::Act { .. }
-        );
+        let is_about_run = matches!(message, ToConductor::Replay { .. } | ToConductor::Act { .. });
         if self.state.watched.is_none() || !is_about_run {
             self.link.send(message);
             return;
@@ -560,10 +546,7 @@ impl App {
         let to_lesson = self.to_lesson.clone();
         let named = (address != LOCAL_FILE_URL).then(|| address.to_owned());
         browser::fetch_file(address, move |text| {
-            to_lesson.emit(ToLesson::Read {
-                address: named,
-                text,
-            });
+            to_lesson.emit(ToLesson::Read { address: named, text });
         });
     }
 
@@ -578,8 +561,10 @@ impl App {
                 to_lesson.emit(ToLesson::Open { file, text, step });
             });
         }
-        self.fetch_scenario_file(&format!("lessons/{id}.toml"), move |file, text| {
-            ToLesson::Open { file, text, step }
+        self.fetch_scenario_file(&format!("lessons/{id}.toml"), move |file, text| ToLesson::Open {
+            file,
+            text,
+            step,
         });
     }
 
@@ -644,11 +629,7 @@ impl App {
 
     /// Reads the sizes of the window and the stage. Returns whether the layout changed.
     fn measure_layout(&mut self) -> bool {
-        let limit = if self.state.setup.embed {
-            EMBED_BREAKPOINT_PX
-        } else {
-            WINDOW_BREAKPOINT_PX
-        };
+        let limit = if self.state.setup.embed { EMBED_BREAKPOINT_PX } else { WINDOW_BREAKPOINT_PX };
         let stage =
             measure::area_by_id("stage").map(|stage| (stage.size.x.round(), stage.size.y.round()));
         let stage = stage.filter(|(width, _)| *width > 0.0);
@@ -705,8 +686,7 @@ impl App {
             self.locale.t("message-now"),
         ];
         let reduced = browser::matches_media("(prefers-reduced-motion: reduce)");
-        self.painter
-            .update_layout(self.state.geometry(), labels, reduced);
+        self.painter.update_layout(self.state.geometry(), labels, reduced);
         if self.state.phase != Phase::Open {
             self.painter.clear();
         }

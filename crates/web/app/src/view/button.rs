@@ -33,13 +33,7 @@ pub fn button_with_disabled<'a>(
     msg: impl Into<Msg>,
 ) -> Html {
     let cx = cx.into();
-    render_button(
-        cx,
-        disabled,
-        (class, id.into(), icon_name),
-        (cx.t(key), None),
-        msg.into(),
-    )
+    render_button(cx, disabled, (class, id.into(), icon_name), (cx.t(key), None), msg.into())
 }
 
 /// An icon-only button. `text` is its tooltip and accessible name.

@@ -30,10 +30,7 @@ pub fn render_radio_group<'a>(
 ) -> Html {
     let cx = cx.into();
     // The Tab key reaches only the selected button, or the first one if none is selected.
-    let stop = all
-        .iter()
-        .position(|choice| choice.is_selected)
-        .unwrap_or(0);
+    let stop = all.iter().position(|choice| choice.is_selected).unwrap_or(0);
     let button = |(at, choice): (usize, Choice)| {
         html! {
             <button type="button" role="radio" aria-checked={bool_attr(choice.is_selected)}

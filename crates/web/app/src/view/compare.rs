@@ -34,10 +34,7 @@ fn render_compared_run(
     title: String,
     more: Option<String>,
 ) -> Html {
-    let cx = ViewContext {
-        state: &run.state,
-        ..cx
-    };
+    let cx = ViewContext { state: &run.state, ..cx };
     let difference = comparison.difference.as_ref().map(|one| one.at);
     html! {
         <section class="cp-run" aria-label={title.clone()}>

@@ -30,11 +30,7 @@ impl ViewContext<'_> {
     #[must_use]
     pub fn actor_name(&self) -> String {
         let is_prepared = self.state.shows_recording() || self.state.shows_lesson();
-        self.t(if is_prepared {
-            "feed-someone"
-        } else {
-            "feed-you"
-        })
+        self.t(if is_prepared { "feed-someone" } else { "feed-you" })
     }
 }
 

@@ -88,15 +88,8 @@ fn render_failure_message(why: &str) -> Html {
 }
 
 fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
-    let other = PlayTest {
-        nth: open.nth,
-        has_bug: !open.has_bug,
-    };
-    let key = if open.has_bug {
-        "shown-bug-off"
-    } else {
-        "shown-bug-on"
-    };
+    let other = PlayTest { nth: open.nth, has_bug: !open.has_bug };
+    let key = if open.has_bug { "shown-bug-off" } else { "shown-bug-on" };
     html! {
         <div class="ls-end">
             <h3>{ cx.t("course-bug") }</h3>
@@ -113,13 +106,8 @@ fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
 pub fn render_step_caption(cx: ViewContext<'_>) -> Option<Html> {
     let (_, test) = cx.state.shown_test()?;
     let step = cx.state.current_test_step()?;
-    let count = cx.tr(
-        "course-step",
-        [
-            ("step", (step + 1).into()),
-            ("steps", test.steps.len().into()),
-        ],
-    );
+    let count =
+        cx.tr("course-step", [("step", (step + 1).into()), ("steps", test.steps.len().into())]);
     Some(html! {
         <section class="guide is-run" data-testid="course-caption"
             data-step={(step + 1).to_string()} aria-label={cx.t("run-label")}>

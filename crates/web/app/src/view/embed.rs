@@ -103,11 +103,7 @@ fn render_timeline_and_logs(cx: ViewContext<'_>) -> Html {
     if !(has_timeline || has_log) {
         return Html::default();
     }
-    let style = format!(
-        "--lanes:{};--lane:{}px",
-        cx.state.stores().len(),
-        px(log::row_height(cx))
-    );
+    let style = format!("--lanes:{};--lane:{}px", cx.state.stores().len(), px(log::row_height(cx)));
     html! {
         <section class="em-rows" {style} aria-label={cx.t("dock-label")}>
             if has_timeline { { lanes::render_lanes(cx) } }
@@ -142,29 +138,20 @@ fn render_playback_controls(cx: ViewContext<'_>) -> Html {
 }
 
 fn cluster_summary(cx: ViewContext<'_>) -> String {
-    let regions = cx
-        .state
-        .frame
-        .as_ref()
-        .map_or(1, |frame| frame.regions.len());
+    let regions = cx.state.frame.as_ref().map_or(1, |frame| frame.regions.len());
     let stores = cx.state.stores().len();
-    cx.tr(
-        "embed-summary",
-        [("stores", stores.into()), ("regions", regions.into())],
-    )
+    cx.tr("embed-summary", [("stores", stores.into()), ("regions", regions.into())])
 }
 
 /// Renders a link that opens the same scene, lesson or cluster in a full tab. Some browsers
 /// partition storage between frames and tabs. In those, the tab cannot take over the cluster and
 /// starts a new one with the same settings and seed.
 fn render_full_page_link(cx: ViewContext<'_>) -> Html {
-    let setup = Setup {
-        embed: false,
-        ..cx.state.setup.clone()
-    };
-    let at = setup.options.at.map_or(String::new(), |at| {
-        format!("&at={}", decimals(at.get() as f64 / 1e6, 6))
-    });
+    let setup = Setup { embed: false, ..cx.state.setup.clone() };
+    let at = setup
+        .options
+        .at
+        .map_or(String::new(), |at| format!("&at={}", decimals(at.get() as f64 / 1e6, 6)));
     let address = match (setup.options.scenario, &setup.lesson) {
         _ if cx.state.setup.continues_recording() => {
             browser::current_run_url(setup.options.recording.as_deref())
@@ -187,11 +174,7 @@ fn render_full_page_link(cx: ViewContext<'_>) -> Html {
 /// notice logged, and the updated value is returned.
 pub fn log_new_errors(state: &State, locale: &Locale, last: u64) -> u64 {
     if state.phase == Phase::BadUrl && last == 0 {
-        let errors = state
-            .setup
-            .errors
-            .iter()
-            .map(variants::describe_setup_error);
+        let errors = state.setup.errors.iter().map(variants::describe_setup_error);
         errors.for_each(|error| browser::warn(&locale.translate(&error)));
         return 1;
     }

@@ -96,16 +96,12 @@ pub fn describe_entry(cx: ViewContext<'_>, info: &EntryExplanation) -> String {
             about_leader("about-entry-few-disks", store, term)
         }
         CommitStatus::AwaitingDisks if info.joint.is_some() => cx.t("about-entry-needs-both"),
-        CommitStatus::AwaitingDisks => cx.tr(
-            "about-entry-needs-disks",
-            [("quorum", cx.state.quorum().to_string().into())],
-        ),
+        CommitStatus::AwaitingDisks => {
+            cx.tr("about-entry-needs-disks", [("quorum", cx.state.quorum().to_string().into())])
+        }
         CommitStatus::AwaitingReplies(store) => cx.tr(
             "about-entry-needs-answers",
-            [
-                ("store", store.to_string().into()),
-                ("quorum", cx.state.quorum().to_string().into()),
-            ],
+            [("store", store.to_string().into()), ("quorum", cx.state.quorum().to_string().into())],
         ),
     };
     format!("{held} {why}")

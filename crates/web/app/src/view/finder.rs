@@ -31,9 +31,7 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
     // Size the text area to fit short text. Longer text scrolls.
     let width = if cx.state.window.small { 34 } else { 100 };
     let lines = finder.text.lines().take(6);
-    let rows: usize = lines
-        .map(|line| line.len().min(6 * width) / width + 1)
-        .sum();
+    let rows: usize = lines.map(|line| line.len().min(6 * width) / width + 1).sum();
     let rows = rows.clamp(2, 6);
     let content = html! {
         <>
@@ -143,9 +141,7 @@ fn render_symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let list = |has_line: bool| {
         let all = answer.found.iter().enumerate();
         let listed = all.filter(|(_, found)| found.line.is_empty() != has_line);
-        let items: Vec<Html> = listed
-            .map(|(nth, found)| render_symptom(cx, nth, found))
-            .collect();
+        let items: Vec<Html> = listed.map(|(nth, found)| render_symptom(cx, nth, found)).collect();
         html! {
             if !items.is_empty() {
                 <h2>{ cx.t(if has_line { "finder-lines" } else { "finder-behaviors" }) }</h2>

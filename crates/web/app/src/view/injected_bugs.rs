@@ -66,11 +66,7 @@ fn is_bug_change_pending(store: &StoreFrame, chosen: Option<&str>) -> bool {
 
 /// Renders the badge that marks a store with an injected bug.
 pub fn render_bug_badge(cx: Ui<'_>, store: &StoreFrame) -> Html {
-    let Some(name) = store
-        .rules_in_force
-        .as_ref()
-        .filter(|_| is_alive(&store.life))
-    else {
+    let Some(name) = store.rules_in_force.as_ref().filter(|_| is_alive(&store.life)) else {
         return Html::default();
     };
     let sentence = Message::new("bugs-broken").with("rule", injected_bugs::title(name));

@@ -121,9 +121,7 @@ fn render_progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 fn render_paragraphs(text: &str) -> Html {
-    let all = text
-        .split("\n\n")
-        .map(|text| html! { <p>{ render_code_spans(text) }</p> });
+    let all = text.split("\n\n").map(|text| html! { <p>{ render_code_spans(text) }</p> });
     all.collect()
 }
 
@@ -178,11 +176,7 @@ fn render_performed_actions(cx: ViewContext<'_>, view: &LessonView) -> Html {
 /// Renders the button that performs the current step for the reader. If the step takes too long,
 /// also offers to restart it.
 fn render_step_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
-    let StepState::Open {
-        is_scripted,
-        is_late,
-    } = view.state
-    else {
+    let StepState::Open { is_scripted, is_late } = view.state else {
         return Html::default();
     };
     html! {

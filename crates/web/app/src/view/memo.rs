@@ -33,11 +33,8 @@ impl Ui<'_> {
     }
 
     fn memo_node(self, component: Rc<dyn AnyComponent>, key: Option<u64>) -> Html {
-        let props = MemoProps {
-            component,
-            locale: Rc::clone(self.locale),
-            send: self.send.clone(),
-        };
+        let props =
+            MemoProps { component, locale: Rc::clone(self.locale), send: self.send.clone() };
         VChild::<Memo>::new(props, key.map(Key::from)).into()
     }
 }
@@ -85,9 +82,6 @@ impl Component for Memo {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        props.component.view(Ui {
-            locale: &props.locale,
-            send: &props.send,
-        })
+        props.component.view(Ui { locale: &props.locale, send: &props.send })
     }
 }

@@ -49,9 +49,7 @@ pub fn start() {
         console_error_panic_hook::hook(info);
         browser::set_root_attribute("data-failed", "panic");
     }));
-    let root = browser::document()
-        .get_element_by_id("app")
-        .expect("missing #app element");
+    let root = browser::document().get_element_by_id("app").expect("missing #app element");
     if submissions::submissions_query().is_some() {
         yew::Renderer::<submissions::SubmissionsPage>::with_root(root).render();
     } else {

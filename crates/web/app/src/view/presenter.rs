@@ -72,11 +72,7 @@ fn latest_event_text(cx: ViewContext<'_>) -> String {
     let What::Fact(fact) = &line.what else {
         return cx.tr("present-action", [("who", actor.into()), what]);
     };
-    if let FactBody::Raft(RaftFact::RoleChanged {
-        role: Role::Leader,
-        term,
-        ..
-    }) = &fact.fact.body
+    if let FactBody::Raft(RaftFact::RoleChanged { role: Role::Leader, term, .. }) = &fact.fact.body
         && let Some(voters) = format_voters(cx, frame, &actor, *term)
     {
         return cx.tr(
@@ -108,21 +104,11 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         else {
             return None;
         };
-        let region = frame
-            .regions
-            .iter()
-            .find(|one| one.region.id == fact.fact.region)?;
+        let region = frame.regions.iter().find(|one| one.region.id == fact.fact.region)?;
         let chosen = region.region.peer(*candidate)?.store.to_string();
         (*of == term && chosen == leader && fact.store.to_string() != leader).then_some(fact.store)
     };
-    let mut voters: Vec<_> = cx
-        .state
-        .history
-        .feed
-        .lines
-        .iter()
-        .filter_map(vote)
-        .collect();
+    let mut voters: Vec<_> = cx.state.history.feed.lines.iter().filter_map(vote).collect();
     types::sort::ascending(&mut voters);
     voters.dedup();
     let last = voters.pop()?.to_string();
@@ -130,8 +116,5 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         return Some(last);
     }
     let rest = join_stores(&voters, ", ");
-    Some(cx.tr(
-        "present-list",
-        [("rest", rest.into()), ("last", last.into())],
-    ))
+    Some(cx.tr("present-list", [("rest", rest.into()), ("last", last.into())]))
 }

@@ -419,10 +419,7 @@ fn count_fitting_chips(chips: impl Iterator<Item = (usize, bool)>) -> usize {
         *used += 15 + 7 * digits + if leads { 10 } else { 0 };
         Some(*used)
     };
-    chips
-        .scan(0, wide)
-        .take_while(|used| *used <= AVAILABLE_WIDTH)
-        .count()
+    chips.scan(0, wide).take_while(|used| *used <= AVAILABLE_WIDTH).count()
 }
 
 #[cfg(test)]

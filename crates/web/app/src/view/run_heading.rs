@@ -51,10 +51,7 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
 /// has not reached its key event yet.
 pub fn scene_caption(cx: ViewContext<'_>) -> Option<String> {
     if let Some(file) = cx.state.shown_file() {
-        let caption = file
-            .caption
-            .as_ref()
-            .map(|text| cx.state.text(text).to_owned());
+        let caption = file.caption.as_ref().map(|text| cx.state.text(text).to_owned());
         let goal = cx.state.setup.options.goal.clone();
         let task = |goal: String| cx.tr("exercise-goal", [("goal", goal.into())]);
         return caption.or_else(|| goal.map(task));

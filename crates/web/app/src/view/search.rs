@@ -69,13 +69,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     ];
     let all: Vec<&Hit> = groups.iter().flat_map(|(_, hits)| hits).collect();
     let count = all.len();
-    let at = cx
-        .state
-        .dialogs
-        .forms
-        .search
-        .at
-        .min(count.saturating_sub(1));
+    let at = cx.state.dialogs.forms.search.at.min(count.saturating_sub(1));
     // While the query is empty, Enter does nothing unless the user has selected a result with the
     // arrow keys.
     let is_chosen = at > 0 || !cx.state.dialogs.forms.search.text.trim().is_empty();
@@ -155,10 +149,7 @@ fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, a
 fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.dialogs.forms.search.text.trim();
     let mut stores = cx.state.stores();
-    if let Some(at) = stores
-        .iter()
-        .position(|id| Some(*id) == cx.state.stage.selected)
-    {
+    if let Some(at) = stores.iter().position(|id| Some(*id) == cx.state.stage.selected) {
         let selected = stores.remove(at);
         stores.insert(0, selected);
     }
@@ -298,21 +289,10 @@ fn search_symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
                 let text = found.meaning.replace('`', "");
                 hit(&found.id, text, course.name(), SearchMsg::Symptom(nth))
             };
-            answer
-                .found
-                .iter()
-                .enumerate()
-                .take(MAX_SYMPTOMS)
-                .map(symptom)
-                .collect()
+            answer.found.iter().enumerate().take(MAX_SYMPTOMS).map(symptom).collect()
         }
         _ if answer.other_courses.is_empty() => Vec::new(),
-        _ => vec![hit(
-            "lookup",
-            cx.t("search-lookup"),
-            "",
-            SearchMsg::Lookup(query.clone()),
-        )],
+        _ => vec![hit("lookup", cx.t("search-lookup"), "", SearchMsg::Lookup(query.clone()))],
     }
 }
 

@@ -21,10 +21,7 @@ pub fn render_status_bar(cx: ViewContext<'_>) -> Html {
         return html! { <footer class="status-bar"></footer> };
     };
     let settings = frame.settings;
-    let class = classes!(
-        "status-bar",
-        (!cx.state.should_show_details()).then_some("is-calm")
-    );
+    let class = classes!("status-bar", (!cx.state.should_show_details()).then_some("is-calm"));
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
             { render_operation_counts(cx, frame) }

@@ -85,10 +85,7 @@ impl Component for SubmissionsPage {
         browser::fetch(format!("submissions.{}.ftl", lang.tag()), on_texts);
         let link = ctx.link().clone();
         browser::listen_for_drops(Box::new(move |files| read_files(&link, &files, false)));
-        Self {
-            lang,
-            ..Self::default()
-        }
+        Self { lang, ..Self::default() }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -213,11 +210,7 @@ impl SubmissionsPage {
         });
         let scope = link.clone();
         let onchange = Callback::from(move |event: Event| {
-            read_files(
-                &scope,
-                &browser::chosen_files(&event).unwrap_or_default(),
-                true,
-            );
+            read_files(&scope, &browser::chosen_files(&event).unwrap_or_default(), true);
             // Clear the input, so that choosing the same file again fires a `change` event.
             with_input("file", |input| input.set_value(""));
         });
@@ -409,9 +402,7 @@ fn with_input(id: &str, action: fn(&HtmlInputElement)) {
 }
 
 fn input_value(id: &str) -> String {
-    input_by_id(id)
-        .map(|field| field.value())
-        .unwrap_or_default()
+    input_by_id(id).map(|field| field.value()).unwrap_or_default()
 }
 
 /// Reads the given files. A file is treated as the exercise definition if `is_exercise` is set or

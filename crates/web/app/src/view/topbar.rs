@@ -176,11 +176,7 @@ pub fn play_button(cx: ViewContext<'_>) -> Html {
 
 fn render_play_button(cx: Ui<'_>, transport: Transport) -> Html {
     let running = transport.is_running;
-    let text = cx.t(if running {
-        "transport-pause"
-    } else {
-        "transport-play"
-    });
+    let text = cx.t(if running { "transport-pause" } else { "transport-play" });
     html! {
         <button type="button" class="ib play" data-testid="transport-play"
             data-running={bool_attr(running)} aria-pressed={bool_attr(running)}
@@ -263,10 +259,7 @@ pub fn render_slowdown_note(cx: ViewContext<'_>) -> Html {
         None => cx.tr("slow", [("reached", reached.clone().into())]),
     };
     let asked = format_speed(cx.state.speed());
-    let title = cx.tr(
-        "slow-explained",
-        [("reached", reached.into()), ("asked", asked.into())],
-    );
+    let title = cx.tr("slow-explained", [("reached", reached.into()), ("asked", asked.into())]);
     html! { <span class="slow" data-testid="slow" {title}>{ text }</span> }
 }
 

@@ -60,11 +60,9 @@ fn is_history_passing(check: &HistoryCheck) -> bool {
 
 fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
     let open = chip.opens.is_some() && cx.state.findings.verdict == chip.opens;
-    let msg = chip
-        .opens
-        .map_or(Msg::Page(PageMsg::ShowVerdict(None)), |value| {
-            Msg::Page(PageMsg::ToggleVerdict(value))
-        });
+    let msg = chip.opens.map_or(Msg::Page(PageMsg::ShowVerdict(None)), |value| {
+        Msg::Page(PageMsg::ToggleVerdict(value))
+    });
     html! {
         <button type="button" class={classes!("verdict", chip.class)} data-testid={chip.id}
             data-state={chip.state} data-count={chip.count.to_string()} title={chip.title}
@@ -116,12 +114,7 @@ fn render_stalled_replica_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
 fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let checks = &frame.checks;
     let broken = checks.broken.as_ref().map(|broken| broken.invariant);
-    let shown = cx
-        .state
-        .findings
-        .violation
-        .as_ref()
-        .filter(|_| cx.state.past.is_some());
+    let shown = cx.state.findings.violation.as_ref().filter(|_| cx.state.past.is_some());
     let (state, class, icon_name, text) =
         match broken.or(shown.map(|violation| violation.invariant)) {
             Some(invariant) => {
@@ -151,12 +144,7 @@ fn render_invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
             text,
             title,
             count: checks.checked,
-            opens: cx
-                .state
-                .findings
-                .violation
-                .is_some()
-                .then_some(Verdict::Invariant),
+            opens: cx.state.findings.violation.is_some().then_some(Verdict::Invariant),
         },
     )
 }
@@ -208,11 +196,9 @@ fn render_linearizability_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Htm
 pub fn render_panel(cx: ViewContext<'_>) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
     match (cx.state.shown_verdict()?, frame.checks.history.witness()) {
-        (Verdict::Invariant, _) => Some(violation::render_panel(
-            cx,
-            frame,
-            cx.state.findings.violation.as_deref()?,
-        )),
+        (Verdict::Invariant, _) => {
+            Some(violation::render_panel(cx, frame, cx.state.findings.violation.as_deref()?))
+        }
         (Verdict::History, Some((unplaced, cause))) => {
             Some(render_non_linearizable_panel(cx, unplaced, cause))
         }
@@ -259,28 +245,18 @@ fn render_non_linearizable_panel(
     cause: Option<Cause>,
 ) -> Html {
     let (kind, caption, name, class) = match cause {
-        None => (
-            "history",
-            "verdict-history",
-            "invariant-linearizable",
-            "in-note bad",
-        ),
-        Some(Cause::StaleRead) => (
-            "attributed",
-            "verdict-requested",
-            "cause-stale-read",
-            "in-note",
-        ),
+        None => ("history", "verdict-history", "invariant-linearizable", "in-note bad"),
+        Some(Cause::StaleRead) => {
+            ("attributed", "verdict-requested", "cause-stale-read", "in-note")
+        }
     };
     let line = |placed: &HistoryOp| {
         html! {
             <li><code>{ verdicts::format_operation(placed) }</code></li>
         }
     };
-    let earlier = cx.tr(
-        "verdict-order-earlier",
-        [("count", group_digits(unplaced.earlier).into())],
-    );
+    let earlier =
+        cx.tr("verdict-order-earlier", [("count", group_digits(unplaced.earlier).into())]);
     let body = html! {
         <div class="in-body">
             <p class="cd-rule">

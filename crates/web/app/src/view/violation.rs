@@ -121,10 +121,7 @@ fn render_event(
 
 /// Renders the checker's full report in a collapsed section: the violation's fields and its trace.
 fn render_details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
-    let (letter, number) = (
-        violation.invariant.label_prefix(),
-        violation.invariant.number(),
-    );
+    let (letter, number) = (violation.invariant.label_prefix(), violation.invariant.number());
     let steps = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
     let note = cx.tr(
         "verdict-steps-shown",

@@ -22,10 +22,9 @@ pub fn render_welcome(cx: ViewContext<'_>) -> Option<Html> {
     if !cx.state.shows_welcome() {
         return None;
     }
-    Some(cx.memo(Welcome {
-        stores: cx.state.stores().len(),
-        step: cx.state.suggested_first_step(),
-    }))
+    Some(
+        cx.memo(Welcome { stores: cx.state.stores().len(), step: cx.state.suggested_first_step() }),
+    )
 }
 
 #[derive(PartialEq)]
@@ -84,21 +83,12 @@ pub fn render_scene_list<'a>(cx: impl Into<Ui<'a>>) -> Html {
 /// Renders a suggested first action, based on the state of the cluster.
 fn render_suggested_action(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
     let (name, text, more, button) = match step {
-        FirstStep::Wait => (
-            "wait",
-            cx.t("welcome-wait"),
-            cx.t("welcome-wait-more"),
-            None,
-        ),
+        FirstStep::Wait => ("wait", cx.t("welcome-wait"), cx.t("welcome-wait-more"), None),
         FirstStep::Play => (
             "play",
             cx.t("welcome-play"),
             cx.t("welcome-play-more"),
-            Some((
-                "play",
-                cx.t("transport-play"),
-                Msg::Time(TimeMsg::PlayOrPause),
-            )),
+            Some(("play", cx.t("transport-play"), Msg::Time(TimeMsg::PlayOrPause))),
         ),
         FirstStep::Crash(store) => (
             "crash",

@@ -94,10 +94,7 @@ fn format_question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
     }
     let region = &frame.region;
     if why.topic == WhyTopic::NoLeader {
-        return cx.tr(
-            "why-nobody-leads",
-            [("region", region.id.to_string().into())],
-        );
+        return cx.tr("why-nobody-leads", [("region", region.id.to_string().into())]);
     }
     let Some(store) = &why.store else {
         return cx.t("why-label");
@@ -127,14 +124,7 @@ fn format_question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
             ("term", store.term.get().to_string().into()),
             ("index", index.into()),
             ("region", region.id.to_string().into()),
-            (
-                "candidate",
-                store
-                    .vote
-                    .map(|vote| vote.to_string())
-                    .unwrap_or_default()
-                    .into(),
-            ),
+            ("candidate", store.vote.map(|vote| vote.to_string()).unwrap_or_default().into()),
         ],
     )
 }
@@ -209,10 +199,7 @@ fn describe_log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
             ..
         }) => cx.tr(
             "why-logs",
-            [
-                ("theirs", candidate_last.to_string().into()),
-                ("own", own_last.to_string().into()),
-            ],
+            [("theirs", candidate_last.to_string().into()), ("own", own_last.to_string().into())],
         ),
         _ => String::new(),
     }

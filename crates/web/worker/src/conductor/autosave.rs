@@ -45,11 +45,7 @@ pub(super) struct Autosave {
 
 impl Autosave {
     pub(super) fn new(segment: u32) -> Self {
-        Self {
-            segment,
-            is_requested: true,
-            ..Self::default()
-        }
+        Self { segment, is_requested: true, ..Self::default() }
     }
 
     /// Requests a save as soon as possible.
@@ -73,11 +69,7 @@ impl Autosave {
         let Some((last, saved_us)) = &self.last else {
             return false;
         };
-        let as_last = SavedCluster {
-            now: last.now,
-            run_hash: last.run_hash,
-            ..cluster.clone()
-        };
+        let as_last = SavedCluster { now: last.now, run_hash: last.run_hash, ..cluster.clone() };
         !self.is_requested
             && real_us < saved_us + idle_save_interval_us(visible)
             && as_last == *last
@@ -105,11 +97,7 @@ impl Autosave {
 
 /// Returns the save interval when only the clock has changed, in real microseconds.
 const fn idle_save_interval_us(visible: bool) -> u64 {
-    if visible {
-        IDLE_SAVE_INTERVAL_US
-    } else {
-        HIDDEN_SAVE_INTERVAL_US
-    }
+    if visible { IDLE_SAVE_INTERVAL_US } else { HIDDEN_SAVE_INTERVAL_US }
 }
 
 impl Live {

@@ -73,19 +73,13 @@ impl Clock {
 
     /// Sets whether the page is hidden. The clock is then read less often.
     pub(super) const fn set_hidden(&mut self, hidden: bool) {
-        self.max_gap_us = if hidden {
-            MAX_HIDDEN_GAP_US
-        } else {
-            MAX_GAP_US
-        };
+        self.max_gap_us = if hidden { MAX_HIDDEN_GAP_US } else { MAX_GAP_US };
     }
 
     /// Reads the clock and returns the time up to which events are due. `now` is the time of the
     /// last event.
     pub(super) fn read(&mut self, now: VirtualTime, real_us: u64) -> VirtualTime {
-        let elapsed = real_us
-            .saturating_sub(self.last_read_us)
-            .min(self.max_gap_us);
+        let elapsed = real_us.saturating_sub(self.last_read_us).min(self.max_gap_us);
         self.last_read_us = real_us;
         if self.running {
             self.target += elapsed * u64::from(self.permille);

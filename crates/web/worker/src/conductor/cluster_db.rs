@@ -38,11 +38,7 @@ impl Chunk {
     /// Creates a single chunk from the encoded earlier segments of a recording. Its key sorts
     /// before the keys of all other chunks.
     pub(crate) fn from_earlier_segments(segments: Vec<u8>) -> Self {
-        Self {
-            segment: 0,
-            n: 0,
-            bytes: segments.into(),
-        }
+        Self { segment: 0, n: 0, bytes: segments.into() }
     }
 }
 
@@ -56,10 +52,7 @@ pub(crate) struct ClusterDb {
 impl ClusterDb {
     pub(crate) async fn open(name: &str) -> Result<Self, DiskError> {
         let database = Database::open_or_create(name, SCHEMA_VERSION, &TABLES).await?;
-        Ok(Self {
-            name: name.to_owned(),
-            database: RefCell::new(Rc::new(database)),
-        })
+        Ok(Self { name: name.to_owned(), database: RefCell::new(Rc::new(database)) })
     }
 
     fn database(&self) -> Rc<Database> {
@@ -92,9 +85,7 @@ impl ClusterDb {
                     false => OpenError::Older { reason },
                 })
             }
-            Err(error) => Err(OpenError::Corrupt {
-                reason: error.to_string(),
-            }),
+            Err(error) => Err(OpenError::Corrupt { reason: error.to_string() }),
         }
     }
 
@@ -162,16 +153,12 @@ impl ClusterDb {
         saved: &SavedCluster,
         run: &[Chunk],
     ) -> Result<(), DiskError> {
-        self.replace_all(Some((SAVED_KEY, &encode_cluster_row(saved))), run)
-            .await
+        self.replace_all(Some((SAVED_KEY, &encode_cluster_row(saved))), run).await
     }
 
     /// Replaces the saved cluster and its recording with a tombstone.
     pub(crate) async fn mark_deleted(&self) -> Result<(), DiskError> {
-        match self
-            .replace_all(Some((TOMBSTONE_KEY, &JsValue::TRUE)), &[])
-            .await
-        {
+        match self.replace_all(Some((TOMBSTONE_KEY, &JsValue::TRUE)), &[]).await {
             // There is no space for the tombstone, so only clear the tables. If the disks are not
             // wiped now, the page later asks the user what to do with them.
             Err(DiskError::Full) => self.replace_all(None, &[]).await,
@@ -207,9 +194,7 @@ impl ClusterDb {
             let Some((key, value)) = row else {
                 return Ok(());
             };
-            let put = transaction
-                .table(CLUSTER_TABLE)?
-                .put(value, Some(&JsValue::from_str(key)));
+            let put = transaction.table(CLUSTER_TABLE)?.put(value, Some(&JsValue::from_str(key)));
             put.map(drop).map_err(|error| to_save_error(&error))
         })?;
         transaction.wait_for_commit().await

@@ -134,9 +134,7 @@ impl Live {
         handle: Rc<ClusterHandle>,
         conductor: Conductor,
     ) -> Self {
-        let is_simulated = host
-            .upgrade()
-            .is_some_and(|it| it.pool.borrow().is_simulated());
+        let is_simulated = host.upgrade().is_some_and(|it| it.pool.borrow().is_simulated());
         let clock = Clock::new(conductor.now(), port::real_us(), is_simulated);
         let segment = conductor.event().segment;
         let autosave = Autosave::new(segment);
@@ -156,12 +154,7 @@ impl Live {
             meter: Meter::default(),
             steps: 0,
             waits: SortedMap::new(),
-            frames: Frames {
-                visible: true,
-                credit: true,
-                stale: true,
-                sent_us: None,
-            },
+            frames: Frames { visible: true, credit: true, stale: true, sent_us: None },
             last_activity_at: VirtualTime::ZERO,
             next_at: None,
             next_batch_us: 0,
@@ -199,29 +192,22 @@ impl Live {
             ToConductor::Hook(Hook::PanicReplay) => self.replay.send(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
             ToConductor::Visible(visible) => self.set_visible(visible),
-            ToConductor::Script {
-                lines,
-                sequel,
-                line_numbers,
-                at,
-            } => self.begin_script(lines, sequel, &line_numbers, at),
+            ToConductor::Script { lines, sequel, line_numbers, at } => {
+                self.begin_script(lines, sequel, &line_numbers, at)
+            }
             ToConductor::Show(region) => {
                 self.conductor.select_region(region);
                 self.frames.stale = true;
             }
-            ToConductor::Hook(Hook::BusyLoop {
-                store,
-                ms,
-                then_write,
-            }) => {
+            ToConductor::Hook(Hook::BusyLoop { store, ms, then_write }) => {
                 self.send_to_store(store, &ToStore::BusyLoop { ms, then_write });
             }
             ToConductor::Hook(Hook::PanicStore { store }) => {
                 self.send_to_store(store, &ToStore::Panic);
             }
-            ToConductor::Open { .. } => send_notice(Notice::Refused {
-                reason: "a cluster is already open".to_owned(),
-            }),
+            ToConductor::Open { .. } => {
+                send_notice(Notice::Refused { reason: "a cluster is already open".to_owned() })
+            }
             ToConductor::Reset { .. } | ToConductor::Hook(Hook::PanicConductor) => {
                 unreachable!("the caller handles this message")
             }
@@ -358,11 +344,7 @@ impl Live {
         for effect in self.conductor.take_effects() {
             match effect {
                 HostEffect::Crash { store } => self.terminate_store(store),
-                HostEffect::Load {
-                    store,
-                    incarnation,
-                    image,
-                } if !self.is_simulated => {
+                HostEffect::Load { store, incarnation, image } if !self.is_simulated => {
                     self.start_store_worker(store, incarnation, image);
                     continue;
                 }
@@ -389,27 +371,19 @@ impl Live {
         incarnation: Incarnation,
         wants_image: bool,
     ) {
-        if self
-            .disk_faults
-            .defer_start(store, incarnation, wants_image)
-        {
+        if self.disk_faults.defer_start(store, incarnation, wants_image) {
             return;
         }
         let disk = match self.handle.disks {
-            DiskKind::IndexedDb => StoreDisk::IndexedDb {
-                may_create: self.conductor.now() == VirtualTime::ZERO,
-            },
+            DiskKind::IndexedDb => {
+                StoreDisk::IndexedDb { may_create: self.conductor.now() == VirtualTime::ZERO }
+            }
             DiskKind::Memory { .. } | DiskKind::Simulated => {
                 StoreDisk::Memory(self.memory.open_disk(store).image())
             }
         };
-        let open = Open {
-            cluster: self.handle.cluster.clone(),
-            store,
-            incarnation,
-            wants_image,
-            disk,
-        };
+        let open =
+            Open { cluster: self.handle.cluster.clone(), store, incarnation, wants_image, disk };
         let Some(host) = self.host.upgrade() else {
             return;
         };
@@ -417,9 +391,7 @@ impl Live {
             Some(stop) => Err(stop.clone()),
             None => {
                 let assigned = host.pool.borrow_mut().assign(open);
-                assigned.map_err(|error| Stop::Panic {
-                    message: error.to_string(),
-                })
+                assigned.map_err(|error| Stop::Panic { message: error.to_string() })
             }
         };
         if self.conductor.is_disk_full(store) {
@@ -458,11 +430,7 @@ impl Live {
         let now = self.conductor.now();
         self.clock.read(now, real_us);
         self.meter.record(now, real_us);
-        let batch = if self.frames.visible {
-            BATCH_INTERVAL_US
-        } else {
-            HIDDEN_BATCH_INTERVAL_US
-        };
+        let batch = if self.frames.visible { BATCH_INTERVAL_US } else { HIDDEN_BATCH_INTERVAL_US };
         self.next_batch_us = real_us + batch;
         self.frames.stale = true;
     }
@@ -499,9 +467,9 @@ impl Live {
             }
             ScriptProgress::None if self.steps > 0 => self.conductor.step_one(),
             // A resumed cluster starts its stores even while paused, so that they can be inspected.
-            ScriptProgress::None if self.conductor.is_restarting() => self
-                .conductor
-                .next(self.conductor.next_event_time().unwrap_or_default()),
+            ScriptProgress::None if self.conductor.is_restarting() => {
+                self.conductor.next(self.conductor.next_event_time().unwrap_or_default())
+            }
             ScriptProgress::None => {
                 // The cluster is paused, so clear the pending waits that the last round left
                 // behind.
@@ -543,8 +511,7 @@ impl Live {
         }
         let is_advancing =
             self.is_advancing() && (self.is_violated || self.conductor.violation().is_none());
-        self.replay
-            .append_history(self.conductor.take_history(), real_us, is_advancing);
+        self.replay.append_history(self.conductor.take_history(), real_us, is_advancing);
         let Some(violation) = self.conductor.violation().filter(|_| !self.is_violated) else {
             return;
         };
@@ -615,10 +582,7 @@ impl Live {
 
     /// Sends a frame if the state has changed and `interval_us` has elapsed since the last one.
     fn send_frame_if_due(&mut self, real_us: u64, interval_us: u64) {
-        if self
-            .next_frame_us(interval_us)
-            .is_none_or(|at| real_us < at)
-        {
+        if self.next_frame_us(interval_us).is_none_or(|at| real_us < at) {
             return;
         }
         self.frames.credit = false;
@@ -670,11 +634,8 @@ impl Live {
         let held = self.waits.iter().min_by_key(|(_, since)| **since);
         // While a cluster opens, loading disks is normal and not shown as a delay.
         let is_opening = self.conductor.event().seq == 0;
-        let shown_us = if is_opening {
-            STARTUP_STALL_NOTICE_DELAY_US
-        } else {
-            STALL_NOTICE_DELAY_US
-        };
+        let shown_us =
+            if is_opening { STARTUP_STALL_NOTICE_DELAY_US } else { STALL_NOTICE_DELAY_US };
         let held = held.filter(|(_, since)| real_us.saturating_sub(**since) >= shown_us);
         let reached = self.meter.speed_permille(self.conductor.now(), real_us);
         Pace {
@@ -719,9 +680,7 @@ impl Live {
         let timeout_us = self.io_timeout_us();
         let late = self.waits.values().min().map(|since| since + timeout_us);
         let between = !self.conductor.is_round_open();
-        let saving = self
-            .autosave
-            .next_check_us(self.is_advancing(), self.is_visible());
+        let saving = self.autosave.next_check_us(self.is_advancing(), self.is_visible());
         let next = self.next_at.map(|at| self.clock.due_us(at));
         let wants_frame = self.frames.visible && self.frames.credit;
         let batch = if wants_frame {

@@ -72,15 +72,11 @@ fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
             // Reject an invalid request without stopping the cluster.
-            Err(error) => send_notice(Notice::Refused {
-                reason: error.to_string(),
-            }),
+            Err(error) => send_notice(Notice::Refused { reason: error.to_string() }),
         }
         Ok(())
     });
-    PAGE.send(&FromConductor::Hello {
-        build: protocol::BUILD.to_owned(),
-    });
+    PAGE.send(&FromConductor::Hello { build: protocol::BUILD.to_owned() });
 }
 
 fn send_notice(notice: Notice) {
@@ -139,10 +135,7 @@ impl ConductorWorker {
             panic!("a test asked the conductor to panic");
         }
         let mut phase = self.phase.borrow_mut();
-        if let ToConductor::Reset {
-            settings,
-            is_paused,
-        } = message
+        if let ToConductor::Reset { settings, is_paused } = message
             && let Some(handle) = phase.handle()
         {
             *phase = Phase::opening(is_paused);
@@ -154,14 +147,7 @@ impl ConductorWorker {
             (Phase::Live(live), message) => live.on_message(message),
             (
                 Phase::Waiting,
-                ToConductor::Open {
-                    build,
-                    cluster,
-                    settings,
-                    take_over,
-                    is_paused,
-                    recording,
-                },
+                ToConductor::Open { build, cluster, settings, take_over, is_paused, recording },
             ) => {
                 if build != protocol::BUILD {
                     let build = protocol::BUILD.to_owned();
@@ -177,9 +163,9 @@ impl ConductorWorker {
                 queries::answer_later(id, queries::query_saved_data(Rc::clone(handle), query));
             }
             (_, ToConductor::Credit) | (Phase::TakenOver, _) => {}
-            (Phase::Waiting | Phase::Failed(_), _) => send_notice(Notice::Refused {
-                reason: "no cluster is open".to_owned(),
-            }),
+            (Phase::Waiting | Phase::Failed(_), _) => {
+                send_notice(Notice::Refused { reason: "no cluster is open".to_owned() })
+            }
         }
     }
 

@@ -91,10 +91,7 @@ impl Channel {
             on_text(&sender, &event.data().as_string().unwrap_or_default());
         });
         inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        Some(Self {
-            inner,
-            _on_message: on_message,
-        })
+        Some(Self { inner, _on_message: on_message })
     }
 }
 
@@ -282,13 +279,7 @@ impl ConductorWorker {
         if disks == DiskKind::Simulated && !is_branch {
             return Ok(Ok(without_db(disks)));
         }
-        let without_db = |memory| {
-            without_db(if is_branch {
-                DiskKind::Simulated
-            } else {
-                memory
-            })
-        };
+        let without_db = |memory| without_db(if is_branch { DiskKind::Simulated } else { memory });
         let (name, lock) = match self.lock_cluster(cluster, take_over).await {
             Ok(Some(taken)) => taken,
             Ok(None) => return Ok(Err(OpenElsewhere)),
@@ -302,9 +293,9 @@ impl ConductorWorker {
                 lock: RefCell::new(Some(lock)),
                 channel: RefCell::default(),
             })),
-            Err(error @ DiskError::Newer { .. }) => Err(OpenError::Newer {
-                reason: error.to_string(),
-            }),
+            Err(error @ DiskError::Newer { .. }) => {
+                Err(OpenError::Newer { reason: error.to_string() })
+            }
             Err(error) => Ok(Ok(without_db(memory_fallback(&error)))),
         }
     }
@@ -445,10 +436,7 @@ async fn load_into_memory(cluster: &ClusterName, store: StoreId) -> Result<Memor
         Ok(image) => MemoryDisk::from_image(&image),
         Err(error) => {
             let reason = error.to_string();
-            Err(error.into_stop().unwrap_or(Stop::CorruptRow {
-                table: Table::Meta,
-                reason,
-            }))
+            Err(error.into_stop().unwrap_or(Stop::CorruptRow { table: Table::Meta, reason }))
         }
     }
 }

@@ -146,11 +146,7 @@ impl Live {
             return send_answer(id, Err(QueryError::Unresponsive { store }));
         }
         let deadline_us = port::real_us() + VIEW_TIMEOUT_US;
-        let view = PendingView {
-            id,
-            store,
-            deadline_us,
-        };
+        let view = PendingView { id, store, deadline_us };
         self.queries.views.insert(question, view);
     }
 
@@ -164,9 +160,7 @@ impl Live {
             }
             DiskKind::IndexedDb => {
                 let handle = Rc::clone(&self.handle);
-                answer_later(id, async move {
-                    load_disk_image(&handle, store).await.map(show)
-                });
+                answer_later(id, async move { load_disk_image(&handle, store).await.map(show) });
             }
         }
     }
@@ -181,9 +175,10 @@ impl Live {
             }
             DiskKind::IndexedDb => {
                 let handle = Rc::clone(&self.handle);
-                answer_later(id, async move {
-                    load_disks(&handle, &stores).await.map(Answer::Disks)
-                });
+                answer_later(
+                    id,
+                    async move { load_disks(&handle, &stores).await.map(Answer::Disks) },
+                );
             }
         }
     }
@@ -234,10 +229,7 @@ impl Live {
         async move {
             match &handle.db {
                 Some(db) => db.load_recording(&unsaved).await,
-                None => Ok(unsaved
-                    .iter()
-                    .flat_map(|chunk| chunk.bytes.clone())
-                    .collect()),
+                None => Ok(unsaved.iter().flat_map(|chunk| chunk.bytes.clone()).collect()),
             }
         }
     }
@@ -251,8 +243,7 @@ impl Live {
                 continue;
             }
             let recording = self.read_recording();
-            self.replay
-                .mark_recording_loading(self.autosave.next_chunk_seq());
+            self.replay.mark_recording_loading(self.autosave.next_chunk_seq());
             let host = self.host.clone();
             spawn_local(async move {
                 let recording = recording.await;
@@ -285,11 +276,7 @@ impl Live {
             let (mut open, mut collected) = (SortedMap::new(), Vec::new());
             for (store, incarnation) in self.conductor.running_stores() {
                 let question = self.queries.allocate_query_id();
-                let pending = StoreHash {
-                    store,
-                    incarnation,
-                    state: 0,
-                };
+                let pending = StoreHash { store, incarnation, state: 0 };
                 if let Some(simulated) = self.memory.node(store) {
                     let state = simulated.state_hash();
                     collected.push(StoreHash { state, ..pending });
@@ -297,12 +284,8 @@ impl Live {
                     open.insert(question, pending);
                 }
             }
-            self.queries.hashes = Some(PendingHash {
-                id,
-                open,
-                collected,
-                deadline_us: real_us + HASH_TIMEOUT_US,
-            });
+            self.queries.hashes =
+                Some(PendingHash { id, open, collected, deadline_us: real_us + HASH_TIMEOUT_US });
         }
     }
 

@@ -120,12 +120,7 @@ impl ReplayWorker {
     /// Creates the handle without starting a worker. `is_fresh` means that the cluster is new, so
     /// its history starts from empty stores.
     pub(super) fn new(host: Weak<ConductorWorker>, is_fresh: bool, is_simulated: bool) -> Self {
-        Self {
-            host,
-            is_simulated,
-            is_fresh,
-            ..Self::default()
-        }
+        Self { host, is_simulated, is_fresh, ..Self::default() }
     }
 
     /// Returns the current result of the linearizability check.
@@ -204,11 +199,7 @@ impl ReplayWorker {
     /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
     pub(super) fn mark_recording_loading(&mut self, next: u32) {
         let (chunks, count) = (Vec::new(), 0);
-        self.recording = Loaded::Reading(NewChunks {
-            next,
-            chunks,
-            count,
-        });
+        self.recording = Loaded::Reading(NewChunks { next, chunks, count });
     }
 
     /// Dequeues the next job, if one can start now.
@@ -320,12 +311,7 @@ impl ReplayWorker {
     pub(super) fn on_message(&mut self, message: FromReplay) {
         match message {
             FromReplay::Announce { .. } => {}
-            FromReplay::Done {
-                id,
-                answer,
-                is_unusable,
-                demo: found,
-            } => {
+            FromReplay::Done { id, answer, is_unusable, demo: found } => {
                 if is_unusable && matches!(self.recording, Loaded::Own(_)) {
                     self.recording = Loaded::None;
                 }
@@ -339,11 +325,7 @@ impl ReplayWorker {
                 }
             }
             FromReplay::At(now) => PAGE.send(&FromConductor::ReplayAt(now)),
-            FromReplay::Checked {
-                taken,
-                check,
-                checker,
-            } => {
+            FromReplay::Checked { taken, check, checker } => {
                 self.checked_count += taken as usize;
                 self.is_checking = false;
                 self.check = check;
@@ -410,11 +392,7 @@ mod tests {
     /// A handle with a batch in flight, so that it never starts a web worker.
     fn busy_worker() -> ReplayWorker {
         let mut replay = ReplayWorker::new(Weak::new(), true, false);
-        replay.recording = Loaded::Own(NewChunks {
-            next: 0,
-            chunks: Vec::new(),
-            count: 0,
-        });
+        replay.recording = Loaded::Own(NewChunks { next: 0, chunks: Vec::new(), count: 0 });
         (replay.is_checking, replay.history_due_us) = (true, HISTORY_INTERVAL_US);
         replay
     }
@@ -427,10 +405,7 @@ mod tests {
             at,
             state: OperationState::NeverSent { at },
         };
-        History {
-            events: vec![event; count],
-            ..History::default()
-        }
+        History { events: vec![event; count], ..History::default() }
     }
 
     #[test]

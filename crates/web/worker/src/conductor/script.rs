@@ -56,12 +56,7 @@ impl Live {
             ),
             Err(reason) => (None, None, Err(reason)),
         };
-        self.scripts = Scripts {
-            before,
-            after,
-            is_preparing: true,
-            at,
-        };
+        self.scripts = Scripts { before, after, is_preparing: true, at };
         if result.is_err() {
             self.end_script(result);
         }

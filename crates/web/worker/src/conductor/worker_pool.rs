@@ -29,13 +29,7 @@ type PoolWorker = Client<ToStore, FromStore>;
 
 impl WorkerPool {
     pub(super) fn new(host: Weak<ConductorWorker>, is_simulated: bool) -> Self {
-        Self {
-            host,
-            is_simulated,
-            last: 0,
-            spare: SortedMap::new(),
-            assigned: SortedMap::new(),
-        }
+        Self { host, is_simulated, last: 0, spare: SortedMap::new(), assigned: SortedMap::new() }
     }
 
     /// Returns whether the stores run in the conductor's worker.
@@ -108,9 +102,7 @@ impl WorkerPool {
     /// Sends a message to a store's worker. Returns false if the store has none.
     pub(super) fn send(&self, store: StoreId, message: &ToStore) -> bool {
         let assigned = self.assigned.get(&store);
-        assigned
-            .inspect(|(.., member)| member.send(message))
-            .is_some()
+        assigned.inspect(|(.., member)| member.send(message)).is_some()
     }
 
     /// Removes a spare worker.
@@ -120,10 +112,7 @@ impl WorkerPool {
 
     /// Returns the store assigned to this worker, or `None` for a spare.
     pub(super) fn store_of(&self, id: WorkerId) -> Option<StoreId> {
-        let found = self
-            .assigned
-            .iter()
-            .find(|(_, (_, worker, _))| *worker == id);
+        let found = self.assigned.iter().find(|(_, (_, worker, _))| *worker == id);
         found.map(|(store, _)| *store)
     }
 

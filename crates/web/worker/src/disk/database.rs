@@ -85,14 +85,11 @@ impl Database {
             }
         });
         match request.await {
-            Ok(database) => Ok(Self {
-                inner: database.into(),
-            }),
+            Ok(database) => Ok(Self { inner: database.into() }),
             Err(_) if missing.get() => Err(DiskError::NoDatabase),
-            Err(error) if is_version_error(&error) => Err(DiskError::Newer {
-                found: Self::open(name).await?.version(),
-                known: version,
-            }),
+            Err(error) if is_version_error(&error) => {
+                Err(DiskError::Newer { found: Self::open(name).await?.version(), known: version })
+            }
             Err(error) => Err(to_disk_error("open", &error)),
         }
     }
@@ -104,9 +101,8 @@ impl Database {
     /// Returns [`DiskError::NoDatabase`] if it is missing, or [`DiskError::Refused`] if the request
     /// fails.
     pub async fn open(name: &str) -> Result<Self, DiskError> {
-        let mut request = idb_factory()?
-            .open(name, None)
-            .map_err(|error| to_disk_error("open", &error))?;
+        let mut request =
+            idb_factory()?.open(name, None).map_err(|error| to_disk_error("open", &error))?;
         let missing = Rc::new(Cell::new(false));
         let seen = Rc::clone(&missing);
         request.on_upgrade_needed(move |event| {
@@ -114,9 +110,7 @@ impl Database {
             abort_upgrade(&event);
         });
         match request.await {
-            Ok(database) => Ok(Self {
-                inner: database.into(),
-            }),
+            Ok(database) => Ok(Self { inner: database.into() }),
             Err(_) if missing.get() => Err(DiskError::NoDatabase),
             Err(error) => Err(to_disk_error("open", &error)),
         }
@@ -130,9 +124,7 @@ impl Database {
     pub async fn delete(name: &str) -> Result<(), DiskError> {
         let request = idb_factory()?.delete(name);
         let request = request.map_err(|error| to_disk_error("delete", &error))?;
-        request
-            .await
-            .map_err(|error| to_disk_error("delete", &error))
+        request.await.map_err(|error| to_disk_error("delete", &error))
     }
 
     /// Returns the names of all databases, or `None` if the browser cannot list them.
@@ -141,9 +133,7 @@ impl Database {
         let list = factory.unchecked_into::<ListingFactory>().databases();
         let list: Array = JsFuture::from(list.ok()?).await.ok()?.dyn_into().ok()?;
         let name = |entry| js_sys::Reflect::get(&entry, &JsValue::from_str("name"));
-        let names = list
-            .iter()
-            .filter_map(|entry| name(entry).ok()?.as_string());
+        let names = list.iter().filter_map(|entry| name(entry).ok()?.as_string());
         Some(names.collect())
     }
 
@@ -183,10 +173,7 @@ impl Database {
         mode: &str,
         options: &js_sys::Object,
     ) -> Result<Transaction, DiskError> {
-        let names: Array = tables
-            .iter()
-            .map(|table| JsValue::from_str(table))
-            .collect();
+        let names: Array = tables.iter().map(|table| JsValue::from_str(table)).collect();
         let inner = self
             .inner
             .unchecked_ref::<DurableDatabase>()
@@ -351,12 +338,9 @@ impl Disk {
         let mut requests = Vec::new();
         for table in Table::ALL {
             let rows = transaction.table(table.name())?;
-            let keys = rows
-                .get_all_keys(None, None)
-                .map_err(|error| to_disk_error("read", &error))?;
-            let values = rows
-                .get_all(None, None)
-                .map_err(|error| to_disk_error("read", &error))?;
+            let keys =
+                rows.get_all_keys(None, None).map_err(|error| to_disk_error("read", &error))?;
+            let values = rows.get_all(None, None).map_err(|error| to_disk_error("read", &error))?;
             requests.push((table, keys, values));
         }
         transaction.wait_for_commit().await?;
@@ -417,9 +401,7 @@ impl Disk {
                 let cleared = transaction.table(table)?.clear();
                 cleared.map_err(|error| to_disk_error("clear", &error))?;
             }
-            row.map_or(Ok(()), |row| {
-                issue_row_op(&transaction, &RowOp::Put(row.clone()))
-            })
+            row.map_or(Ok(()), |row| issue_row_op(&transaction, &RowOp::Put(row.clone())))
         })?;
         transaction.wait_for_commit().await
     }
@@ -434,9 +416,7 @@ impl Disk {
         let value = js::new_object(&[("count", JsValue::from(count))]);
         let key = JsValue::from_str(MARKER_ROW_KEY);
         transaction.issue_requests(|| {
-            let put = transaction
-                .table(Table::Meta.name())?
-                .put(&value, Some(&key));
+            let put = transaction.table(Table::Meta.name())?.put(&value, Some(&key));
             put.map(drop).map_err(|error| to_disk_error("put", &error))
         })?;
         transaction.wait_for_commit().await
@@ -492,9 +472,7 @@ fn abort_upgrade(event: &idb::event::VersionChangeEvent) {
 
 /// Returns the result of a read request. Its transaction must have ended.
 pub(crate) fn read_result_array(request: &impl Request) -> Result<Array, DiskError> {
-    let result = request
-        .result()
-        .map_err(|error| to_disk_error("read", &error))?;
+    let result = request.result().map_err(|error| to_disk_error("read", &error))?;
     result.dyn_into().map_err(|value| DiskError::Refused {
         what: "read",
         reason: format!("{value:?} is not an array"),
@@ -509,10 +487,7 @@ pub(crate) fn to_disk_error(what: &'static str, error: &idb::Error) -> DiskError
     if matches!(error, idb::Error::DomException(exception) if is_quota_error(exception)) {
         return DiskError::Full;
     }
-    DiskError::Refused {
-        what,
-        reason: error.to_string(),
-    }
+    DiskError::Refused { what, reason: error.to_string() }
 }
 
 fn is_quota_error(error: &DomException) -> bool {

@@ -71,10 +71,7 @@ impl DiskError {
     #[must_use]
     pub fn into_stop(self) -> Option<Stop> {
         match self {
-            Self::Newer { found, .. } => Some(Stop::NewerDisk {
-                found,
-                known: DISK_VERSION,
-            }),
+            Self::Newer { found, .. } => Some(Stop::NewerDisk { found, known: DISK_VERSION }),
             Self::NoDatabase => Some(Stop::CorruptRow {
                 table: Table::Meta,
                 reason: "the database was deleted".to_owned(),
@@ -83,10 +80,9 @@ impl DiskError {
                 table: Table::Meta,
                 reason: "the database is empty".to_owned(),
             }),
-            Self::NoTable { table } => Some(Stop::CorruptRow {
-                table,
-                reason: "the table is missing".to_owned(),
-            }),
+            Self::NoTable { table } => {
+                Some(Stop::CorruptRow { table, reason: "the table is missing".to_owned() })
+            }
             Self::BadRow { table, reason } => Some(Stop::CorruptRow { table, reason }),
             Self::Full | Self::Refused { .. } => None,
         }
@@ -102,9 +98,6 @@ impl From<DiskError> for OpenError {
 
 impl From<LockError> for DiskError {
     fn from(error: LockError) -> Self {
-        Self::Refused {
-            what: "lock a disk",
-            reason: error.to_string(),
-        }
+        Self::Refused { what: "lock a disk", reason: error.to_string() }
     }
 }

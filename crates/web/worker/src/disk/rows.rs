@@ -78,15 +78,9 @@ fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
                 first: LogIndex::try_from(parse_u64(&first)?).map_err(|error| error.to_string())?,
             }
         }
-        Table::RaftState => RowKey::RaftState {
-            region: parse_region_key(key)?,
-        },
-        Table::ApplyState => RowKey::ApplyState {
-            region: parse_region_key(key)?,
-        },
-        Table::RegionState => RowKey::RegionState {
-            region: parse_region_key(key)?,
-        },
+        Table::RaftState => RowKey::RaftState { region: parse_region_key(key)? },
+        Table::ApplyState => RowKey::ApplyState { region: parse_region_key(key)? },
+        Table::RegionState => RowKey::RegionState { region: parse_region_key(key)? },
         Table::Sessions => {
             let [region, client] = parse_key_parts(key)?;
             RowKey::Session {
@@ -105,10 +99,7 @@ fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
         }
         Table::Data => {
             let [cf, user_key] = parse_key_parts(key)?;
-            RowKey::Data {
-                cf: parse_column_family(&cf)?,
-                key: parse_bytes(&user_key)?,
-            }
+            RowKey::Data { cf: parse_column_family(&cf)?, key: parse_bytes(&user_key)? }
         }
     };
     Ok(Some(found))
@@ -130,9 +121,7 @@ fn parse_scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
 #[must_use]
 pub fn value_to_js(row: &Row) -> JsValue {
     let serializer = serde_wasm_bindgen::Serializer::new().serialize_maps_as_objects(true);
-    Readable(row)
-        .serialize(&serializer)
-        .expect("row fields are always serializable")
+    Readable(row).serialize(&serializer).expect("row fields are always serializable")
 }
 
 /// Serializes a row as a plain object.
@@ -164,17 +153,13 @@ pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Optio
     let Some(row_key) = key_from_js(table, key)? else {
         return Ok(None);
     };
-    let object: &Object = value
-        .dyn_ref()
-        .ok_or_else(|| format!("the value of {row_key:?} is not an object"))?;
+    let object: &Object =
+        value.dyn_ref().ok_or_else(|| format!("the value of {row_key:?} is not an object"))?;
     let named = |error: String| format!("{row_key:?}: {error}");
     let bytes = parse_bytes(&get_property(object, BYTES_FIELD)?).map_err(named)?;
     let crc = parse_u64(&get_property(object, CRC_FIELD)?).map_err(named)?;
     let crc = u32::try_from(crc).map_err(|_| named(format!("{crc} is not a checksum")))?;
-    Ok(Some(Row {
-        key: row_key,
-        value: RowValue { bytes, crc },
-    }))
+    Ok(Some(Row { key: row_key, value: RowValue { bytes, crc } }))
 }
 
 /// Converts `value` to a JavaScript number. This is exact because all stored numbers are below

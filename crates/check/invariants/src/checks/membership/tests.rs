@@ -6,19 +6,14 @@ use types::raft::{CommitEvidence, MessageBody, RaftFact, Role, Snapshot, Term};
 use types::view::FactBody;
 
 fn joint_config(incoming: &[u64], outgoing: &[u64]) -> ConfState {
-    ConfState {
-        outgoing: conf_with_voters(outgoing).voters,
-        ..conf_with_voters(incoming)
-    }
+    ConfState { outgoing: conf_with_voters(outgoing).voters, ..conf_with_voters(incoming) }
 }
 
 /// Returns a group of three voters led by peer 1, plus the uninitialized peers 4 and 5.
 fn cluster_with_new_peers() -> TestCluster {
     let mut cluster = TestCluster::settled();
     for new_peer in [4, 5] {
-        cluster
-            .start(new_peer)
-            .expect("an empty peer is always valid");
+        cluster.start(new_peer).expect("an empty peer is always valid");
         cluster
             .report_conf_change(new_peer, &ConfState::default())
             .expect("an empty peer has no membership");
@@ -33,9 +28,7 @@ fn restore_snapshot_on_peer_4(cluster: &mut TestCluster) {
         last: log_position(3, 1),
         prefix_hash: cluster.prefix_hash(1, 3),
     };
-    cluster
-        .report_raft_fact(4, restored)
-        .expect("the snapshot is committed");
+    cluster.report_raft_fact(4, restored).expect("the snapshot is committed");
 }
 
 #[test]
@@ -60,23 +53,14 @@ fn restarted_peer_reports_membership_at_applied_index() {
     cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
     cluster.persist(2);
     cluster.restart(2);
-    cluster
-        .report_conf_change(2, &before)
-        .expect("the change is not applied yet");
+    cluster.report_conf_change(2, &before).expect("the change is not applied yet");
     cluster.apply(2);
-    cluster
-        .report_conf_change(2, &conf_with_voters(&[1, 2]))
-        .expect("the change may be reapplied");
+    cluster.report_conf_change(2, &conf_with_voters(&[1, 2])).expect("the change may be reapplied");
     cluster.compact(2);
     cluster.restart(2);
     let mut wrong = cluster.clone();
-    assert_eq!(
-        expect_violation(wrong.report_conf_change(2, &before)),
-        Invariant::Membership
-    );
-    cluster
-        .report_conf_change(2, &conf_with_voters(&[1, 2]))
-        .expect("the change is applied");
+    assert_eq!(expect_violation(wrong.report_conf_change(2, &before)), Invariant::Membership);
+    cluster.report_conf_change(2, &conf_with_voters(&[1, 2])).expect("the change is applied");
 }
 
 #[test]
@@ -110,9 +94,7 @@ fn first_membership_report_may_skip_canceled_change() {
     // Peer 2 applies both entries at once and reports first. Peer 1 applies them one at a time.
     cluster.advance_follower_commit(2, 5);
     cluster.apply(2);
-    cluster
-        .report_conf_change(2, &conf_with_voters(&[1, 2]))
-        .expect("the first report is trusted");
+    cluster.report_conf_change(2, &conf_with_voters(&[1, 2])).expect("the first report is trusted");
     cluster.apply(1);
     cluster
         .report_conf_change(1, &conf_with_voters(&[1, 2]))
@@ -144,10 +126,7 @@ fn detects_two_voters_changed_at_once() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
     let invalid = conf_with_voters(&[1, 2, 4]);
-    assert_eq!(
-        expect_violation(cluster.report_conf_change(1, &invalid)),
-        Invariant::Membership
-    );
+    assert_eq!(expect_violation(cluster.report_conf_change(1, &invalid)), Invariant::Membership);
 }
 
 #[test]
@@ -158,27 +137,12 @@ fn detects_invalid_joint_transitions() {
         cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
         expect_violation(cluster.report_conf_change(1, invalid))
     };
-    assert_eq!(
-        change(&cluster, &joint_config(&[1, 4, 5], &[1, 2])),
-        Invariant::Membership
-    );
-    assert_eq!(
-        change(&cluster, &joint_config(&[], &[1, 2, 3])),
-        Invariant::Membership
-    );
+    assert_eq!(change(&cluster, &joint_config(&[1, 4, 5], &[1, 2])), Invariant::Membership);
+    assert_eq!(change(&cluster, &joint_config(&[], &[1, 2, 3])), Invariant::Membership);
     cluster.change_membership(1, &[2, 3], &joint_config(&[1, 2], &[1, 2, 3]));
-    assert_eq!(
-        change(&cluster, &conf_with_voters(&[1, 2, 3])),
-        Invariant::Membership
-    );
-    assert_eq!(
-        change(&cluster, &joint_config(&[1], &[1, 2, 3])),
-        Invariant::Membership
-    );
-    let with_learner = ConfState {
-        learners: vec![peer(3)],
-        ..conf_with_voters(&[1, 2])
-    };
+    assert_eq!(change(&cluster, &conf_with_voters(&[1, 2, 3])), Invariant::Membership);
+    assert_eq!(change(&cluster, &joint_config(&[1], &[1, 2, 3])), Invariant::Membership);
+    let with_learner = ConfState { learners: vec![peer(3)], ..conf_with_voters(&[1, 2]) };
     assert_eq!(change(&cluster, &with_learner), Invariant::Membership);
 }
 
@@ -186,23 +150,15 @@ fn detects_invalid_joint_transitions() {
 fn detects_learner_that_is_also_voter() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
-    let invalid = ConfState {
-        learners: vec![peer(3)],
-        ..conf_with_voters(&[1, 2, 3])
-    };
-    assert_eq!(
-        expect_violation(cluster.report_conf_change(1, &invalid)),
-        Invariant::Membership
-    );
+    let invalid = ConfState { learners: vec![peer(3)], ..conf_with_voters(&[1, 2, 3]) };
+    assert_eq!(expect_violation(cluster.report_conf_change(1, &invalid)), Invariant::Membership);
 }
 
 #[test]
 fn detects_different_memberships_at_same_index() {
     let mut cluster = cluster_with_new_peers();
     cluster.write_entry(1, &[2, 3], EntryKind::ConfChange);
-    cluster
-        .report_conf_change(1, &conf_with_voters(&[1, 2]))
-        .expect("the first report is trusted");
+    cluster.report_conf_change(1, &conf_with_voters(&[1, 2])).expect("the first report is trusted");
     assert_eq!(
         expect_violation(cluster.report_conf_change(2, &conf_with_voters(&[1, 3]))),
         Invariant::Membership
@@ -229,13 +185,8 @@ fn snapshot_must_carry_membership_at_its_index() {
     cluster.change_membership(1, &[2, 3], &after);
     restore_snapshot_on_peer_4(&mut cluster);
     let mut wrong = cluster.clone();
-    assert_eq!(
-        expect_violation(wrong.report_conf_change(4, &after)),
-        Invariant::Membership
-    );
-    cluster
-        .report_conf_change(4, &before)
-        .expect("membership matches index 3");
+    assert_eq!(expect_violation(wrong.report_conf_change(4, &after)), Invariant::Membership);
+    cluster.report_conf_change(4, &before).expect("membership matches index 3");
     let snapshot = |conf_state: &ConfState| MessageBody::Snapshot {
         snapshot: Box::new(Snapshot {
             last: log_position(3, 1),
@@ -243,13 +194,8 @@ fn snapshot_must_carry_membership_at_its_index() {
             ..Snapshot::default()
         }),
     };
-    cluster
-        .send(1, 4, 1, snapshot(&before))
-        .expect("membership matches index 3");
-    assert_eq!(
-        expect_violation(cluster.send(1, 4, 1, snapshot(&after))),
-        Invariant::Membership
-    );
+    cluster.send(1, 4, 1, snapshot(&before)).expect("membership matches index 3");
+    assert_eq!(expect_violation(cluster.send(1, 4, 1, snapshot(&after))), Invariant::Membership);
 }
 
 #[test]
@@ -257,10 +203,7 @@ fn detects_second_pending_change() {
     let mut cluster = TestCluster::settled();
     cluster.append(1, EntryKind::ConfChange);
     let invalid = crate::test_cluster::entry_brief(5, 1, EntryKind::ConfChange);
-    assert_eq!(
-        expect_violation(cluster.report_append(1, &[invalid], 0)),
-        Invariant::Membership
-    );
+    assert_eq!(expect_violation(cluster.report_append(1, &[invalid], 0)), Invariant::Membership);
 }
 
 #[test]
@@ -311,18 +254,13 @@ fn detects_candidate_with_unapplied_change() {
         expect_violation(early.report_role(2, Role::PreCandidate, 1)),
         Invariant::Membership
     );
-    cluster
-        .report_role(2, Role::PreCandidate, 1)
-        .expect("peer 2 has not seen the commit");
+    cluster.report_role(2, Role::PreCandidate, 1).expect("peer 2 has not seen the commit");
 }
 
 #[test]
 fn detects_learner_counted_toward_commit() {
     let mut cluster = cluster_with_new_peers();
-    let with_learner = ConfState {
-        learners: vec![peer(4)],
-        ..cluster.conf.clone()
-    };
+    let with_learner = ConfState { learners: vec![peer(4)], ..cluster.conf.clone() };
     cluster.change_membership(1, &[2, 3], &with_learner);
     cluster.append(1, EntryKind::Normal);
     cluster.persist(1);
@@ -332,8 +270,5 @@ fn detects_learner_counted_toward_commit() {
         term: Term::new(1),
         joint: None,
     };
-    assert_eq!(
-        expect_violation(cluster.report_commit(1, 5, evidence)),
-        Invariant::Membership
-    );
+    assert_eq!(expect_violation(cluster.report_commit(1, 5, evidence)), Invariant::Membership);
 }

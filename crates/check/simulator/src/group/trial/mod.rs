@@ -117,14 +117,7 @@ impl Trial {
     /// Creates a trial with the correct rules and 1,000 messages.
     #[must_use]
     pub const fn new(seed: u64, preset: Preset) -> Self {
-        Self {
-            seed,
-            preset,
-            rules: &CORRECT,
-            messages: 1_000,
-            strict: true,
-            has_wide_drift: false,
-        }
+        Self { seed, preset, rules: &CORRECT, messages: 1_000, strict: true, has_wide_drift: false }
     }
 }
 
@@ -334,10 +327,7 @@ impl TrialRun {
         let observed = self.sim.take_observed();
         if let Some(lines) = &mut self.state_lines {
             lines.record(&self.sim, &observed);
-            return observed
-                .iter()
-                .find_map(failure_reason_if_stopped)
-                .map_or(Ok(()), Err);
+            return observed.iter().find_map(failure_reason_if_stopped).map_or(Ok(()), Err);
         }
         self.metrics.record(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
@@ -362,11 +352,7 @@ impl TrialRun {
             return Ok(());
         };
         node.illegal_message().map_or(Ok(()), |message| {
-            Err(Reason::Impossible {
-                store,
-                term: node.raft().term(),
-                message: message.to_owned(),
-            })
+            Err(Reason::Impossible { store, term: node.raft().term(), message: message.to_owned() })
         })
     }
 

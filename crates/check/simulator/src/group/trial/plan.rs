@@ -75,10 +75,8 @@ impl TrialPlan {
     pub(super) fn generate(trial: &Trial) -> Self {
         let mut rng = Rng::new(&("trial", trial.seed, trial.preset));
         let settings = random_settings(trial, &mut rng);
-        let mut kinds: Vec<FaultKind> = FaultKind::BASIC
-            .into_iter()
-            .filter(|_| rng.chance(600))
-            .collect();
+        let mut kinds: Vec<FaultKind> =
+            FaultKind::BASIC.into_iter().filter(|_| rng.chance(600)).collect();
         // Use a separate RNG for `GROUP_FAULTS`, so that choosing them does not affect the trial's
         // other random choices.
         let mut machine_rng = Rng::new(&("machines", trial.seed, trial.preset));
@@ -107,10 +105,7 @@ impl TrialPlan {
         };
         (host.observe, host.catch_panics) = (true, true);
         let mut config = SimulationConfig {
-            cluster: ClusterConfig {
-                settings,
-                workload: None,
-            },
+            cluster: ClusterConfig { settings, workload: None },
             script: random_script(trial.seed, &settings, until, &kinds, timing),
             host,
         };
@@ -207,11 +202,7 @@ fn random_group_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> Grou
     };
     GroupSetup {
         first_voters: changes.then_some(first),
-        log_start: if changes {
-            GroupSetup::TINYKV_LOG_START
-        } else {
-            LogPosition::default()
-        },
+        log_start: if changes { GroupSetup::TINYKV_LOG_START } else { LogPosition::default() },
         lease: has_lease.then_some(lease),
         limits,
         host_options,

@@ -85,10 +85,7 @@ pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(Shrunk, Failure)> {
     };
     let invariant = violation.invariant;
     let is_correct = ptr::eq(trial.rules, &CORRECT);
-    let correct = Trial {
-        rules: &CORRECT,
-        ..*trial
-    };
+    let correct = Trial { rules: &CORRECT, ..*trial };
     let fails = |run: &Reproduction| {
         let failure = run_again(trial, run).err()?;
         match failure.reason {

@@ -111,10 +111,7 @@ impl TrialRun {
             return Ok(());
         }
         let behind = others.split_off(spare);
-        let ahead = self
-            .store_ids()
-            .into_iter()
-            .filter(|store| !behind.contains(store));
+        let ahead = self.store_ids().into_iter().filter(|store| !behind.contains(store));
         let ways = ahead.flat_map(|from| behind.iter().map(move |other| (from, *other)));
         let ways = ways.collect();
         self.act(Action::Block { ways });
@@ -219,14 +216,8 @@ impl TrialRun {
     }
 
     fn check_converged(&self, written: LogIndex, stores: &[StoreId]) -> Result<(), Reason> {
-        let input = ConvergenceInput {
-            region: self.sim.conductor().region().id,
-            stores,
-            written,
-        };
-        let result = self
-            .checker
-            .check_converged(self.sim.conductor().moment(), &input);
+        let input = ConvergenceInput { region: self.sim.conductor().region().id, stores, written };
+        let result = self.checker.check_converged(self.sim.conductor().moment(), &input);
         result.map_err(Reason::Violation)
     }
 }

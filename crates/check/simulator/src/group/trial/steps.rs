@@ -39,11 +39,7 @@ impl StepEffects {
     /// Increments the counter of written values if `action` is a put. Replaying recorded steps
     /// calls this to keep the counter in sync with the original run.
     pub(super) fn count_put(&mut self, action: &Action) {
-        if let Action::Submit {
-            command: Command::Put { .. },
-            ..
-        } = action
-        {
+        if let Action::Submit { command: Command::Put { .. }, .. } = action {
             self.values += 1;
         }
     }
@@ -141,10 +137,7 @@ impl TrialRun {
             return;
         };
         let target = StoreId::new(to.get());
-        let others = self
-            .store_ids()
-            .into_iter()
-            .filter(|other| *other != target);
+        let others = self.store_ids().into_iter().filter(|other| *other != target);
         match transferee {
             Transferee::Connected => {}
             Transferee::CannotReceive => {
@@ -197,21 +190,11 @@ impl TrialRun {
             5..=7 => Transition::JointExplicit,
             _ => Transition::JointImplicit,
         };
-        let steps = if self.rng.chance(600) {
-            1
-        } else {
-            self.rng.between(2, 3)
-        };
-        let mut rest: Vec<PeerId> = self
-            .store_ids()
-            .iter()
-            .map(|id| PeerId::new(id.get()))
-            .collect();
+        let steps = if self.rng.chance(600) { 1 } else { self.rng.between(2, 3) };
+        let mut rest: Vec<PeerId> =
+            self.store_ids().iter().map(|id| PeerId::new(id.get())).collect();
         let mut voters = conf_state.voters.len();
-        let mut change = ConfChange {
-            transition,
-            ..ConfChange::default()
-        };
+        let mut change = ConfChange { transition, ..ConfChange::default() };
         for _ in 0..steps {
             let Some(peer) = self.rng.pick(&rest) else {
                 break;

@@ -34,10 +34,7 @@ impl FinalWrite {
             return;
         };
         // After a leader change, the acknowledgment may come from the old leader, even much later.
-        let is_new = self
-            .leader_term
-            .replace(term)
-            .is_some_and(|before| before < term);
+        let is_new = self.leader_term.replace(term).is_some_and(|before| before < term);
         self.is_outdated |= is_new && !self.tried.is_empty();
         if self.is_outdated && (is_acked || self.done.is_some()) {
             self.tried.clear();
@@ -104,9 +101,6 @@ mod tests {
         write.update(leader_state(8, 475), true);
         write.update(leader_state(10, 474), true);
         assert_eq!(write.acked_commit_index(), None);
-        assert!(
-            write.tried.is_empty(),
-            "attempts under the old leader should be discarded"
-        );
+        assert!(write.tried.is_empty(), "attempts under the old leader should be discarded");
     }
 }

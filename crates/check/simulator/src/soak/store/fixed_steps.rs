@@ -26,11 +26,8 @@ impl Plan {
         // If the cluster shrank or no stores were selected for healing, heal all stores that keep
         // their disks.
         if is_smaller || plan.core.is_empty() {
-            plan.lost_disks = lost_disks(
-                run.steps
-                    .iter()
-                    .filter_map(|step| step.script_step.as_ref()),
-            );
+            plan.lost_disks =
+                lost_disks(run.steps.iter().filter_map(|step| step.script_step.as_ref()));
             plan.core = (1..=run.stores).map(StoreId::new).collect();
             plan.core.retain(|store| !plan.lost_disks.contains(store));
         }
@@ -69,26 +66,14 @@ impl SoakRun {
             None => (self.now(), self.now().plus(US_PER_MS)),
         };
         let (mut steps, last) = list_steps(&self.plan.config.script, &self.chosen_steps, end);
-        steps.push(Step {
-            pause_us: Some(until.since(last)),
-            script_step: None,
-        });
+        steps.push(Step { pause_us: Some(until.since(last)), script_step: None });
         let settings = self.plan.config.cluster.settings;
-        Reproduction {
-            seed: settings.seed,
-            stores: settings.stores,
-            steps,
-            rest_us: None,
-        }
+        Reproduction { seed: settings.seed, stores: settings.stores, steps, rest_us: None }
     }
 
     /// Runs a fixed list of steps instead of random ones.
     pub(super) fn run_steps(&mut self, steps: Vec<Step>) -> Result<(), Reason> {
-        for Step {
-            pause_us,
-            script_step,
-        } in steps
-        {
+        for Step { pause_us, script_step } in steps {
             if let Some(pause_us) = pause_us {
                 self.advance_to(self.now().plus(pause_us))?;
             }

@@ -134,9 +134,7 @@ impl SoakRun {
                 .filter_map(|(id, it)| Some((*id, self.unavailability_reason(it, &unavailable)?)))
                 .collect();
             // The leftover source peers of an unavailable target keep blocking their range.
-            let sources = merged
-                .iter()
-                .filter(|(id, _)| !unavailable.contains_key(id));
+            let sources = merged.iter().filter(|(id, _)| !unavailable.contains_key(id));
             more.extend(sources.filter_map(|(id, target)| Some((*id, *unavailable.get(target)?))));
             if more.is_empty() {
                 return unavailable;

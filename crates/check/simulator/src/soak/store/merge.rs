@@ -33,11 +33,7 @@ impl SoakRun {
         } else {
             self.send_operator_request(OperatorRequest::Merge { region, target });
         }
-        let other = if self.operator.rng.chance(700) {
-            right
-        } else {
-            source
-        };
+        let other = if self.operator.rng.chance(700) { right } else { source };
         match self.operator.rng.below(8) {
             0 | 1 => self.split_region(other),
             2 => self.replace_peer_jointly(other),
@@ -56,10 +52,7 @@ impl SoakRun {
     /// Maps each merged region to its target, according to the tombstones on all disks. A recovery
     /// can undo a merge.
     pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
-        let states = self
-            .store_ids()
-            .into_iter()
-            .flat_map(|store| self.region_states(store));
+        let states = self.store_ids().into_iter().flat_map(|store| self.region_states(store));
         let is_undone = |old: &Region| {
             let reports = self.sim.conductor().recovery_reports();
             let mut recovered = reports.flat_map(|report| &report.regions);

@@ -70,10 +70,7 @@ impl SoakRun {
     /// Releases held messages that are due, and injects one new message fault.
     fn inject_message_fault(&mut self) {
         let now = self.now();
-        let due = self
-            .message_faults
-            .held
-            .extract_if(.., |_, until| *until <= now);
+        let due = self.message_faults.held.extract_if(.., |_, until| *until <= now);
         let due: Vec<(OutputId, bool)> = due.map(|(key, _)| key).collect();
         for key in due {
             self.act_on_message(key, MessageAction::Release);
@@ -103,11 +100,7 @@ impl SoakRun {
     }
 
     fn act_on_message(&mut self, (id, duplicate): (OutputId, bool), action: MessageAction) -> bool {
-        let action = Action::Message {
-            id,
-            duplicate,
-            action,
-        };
+        let action = Action::Message { id, duplicate, action };
         self.try_act(action)
     }
 }

@@ -50,10 +50,7 @@ pub(super) use shrink::{run_again, shrink};
 
 /// The budget for the linearizability check. Few histories need even 1% of it. The most expensive
 /// ones have many unknown outcomes on one key.
-const LINEARIZABILITY_BUDGET: Budget = Budget {
-    steps: 1_000_000_000,
-    cache_size: 1 << 21,
-};
+const LINEARIZABILITY_BUDGET: Budget = Budget { steps: 1_000_000_000, cache_size: 1 << 21 };
 /// Maximum number of preceding operations shown with a linearizability failure.
 const MAX_TRACE_OPERATIONS: usize = 30;
 
@@ -263,10 +260,7 @@ impl SoakRun {
         for store in active_stores {
             self.check_follower_progress(store)?;
         }
-        for Observed {
-            store, host_event, ..
-        } in observed
-        {
+        for Observed { store, host_event, .. } in observed {
             match host_event {
                 HostEvent::Stopped(Stop::CorruptRow { .. })
                     if self.plan.lost_disks.contains(&store) =>
@@ -294,10 +288,8 @@ impl SoakRun {
             acknowledged: outcomes.acknowledged,
         };
         report.activity.insert(self.plan.profile, activity);
-        let mut effective_faults = self
-            .effective_faults
-            .clone()
-            .unwrap_or_else(|| crate::effective_faults(&self.sim));
+        let mut effective_faults =
+            self.effective_faults.clone().unwrap_or_else(|| crate::effective_faults(&self.sim));
         if let Some(crashes) = effective_faults.remove(&FaultKind::SnapshotCrash) {
             // The host counts all crashes during snapshot installation as `SnapshotCrash`. In a
             // store run, these are always region snapshots, so report them as `StoreSnapshotCrash`.
@@ -345,21 +337,12 @@ impl SoakRun {
             (RareEvent::PeerRemoved, regions.removals),
             (RareEvent::Membership, counts.conf_changes),
             (RareEvent::Compaction, counts.compactions),
-            (
-                RareEvent::OperatorFinished,
-                self.count_finished_operators(|_| true),
-            ),
+            (RareEvent::OperatorFinished, self.count_finished_operators(|_| true)),
             (RareEvent::Merge, regions.merges_committed),
             (RareEvent::MergeRollback, regions.merges_rolled_back),
-            (
-                RareEvent::MergeByScheduler,
-                self.count_finished_operators(merge::is_automatic_merge),
-            ),
+            (RareEvent::MergeByScheduler, self.count_finished_operators(merge::is_automatic_merge)),
             (RareEvent::MergeLaggingSource, regions.lagging_sources),
-            (
-                RareEvent::MergeMissed,
-                regions.merged_peers - regions.merges_committed,
-            ),
+            (RareEvent::MergeMissed, regions.merged_peers - regions.merges_committed),
         ] {
             report.add_event_count(event, times);
         }
@@ -402,12 +385,7 @@ impl SoakRun {
                 report.unknown += 1;
                 Ok(())
             }
-            Verdict::NotLinearizable {
-                key,
-                prefix,
-                blocked,
-                ..
-            } => {
+            Verdict::NotLinearizable { key, prefix, blocked, .. } => {
                 let (all, (_, key)) = (history.operations(), decode_key(&key));
                 let what = format!(
                     "key {} is not linearizable at {}",
@@ -416,15 +394,9 @@ impl SoakRun {
                 );
                 let from = prefix.len().saturating_sub(MAX_TRACE_OPERATIONS);
                 let shown = prefix[from..].iter().chain([&blocked]);
-                let trace = shown
-                    .map(|position| format_operation(&all[*position]))
-                    .collect();
+                let trace = shown.map(|position| format_operation(&all[*position])).collect();
                 let region = self.region_of(&key);
-                Err(Reason::History {
-                    region,
-                    what,
-                    trace,
-                })
+                Err(Reason::History { region, what, trace })
             }
         }
     }

@@ -50,11 +50,7 @@ pub(super) struct Operator {
 
 impl Operator {
     pub(super) fn new(seed: u64, region_commands: Vec<RegionCommand>) -> Self {
-        Self {
-            rng: Rng::new(&("operator", seed)),
-            region_commands,
-            offline: Vec::new(),
-        }
+        Self { rng: Rng::new(&("operator", seed)), region_commands, offline: Vec::new() }
     }
 
     pub(super) fn has_no_commands(&self) -> bool {
@@ -65,12 +61,12 @@ impl Operator {
     /// bring all of them back online.
     pub(super) fn track_offline_stores(&mut self, action: &Action) {
         match action {
-            Action::Operator {
-                request: OperatorRequest::TakeOffline { store },
-            } => self.offline.push(*store),
-            Action::Operator {
-                request: OperatorRequest::BringOnline { store },
-            } => self.offline.retain(|other| other != store),
+            Action::Operator { request: OperatorRequest::TakeOffline { store } } => {
+                self.offline.push(*store)
+            }
+            Action::Operator { request: OperatorRequest::BringOnline { store } } => {
+                self.offline.retain(|other| other != store)
+            }
             _ => {}
         }
     }
@@ -111,10 +107,8 @@ impl SoakRun {
         match command {
             RegionCommand::Split => self.split_region(&leader),
             RegionCommand::Move => {
-                let (from, to) = (
-                    self.random_peer(&leader),
-                    self.random_store_without_peer(&leader),
-                );
+                let (from, to) =
+                    (self.random_peer(&leader), self.random_store_without_peer(&leader));
                 if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
                     self.send_operator_request(OperatorRequest::MovePeer { region, from, to });
                     if self.operator.rng.chance(300) {
@@ -227,10 +221,9 @@ impl SoakRun {
 
     /// Replaces a peer with a new peer on another store, using joint consensus.
     pub(super) fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
-        let (Some(old), Some(store)) = (
-            self.random_follower(leader),
-            self.random_store_without_peer(leader),
-        ) else {
+        let (Some(old), Some(store)) =
+            (self.random_follower(leader), self.random_store_without_peer(leader))
+        else {
             return;
         };
         let others = leader.region.peers.iter().filter(|peer| **peer != old);
@@ -256,12 +249,7 @@ impl SoakRun {
 
     fn toggle_balancing(&mut self) {
         let names = ["balance_region", "balance_leader"];
-        let name = self
-            .operator
-            .rng
-            .pick(&names)
-            .unwrap_or(names[0])
-            .to_owned();
+        let name = self.operator.rng.pick(&names).unwrap_or(names[0]).to_owned();
         let value = self.operator.rng.below(2);
         self.act(Action::Set { name, value });
     }

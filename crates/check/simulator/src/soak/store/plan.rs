@@ -86,11 +86,7 @@ impl Plan {
             let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
             let is_region_fault = FaultKind::REGION_FAULTS.contains(kind);
             is_enabled
-                && (if has_many_regions {
-                    profile.has_fault(*kind)
-                } else {
-                    !is_region_fault
-                })
+                && (if has_many_regions { profile.has_fault(*kind) } else { !is_region_fault })
         };
         let mut kinds = FaultKind::VARIANTS.to_vec();
         kinds.retain(|kind| swarm(kind, &mut rng) && !FaultKind::HOST_FAULTS.contains(kind));
@@ -123,10 +119,7 @@ impl Plan {
         Self {
             profile,
             config: SimulationConfig {
-                cluster: ClusterConfig {
-                    settings,
-                    workload: Some(clients),
-                },
+                cluster: ClusterConfig { settings, workload: Some(clients) },
                 script,
                 host,
             },
@@ -215,11 +208,7 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
         store_heartbeat_ticks: rng.between(2, 10),
         read_mode: pick_random(&ReadMode::ALL, rng),
         log_gc_entries: rng.between(10, 200),
-        max_raft_state_bytes: if rng.chance(300) {
-            rng.between(500, 4_000)
-        } else {
-            0
-        },
+        max_raft_state_bytes: if rng.chance(300) { rng.between(500, 4_000) } else { 0 },
         snapshot_chunk_bytes: rng.between(30, 600),
         merge_max_bytes: if rng.chance(500) { region_max_bytes } else { 0 },
         split_merge_interval_ms: rng.between(0, 2_000),
@@ -245,16 +234,8 @@ fn random_workload(seed: u64, until: VirtualTime, rng: &mut Rng) -> WorkloadPlan
     WorkloadPlan {
         clients: to_u32(rng.between(3, 6)),
         keys: to_u32(rng.between(2, 10)),
-        key_choice: if is_zipf {
-            KeyChoice::Zipf
-        } else {
-            KeyChoice::Uniform
-        },
-        client_loop: if is_open {
-            ClientLoop::Open { open_max }
-        } else {
-            ClientLoop::Closed
-        },
+        key_choice: if is_zipf { KeyChoice::Zipf } else { KeyChoice::Uniform },
+        client_loop: if is_open { ClientLoop::Open { open_max } } else { ClientLoop::Closed },
         // An open-loop client must not send faster than the cluster can respond.
         think_ms_max: to_u32(rng.between(10, 60)) * if is_open { 4 } else { 1 },
         put_permille: to_u32(rng.between(150, 350)),
@@ -294,16 +275,12 @@ fn add_large_writes(
     rng: &mut Rng,
 ) {
     let timeout_ms = settings.election_ticks * settings.tick_ms;
-    let limits = script
-        .iter()
-        .filter_map(|(at, script_step)| match script_step {
-            ScriptStep::Act(Action::Set { name, value })
-                if name == "bytes_per_ms" && *value > 0 =>
-            {
-                Some((*at, *value))
-            }
-            _ => None,
-        });
+    let limits = script.iter().filter_map(|(at, script_step)| match script_step {
+        ScriptStep::Act(Action::Set { name, value }) if name == "bytes_per_ms" && *value > 0 => {
+            Some((*at, *value))
+        }
+        _ => None,
+    });
     let limits: Vec<_> = limits.collect();
     for (at, bytes_per_ms) in limits {
         let bytes = rng.between(1, 3 * timeout_ms * bytes_per_ms);
@@ -341,11 +318,7 @@ fn choose_stores_to_heal(
     // A region must keep its quorum, wherever its replicas are.
     let quorum = settings.stores - max_lost_stores(settings);
     let size = rng.between(quorum, settings.stores);
-    let lasting_fault = if rng.chance(500) {
-        LastingFault::Crashed
-    } else {
-        LastingFault::CutOff
-    };
+    let lasting_fault = if rng.chance(500) { LastingFault::Crashed } else { LastingFault::CutOff };
     if !heals_all {
         while core.len() > usize::try_from(size).expect("store count fits") {
             core.remove(rng.index(core.len()));

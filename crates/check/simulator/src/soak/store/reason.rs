@@ -74,30 +74,23 @@ impl SoakRun {
     pub(super) fn failure(&self, seed: u64, reason: &Reason) -> Failure {
         let moment = self.moment();
         let (what, trace) = match reason {
-            Reason::Violation(violation) => (
-                violation.to_string(),
-                violation.trace.iter().map(ToString::to_string).collect(),
-            ),
+            Reason::Violation(violation) => {
+                (violation.to_string(), violation.trace.iter().map(ToString::to_string).collect())
+            }
             Reason::Stopped(store, stop) => {
                 let region = (!self.is_multi_region()).then(|| self.sim.conductor().region().id);
                 let location = Location::in_region(region).with_stop(*store, stop);
                 let what = location.format_line("stopped", moment, first_line(stop));
                 (what, Vec::new())
             }
-            Reason::History {
-                region,
-                what,
-                trace,
-            } => {
+            Reason::History { region, what, trace } => {
                 // A history spans all stores and terms, so only the region is known.
                 let location = Location::in_region(*region);
                 let what = location.format_line("R16 linearizable history", moment, what);
                 (what, trace.clone())
             }
             Reason::Stuck { region, what, .. } => {
-                let what = self
-                    .leader_location(*region)
-                    .format_line("R17 liveness", moment, what);
+                let what = self.leader_location(*region).format_line("R17 liveness", moment, what);
                 (what, self.format_peers())
             }
             Reason::StopReached => (format!("{moment}, no violation"), Vec::new()),

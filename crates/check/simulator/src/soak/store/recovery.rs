@@ -43,10 +43,8 @@ impl Plan {
             let heal = crash + rng.below(4_500);
             let mut steps = vec![(cut, Action::Partition { groups }), (heal, Action::Heal)];
             for store in lost {
-                steps.extend([
-                    (crash, Action::Crash { store }),
-                    (restart, Action::Start { store }),
-                ]);
+                steps
+                    .extend([(crash, Action::Crash { store }), (restart, Action::Start { store })]);
             }
             let step = |(ms, action)| (VirtualTime::new(ms * US_PER_MS), ScriptStep::Act(action));
             self.config.script.extend(steps.into_iter().map(step));
@@ -90,11 +88,9 @@ fn written_value<'a>(
     Some(match command {
         Command::Put { value, .. } | Command::Append { value, .. } => Some(value),
         Command::CompareAndSet { new, .. } => Some(new),
-        Command::Batch { changes } => changes
-            .iter()
-            .rfind(|it| (it.cf, &it.key) == (cf, key))?
-            .value
-            .as_ref(),
+        Command::Batch { changes } => {
+            changes.iter().rfind(|it| (it.cf, &it.key) == (cf, key))?.value.as_ref()
+        }
         _ => None,
     })
 }
@@ -126,45 +122,31 @@ impl Recoveries {
     }
 
     pub(super) fn record(&mut self, observed: &[Observed]) {
-        for Observed {
-            store,
-            event,
-            host_event,
-            ..
-        } in observed
-        {
+        for Observed { store, event, host_event, .. } in observed {
             match host_event {
                 HostEvent::Request(request)
                     if request.command.is_write() && !request.is_probe() =>
                 {
                     let request = Request::clone(request);
-                    let attempt = Attempt {
-                        request,
-                        index: None,
-                        is_acknowledged: false,
-                    };
+                    let attempt = Attempt { request, index: None, is_acknowledged: false };
                     self.attempts.insert(attempt.request.id, attempt);
                 }
                 HostEvent::Reply(reply)
                     if reply.result.as_ref().is_ok_and(CommandResult::has_written) =>
                 {
-                    self.attempts
-                        .entry(reply.id)
-                        .and_modify(|it| it.is_acknowledged = true);
+                    self.attempts.entry(reply.id).and_modify(|it| it.is_acknowledged = true);
                     let latest = self.latest.entry(*store).or_default();
                     if std::mem::replace(&mut latest.0, *event) != *event {
                         latest.1.clear();
                     }
                     latest.1.push(reply.id);
                 }
-                HostEvent::Down => self
-                    .unsent
-                    .extend(self.latest.remove(store).unwrap_or_default().1),
+                HostEvent::Down => {
+                    self.unsent.extend(self.latest.remove(store).unwrap_or_default().1)
+                }
                 HostEvent::Fact(fact) => match &fact.body {
                     FactBody::Proposed { request, at } => {
-                        self.attempts
-                            .entry(*request)
-                            .and_modify(|it| it.index = Some(at.index));
+                        self.attempts.entry(*request).and_modify(|it| it.index = Some(at.index));
                     }
                     FactBody::Recovering(state) => self.states.push((**state).clone()),
                     FactBody::RegionChanged { region, by, .. } => {
@@ -204,10 +186,7 @@ impl Recoveries {
         report: &RecoveryReport,
         uncertain: &BTreeSet<RequestId>,
     ) -> Result<(), String> {
-        let state = self
-            .states
-            .iter()
-            .find(|it| it.plan.regions == report.regions);
+        let state = self.states.iter().find(|it| it.plan.regions == report.regions);
         let data = &state.ok_or("no store began this recovery")?.data;
         let lost: BTreeSet<RequestId> = report.lost.listed.iter().map(|it| it.id).collect();
         let is_acknowledged = |id| self.attempts.get(id).is_some_and(|it| it.is_acknowledged);
@@ -220,11 +199,7 @@ impl Recoveries {
         let mut by_key: BTreeMap<_, Vec<&Attempt>> = BTreeMap::new();
         for attempt in self.attempts.values() {
             for (cf, key) in attempt.request.command.keys() {
-                if report
-                    .regions
-                    .iter()
-                    .any(|it| it.supersedes(attempt.request.epoch, key))
-                {
+                if report.regions.iter().any(|it| it.supersedes(attempt.request.epoch, key)) {
                     by_key.entry((cf, key)).or_default().push(attempt);
                 }
             }
@@ -239,15 +214,11 @@ impl Recoveries {
             let (certain, others): (Vec<&Attempt>, Vec<&Attempt>) = attempts
                 .into_iter()
                 .partition(|it| it.is_acknowledged && !uncertain.contains(&it.request.id));
-            let kept = certain
-                .into_iter()
-                .filter(|it| !lost.contains(&it.request.id));
+            let kept = certain.into_iter().filter(|it| !lost.contains(&it.request.id));
             let last = kept.max_by_key(|it| (it.request.epoch.version, it.index));
             if !last.map_or(value.is_none(), |it| is_last(&it)) && !others.iter().any(is_last) {
                 let last = last.map(|it| &it.request);
-                return Err(format!(
-                    "{key:?} is {value:?}, but the last kept write is {last:?}"
-                ));
+                return Err(format!("{key:?} is {value:?}, but the last kept write is {last:?}"));
             }
         }
         Ok(())
@@ -298,9 +269,7 @@ impl SoakRun {
     pub(super) fn recover_all(&mut self) {
         if self.plan.recovers {
             for outage in self.sim.conductor_mut().frame().recovery.outages {
-                self.act(Action::Recover {
-                    region: outage.region,
-                });
+                self.act(Action::Recover { region: outage.region });
             }
         }
     }
@@ -308,37 +277,21 @@ impl SoakRun {
     pub(super) fn check_recovery_reports(&self) -> Result<(), Reason> {
         // A session can execute a write at any of its attempts.
         let mut sessions: BTreeMap<(ClientId, u64), Vec<RequestId>> = BTreeMap::new();
-        for Attempt {
-            request,
-            index,
-            is_acknowledged,
-        } in self.recoveries.attempts.values()
-        {
-            if let Some(seq) = request
-                .session
-                .filter(|_| index.is_some() || *is_acknowledged)
-            {
-                sessions
-                    .entry((request.id.client, seq))
-                    .or_default()
-                    .push(request.id);
+        for Attempt { request, index, is_acknowledged } in self.recoveries.attempts.values() {
+            if let Some(seq) = request.session.filter(|_| index.is_some() || *is_acknowledged) {
+                sessions.entry((request.id.client, seq)).or_default().push(request.id);
             }
         }
-        let mut uncertain: BTreeSet<RequestId> = sessions
-            .into_values()
-            .filter(|it| it.len() > 1)
-            .flatten()
-            .collect();
+        let mut uncertain: BTreeSet<RequestId> =
+            sessions.into_values().filter(|it| it.len() > 1).flatten().collect();
         uncertain.extend(&self.recoveries.unsent);
         for report in self.sim.conductor().recovery_reports() {
             if report.lost.count == report.lost.listed.len() as u64 {
-                self.recoveries
-                    .check(report, &uncertain)
-                    .map_err(|what| Reason::History {
-                        region: report.regions.first().map(|it| it.id),
-                        what: format!("the recovery report is wrong: {what}"),
-                        trace: vec![format!("{report:?}")],
-                    })?;
+                self.recoveries.check(report, &uncertain).map_err(|what| Reason::History {
+                    region: report.regions.first().map(|it| it.id),
+                    what: format!("the recovery report is wrong: {what}"),
+                    trace: vec![format!("{report:?}")],
+                })?;
             }
             uncertain.extend(report.lost.listed.iter().map(|it| it.id));
         }
@@ -352,9 +305,6 @@ impl SoakRun {
             report.add_event_count(RareEvent::RecoveryCommittedWrite, it.committed.count);
             report.add_event_count(RareEvent::RecoveryTombstone, it.tombstoned.len() as u64);
         }
-        report.add_event_count(
-            RareEvent::SplitBrain,
-            self.recoveries.has_split_brain.into(),
-        );
+        report.add_event_count(RareEvent::SplitBrain, self.recoveries.has_split_brain.into());
     }
 }

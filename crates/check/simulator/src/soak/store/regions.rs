@@ -34,12 +34,8 @@ const FINAL_WRITE_KEY_SUFFIX: &[u8] = b"\0fresh";
 const CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS: u64 = 400;
 /// Settings that cause continuous splits, merges and rebalancing. They are disabled during healing
 /// so that regions can converge.
-const REGION_CHANGE_SETTINGS: [&str; 4] = [
-    "balance_region",
-    "balance_leader",
-    "merge_max_bytes",
-    "region_max_bytes",
-];
+const REGION_CHANGE_SETTINGS: [&str; 4] =
+    ["balance_region", "balance_leader", "merge_max_bytes", "region_max_bytes"];
 
 impl SoakRun {
     /// Disables automatic splits and rebalancing. The scheduler can still repair regions that lost
@@ -72,16 +68,13 @@ impl SoakRun {
         self.read_available_keys()?;
         self.audit_disks()?;
         let latest = self.latest_regions();
-        let expected_unavailable = latest
-            .values()
-            .find_map(|latest| latest.expected_unavailable);
+        let expected_unavailable = latest.values().find_map(|latest| latest.expected_unavailable);
         Ok(expected_unavailable.map_or(End::Converged, End::Unavailable))
     }
 
     /// Returns the convergence deadline for a phase that starts now.
     fn convergence_deadline(&self) -> VirtualTime {
-        self.now()
-            .plus(CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS * self.election_timeout_us())
+        self.now().plus(CONVERGENCE_LIMIT_IN_ELECTION_TIMEOUTS * self.election_timeout_us())
     }
 
     pub(super) fn peers_on_store(
@@ -103,9 +96,8 @@ impl SoakRun {
             let write = writes.entry(*id).or_default();
             self.update_final_write(*id, write);
             if self.should_retry_write(*id, write, poll) {
-                let key: Bytes = [latest.region.start.as_ref(), FINAL_WRITE_KEY_SUFFIX]
-                    .concat()
-                    .into();
+                let key: Bytes =
+                    [latest.region.start.as_ref(), FINAL_WRITE_KEY_SUFFIX].concat().into();
                 write.tried.insert(self.submit_unique_put(*id, key));
             }
         }
@@ -137,14 +129,10 @@ impl SoakRun {
             let views = node.into_iter().flat_map(|node| node.view().peers);
             // Both iterators yield the peers of this store in the same order, so they can be
             // zipped.
-            peers.extend(
-                views
-                    .zip(self.peers_on_store(*store))
-                    .map(|(view, (_, raft))| {
-                        let text = format_peer(*store, &view, raft.conf_state());
-                        (view.region.id, text)
-                    }),
-            );
+            peers.extend(views.zip(self.peers_on_store(*store)).map(|(view, (_, raft))| {
+                let text = format_peer(*store, &view, raft.conf_state());
+                (view.region.id, text)
+            }));
         }
         peers.sort();
         peers.into_iter().map(|(_, text)| text).collect()
@@ -157,17 +145,9 @@ impl SoakRun {
     ) -> Result<(), Reason> {
         for (id, latest) in available_regions(latest) {
             let Some(written) = writes.get(id).and_then(FinalWrite::acked_commit_index) else {
-                return Err(stuck_reason(
-                    Some(*id),
-                    StuckCause::Write,
-                    "region rejects writes",
-                ));
+                return Err(stuck_reason(Some(*id), StuckCause::Write, "region rejects writes"));
             };
-            let input = ConvergenceInput {
-                region: *id,
-                stores: &latest.stores_with_peer,
-                written,
-            };
+            let input = ConvergenceInput { region: *id, stores: &latest.stores_with_peer, written };
             let result = self.checker.check_converged(self.moment(), &input);
             result.map_err(Reason::Violation)?;
         }
@@ -184,36 +164,25 @@ impl SoakRun {
     fn check_region_layout(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
-            peers.extend(
-                self.peers_on_store(*store)
-                    .map(|(shape, raft)| ReportedPeer {
-                        store: *store,
-                        peer: raft.id(),
-                        region: shape.id,
-                        shape: shape.clone(),
-                    }),
-            );
+            peers.extend(self.peers_on_store(*store).map(|(shape, raft)| ReportedPeer {
+                store: *store,
+                peer: raft.id(),
+                region: shape.id,
+                shape: shape.clone(),
+            }));
         }
         peers.retain(|seen| {
-            let excused = latest
-                .get(&seen.region)
-                .filter(|it| it.expected_unavailable.is_some());
+            let excused = latest.get(&seen.region).filter(|it| it.expected_unavailable.is_some());
             excused.is_none_or(|latest| latest.region.peer(seen.peer).is_some())
         });
         // A source peer stays until its store applies the merge, which needs the target's quorum.
         let merged = self.merged_regions();
         peers.retain(|seen| {
             let mut targets = std::iter::successors(merged.get(&seen.region), |id| merged.get(id));
-            !targets.any(|id| {
-                latest
-                    .get(id)
-                    .is_some_and(|it| it.expected_unavailable.is_some())
-            })
+            !targets.any(|id| latest.get(id).is_some_and(|it| it.expected_unavailable.is_some()))
         });
         // Include unavailable regions, because their key ranges must not count as gaps.
-        let lost = latest
-            .values()
-            .filter(|latest| latest.expected_unavailable.is_some());
+        let lost = latest.values().filter(|latest| latest.expected_unavailable.is_some());
         // Replicas from before a recovery are removed peers too, even if their region's ID is gone.
         peers.retain(|ReportedPeer { shape, .. }| {
             let replaces = |it: &LatestRegion| it.region.supersedes(shape.epoch, &shape.start);
@@ -240,11 +209,7 @@ impl SoakRun {
     ) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
-            return Err(stuck_reason(
-                None,
-                StuckCause::Scheduler,
-                "there is no scheduler",
-            ));
+            return Err(stuck_reason(None, StuckCause::Scheduler, "there is no scheduler"));
         };
         let cluster = scheduler.cluster();
         for (id, latest) in available_regions(latest) {
@@ -261,9 +226,7 @@ impl SoakRun {
                 return Err(stuck_reason(Some(*id), StuckCause::Scheduler, what));
             }
         }
-        let is_excused = latest
-            .values()
-            .any(|latest| latest.expected_unavailable.is_some());
+        let is_excused = latest.values().any(|latest| latest.expected_unavailable.is_some());
         if cluster.map().len() > latest.len() && !is_excused {
             let (known, all) = (cluster.map().len(), latest.len());
             let what = format!("the scheduler has {known} of {all} regions");
@@ -311,15 +274,10 @@ impl SoakRun {
 fn available_regions(
     all: &BTreeMap<RegionId, LatestRegion>,
 ) -> impl Iterator<Item = (&RegionId, &LatestRegion)> {
-    all.iter()
-        .filter(|(_, latest)| latest.expected_unavailable.is_none())
+    all.iter().filter(|(_, latest)| latest.expected_unavailable.is_none())
 }
 
 fn stuck_reason(region: Option<RegionId>, cause: StuckCause, what: impl Into<String>) -> Reason {
     let what = what.into();
-    Reason::Stuck {
-        region,
-        cause,
-        what,
-    }
+    Reason::Stuck { region, cause, what }
 }

@@ -42,9 +42,7 @@ impl SoakRun {
         let initial = self.plan.config.cluster.settings;
         self.sim.heal(&initial);
         if self.is_multi_region() {
-            self.act(Action::Start {
-                store: StoreId::SCHEDULER,
-            });
+            self.act(Action::Start { store: StoreId::SCHEDULER });
             self.stop_region_changes();
             let replacements = self.store_ids().into_iter();
             let replacements = replacements.filter(|store| store.get() > initial.stores);
@@ -101,9 +99,7 @@ impl SoakRun {
         for poll in 0.. {
             if self.should_retry_write(region, &final_write, poll) {
                 let key = Bytes::from_static(FINAL_WRITE_KEY);
-                final_write
-                    .tried
-                    .insert(self.submit_unique_put(region, key));
+                final_write.tried.insert(self.submit_unique_put(region, key));
             }
             self.advance_one_poll()?;
             self.update_final_write(region, &mut final_write);
@@ -212,9 +208,8 @@ impl SoakRun {
         is_wanted: impl Fn(&OperationState) -> bool,
     ) -> bool {
         let conductor = self.sim.conductor();
-        let mut states = ids
-            .iter()
-            .filter_map(|id| conductor.operation_state(verification_client(region), *id));
+        let mut states =
+            ids.iter().filter_map(|id| conductor.operation_state(verification_client(region), *id));
         states.any(is_wanted)
     }
 
@@ -230,11 +225,8 @@ impl SoakRun {
 
     fn check_converged(&self, written: LogIndex) -> Result<(), Reason> {
         let conductor = self.sim.conductor();
-        let input = ConvergenceInput {
-            region: conductor.region().id,
-            stores: &self.plan.core,
-            written,
-        };
+        let input =
+            ConvergenceInput { region: conductor.region().id, stores: &self.plan.core, written };
         let result = self.checker.check_converged(self.moment(), &input);
         result.map_err(Reason::Violation)
     }
@@ -242,9 +234,8 @@ impl SoakRun {
     /// Ends the run as [`End::Unavailable`] if faults destroyed the quorum, and fails with `reason`
     /// otherwise.
     fn fail_unless_quorum_lost(&self, reason: Reason) -> Result<End, Reason> {
-        expected_unavailable(&self.voter_conditions()).map_or(Err(reason), |expected_unavailable| {
-            Ok(End::Unavailable(expected_unavailable))
-        })
+        expected_unavailable(&self.voter_conditions())
+            .map_or(Err(reason), |expected_unavailable| Ok(End::Unavailable(expected_unavailable)))
     }
 
     /// Returns the condition of each voter in a single-region cluster.
@@ -260,11 +251,7 @@ impl SoakRun {
         let saved = self.sim.conductor().saved_state().stores;
         let Some(store) = saved.iter().find(|store| store.id == id) else {
             let is_wiped = self.plan.lost_disks.contains(&id);
-            return if is_wiped {
-                Condition::DiskWiped
-            } else {
-                Condition::Available
-            };
+            return if is_wiped { Condition::DiskWiped } else { Condition::Available };
         };
         match &store.state {
             SavedProcessState::Stopped(Stop::CorruptRow { .. }) => Condition::DiskCorrupt,

@@ -34,15 +34,7 @@ pub(in super::super) fn shrink(
     let reason = soak_run.run_and_check(&mut SeedReport::new(seed)).err()?;
     let before = soak_run.failure(seed, &reason);
     let events = soak_run.moment().event.seq;
-    let mut search = ClusterSearch {
-        plan,
-        bug,
-        reason,
-        events,
-        failed_at: None,
-        tries: 0,
-        budget,
-    };
+    let mut search = ClusterSearch { plan, bug, reason, events, failed_at: None, tries: 0, budget };
     let run = search.shrink(soak_run.to_reproduction())?;
     let run = search.remove_useless_steps(run);
     let (tries, events) = (search.tries, (events, search.events));
@@ -149,10 +141,7 @@ impl ClusterSearch {
             let pause_us = step.pause_us.unwrap_or_default();
             if pause_us > remaining_us {
                 let (pause_us, script_step) = (Some(remaining_us), None);
-                short.steps.push(Step {
-                    pause_us,
-                    script_step,
-                });
+                short.steps.push(Step { pause_us, script_step });
                 return self.choose_candidate_if_failing(short, run);
             }
             remaining_us -= pause_us;
@@ -227,10 +216,7 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 22] = [
     },
     |plan| {
         change_multiraft_settings(plan, |settings| {
-            (
-                settings.region_heartbeat_ticks,
-                settings.store_heartbeat_ticks,
-            ) = (4, 10);
+            (settings.region_heartbeat_ticks, settings.store_heartbeat_ticks) = (4, 10);
         });
     },
     |plan| {
@@ -250,11 +236,7 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 22] = [
 
 /// Returns a host that injects no faults of its own.
 fn reliable_host(seed: u64) -> HostConfig {
-    HostConfig {
-        observe: true,
-        catch_panics: true,
-        ..HostConfig::new(seed)
-    }
+    HostConfig { observe: true, catch_panics: true, ..HostConfig::new(seed) }
 }
 
 /// Applies `change` to the settings of a multi-region plan, and leaves other plans unchanged. Use

@@ -25,14 +25,9 @@ fn healed_run(seed: u64) -> SoakRun {
     let mut plan = Plan::generate(seed, Profile::Store);
     let stores = plan.config.cluster.settings.stores;
     let keeps_disk = |script_step: &ScriptStep| {
-        !matches!(
-            script_step,
-            ScriptStep::Act(Action::CorruptRow { .. } | Action::Wipe { .. })
-        )
+        !matches!(script_step, ScriptStep::Act(Action::CorruptRow { .. } | Action::Wipe { .. }))
     };
-    plan.config
-        .script
-        .retain(|(_, script_step)| keeps_disk(script_step));
+    plan.config.script.retain(|(_, script_step)| keeps_disk(script_step));
     plan.lost_disks.clear();
     plan.core = (1..=stores).map(StoreId::new).collect();
     let mut soak_run = SoakRun::new(plan, None);
@@ -114,21 +109,13 @@ fn cluster_converges_after_losing_minority() {
         for store in &lost {
             soak_run.make_store_unavailable(*store, loss);
         }
-        assert_eq!(
-            expected_unavailable(&soak_run.voter_conditions()),
-            None,
-            "{loss:?} {seed}"
-        );
+        assert_eq!(expected_unavailable(&soak_run.voter_conditions()), None, "{loss:?} {seed}");
         soak_run.plan.core.drain(..spare);
         // Crash the lost stores, because one with a full disk could otherwise remain leader.
         for store in lost {
             soak_run.act(Action::Crash { store });
         }
-        assert_eq!(
-            soak_run.wait_for_convergence(),
-            Ok(End::Converged),
-            "{loss:?} {seed}"
-        );
+        assert_eq!(soak_run.wait_for_convergence(), Ok(End::Converged), "{loss:?} {seed}");
     }
 }
 
@@ -136,10 +123,7 @@ fn cluster_converges_after_losing_minority() {
 fn stuck_cluster_with_quorum_violates_liveness() {
     for seed in 0..5 {
         let mut soak_run = healed_run(seed);
-        let set = Action::Set {
-            name: "loss_permille".to_owned(),
-            value: 1_000,
-        };
+        let set = Action::Set { name: "loss_permille".to_owned(), value: 1_000 };
         soak_run.act(set);
         let end = soak_run.wait_for_convergence();
         assert!(matches!(end, Err(Reason::Violation(_))), "{seed}: {end:?}");
@@ -160,11 +144,7 @@ fn replaying_recorded_steps_gives_same_run_hash() {
         for seed in 0..2 {
             let plan = Plan::generate(seed, profile);
             let (hash, run) = hash_and_steps(plan.clone());
-            assert_eq!(
-                hash_and_steps(plan.with_faults(&run)).0,
-                hash,
-                "{profile} {seed}"
-            );
+            assert_eq!(hash_and_steps(plan.with_faults(&run)).0, hash, "{profile} {seed}");
         }
     }
 }
@@ -196,19 +176,13 @@ fn history_check_detects_wrong_response() {
     let mut report = SeedReport::new(1);
     soak_run.fill_report(&mut report);
     let key = bytes::Bytes::from_static(b"k000");
-    soak_run.client_history.extend(verification_read(
-        key,
-        Some("never written"),
-        soak_run.now(),
-    ));
+    soak_run.client_history.extend(verification_read(key, Some("never written"), soak_run.now()));
     let Err(reason) = soak_run.check_history(&mut report) else {
         panic!("the wrong response was not detected");
     };
     let failure = soak_run.failure(1, &reason);
     assert!(
-        failure
-            .what
-            .starts_with("R16 linearizable history: S- in R1, T-, index -, event "),
+        failure.what.starts_with("R16 linearizable history: S- in R1, T-, index -, event "),
         "{failure}"
     );
     assert!(failure.to_string().lines().count() == 1 && !failure.trace.is_empty());
@@ -256,10 +230,8 @@ fn stuck_region_trace_lists_each_peer() {
     let is_peer = |line: &&String| line.starts_with("R1 on S") && line.contains("log ");
     assert_eq!(failure.trace.iter().filter(is_peer).count(), stores.min(3));
     let operations = (1..1_000).map(OperationId::new).filter(|id| {
-        let state = soak_run
-            .sim
-            .conductor()
-            .operation_state(verification_client(RegionId::new(1)), *id);
+        let state =
+            soak_run.sim.conductor().operation_state(verification_client(RegionId::new(1)), *id);
         state == Some(&OperationState::Open)
     });
     assert!(operations.count() <= 1, "too many pending writes");
@@ -271,10 +243,7 @@ fn region_availability(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<Expected
     let latest = soak_run.latest_regions().into_values();
     let summarize = |latest: LatestRegion| {
         let peers = latest.region.peers.iter();
-        (
-            peers.map(|peer| peer.store).collect(),
-            latest.expected_unavailable,
-        )
+        (peers.map(|peer| peer.store).collect(), latest.expected_unavailable)
     };
     latest.map(summarize).collect()
 }
@@ -317,11 +286,7 @@ fn only_regions_without_quorum_may_stay_unavailable() {
         }
         for (voters, found) in region_availability(&soak_run) {
             let has_lost = pair.iter().all(|store| voters.contains(store));
-            assert_eq!(
-                found,
-                has_lost.then_some(expected_unavailable),
-                "{loss:?} {voters:?}"
-            );
+            assert_eq!(found, has_lost.then_some(expected_unavailable), "{loss:?} {voters:?}");
         }
         // A store with a full disk may still be leader of a region that cannot converge.
         if !matches!(loss, Loss::Full) {
@@ -350,16 +315,10 @@ fn region_without_quorum_does_not_mask_stuck_region() {
 #[test]
 fn missing_peer_does_not_count_as_quorum_loss() {
     let (soak_run, _) = multi_region_run();
-    let latest = soak_run
-        .latest_regions()
-        .into_values()
-        .next()
-        .expect("no region");
+    let latest = soak_run.latest_regions().into_values().next().expect("no region");
     let peers = latest.region.peers.iter().map(|peer| peer.id);
-    let mut membership = Membership {
-        members: ConfState::from_voters(peers.collect()),
-        region: latest.region,
-    };
+    let mut membership =
+        Membership { members: ConfState::from_voters(peers.collect()), region: latest.region };
     membership.region.id = RegionId::new(1_000);
     let reason = soak_run.unavailability_reason(&membership, &Unavailable::new());
     assert_eq!(reason, None);
@@ -367,11 +326,7 @@ fn missing_peer_does_not_count_as_quorum_loss() {
 
 /// Adds a learner to a three-voter region. Returns the region ID and the leader's configuration.
 fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
-    let leader = soak_run
-        .region_leaders()
-        .into_iter()
-        .next()
-        .expect("no region");
+    let leader = soak_run.region_leaders().into_iter().next().expect("no region");
     let (region, mut stores) = (leader.region.id, soak_run.store_ids());
     stores.retain(|store| leader.region.peer_on(*store).is_none());
     let (name, value) = ("via_learner".to_owned(), 1);
@@ -384,9 +339,7 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     let soon = soak_run.now().plus(US_PER_MS * 2_000);
     soak_run.advance_to(soon).expect("invariant violated");
     let mut groups = soak_run.peers_on_store(leader.store);
-    let (_, raft) = groups
-        .find(|(meta, _)| meta.id == region)
-        .expect("leader has no peer");
+    let (_, raft) = groups.find(|(meta, _)| meta.id == region).expect("leader has no peer");
     let members = raft.conf_state().clone();
     assert_eq!((members.voters.len(), members.learners.len()), (3, 1));
     (region, members)
@@ -399,18 +352,12 @@ fn quorum_check_reads_crashed_disks_and_ignores_learners() {
     let known = soak_run.scheduler_memberships().into_iter();
     let mut known = known.filter(|known| known.region.id == region);
     assert_eq!(known.next().map(|known| known.members), Some(members));
-    let before = soak_run
-        .latest_regions()
-        .remove(&region)
-        .expect("region is missing");
+    let before = soak_run.latest_regions().remove(&region).expect("region is missing");
     for peer in before.region.peers {
         soak_run.plan.core.retain(|store| *store != peer.store);
         soak_run.make_store_unavailable(peer.store, Loss::Crashed);
     }
-    let latest = soak_run
-        .latest_regions()
-        .remove(&region)
-        .expect("region is not on disk");
+    let latest = soak_run.latest_regions().remove(&region).expect("region is not on disk");
     assert_eq!(latest.region.peers.len(), 4);
     let reason = latest.expected_unavailable;
     assert_eq!(reason, Some(ExpectedUnavailable::QuorumLost));
@@ -419,11 +366,7 @@ fn quorum_check_reads_crashed_disks_and_ignores_learners() {
 #[test]
 fn unavailable_region_blocks_overlapping_regions() {
     let (soak_run, _) = multi_region_run();
-    let leader = soak_run
-        .region_leaders()
-        .into_iter()
-        .next()
-        .expect("no region");
+    let leader = soak_run.region_leaders().into_iter().next().expect("no region");
     let mut other = leader.region.clone();
     other.id = RegionId::new(1_000);
     let mut unavailable = Unavailable::new();
@@ -461,9 +404,7 @@ fn each_fault_appears_in_some_but_not_all_plans() {
             assert!((20..190).contains(&count), "{profile:?}, {nth}: {count}");
         }
         for kind in FaultKind::MESSAGE_FAULTS {
-            let count = plans
-                .iter()
-                .filter(|plan| plan.message_faults.contains(&kind));
+            let count = plans.iter().filter(|plan| plan.message_faults.contains(&kind));
             assert!((20..190).contains(&count.count()), "{profile:?}, {kind:?}");
         }
     }

@@ -9,18 +9,9 @@ use types::{
 
 /// Formats an operation as one line.
 pub(super) fn format_operation(operation: &Operation) -> String {
-    let Operation {
-        client,
-        action,
-        invoked,
-        returned,
-        ..
-    } = operation;
+    let Operation { client, action, invoked, returned, .. } = operation;
     let end = returned.map_or_else(|| "unknown".to_owned(), |instant| instant.to_string());
-    format!(
-        "client {client}, {invoked} to {end} us: {}",
-        format_action(action)
-    )
+    format!("client {client}, {invoked} to {end} us: {}", format_action(action))
 }
 
 fn format_action(action: &Action) -> String {
@@ -32,11 +23,7 @@ fn format_action(action: &Action) -> String {
         Put { value } => format!("put {}", text(value)),
         Append { value } => format!("append {}", text(value)),
         Delete => "delete".to_owned(),
-        CompareAndSet {
-            expected,
-            value,
-            ok,
-        } => {
+        CompareAndSet { expected, value, ok } => {
             let (expected, value) = (formatted(expected), text(value));
             format!("compare-and-set {expected} to {value}: {ok}")
         }
@@ -67,11 +54,7 @@ pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) 
         (_, None) => " without a leader".to_owned(),
         (_, Some(leader)) => format!(" of {leader}"),
     };
-    let hibernating = if view.is_hibernating {
-        ", hibernating"
-    } else {
-        ""
-    };
+    let hibernating = if view.is_hibernating { ", hibernating" } else { "" };
     format!(
         "{} on {store}: {}, {:?}{leader} in {}{hibernating}; log {} to {}, commit {}, applied {}; \
          epoch {}.{} of {}; {:?}",

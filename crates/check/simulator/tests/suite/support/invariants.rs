@@ -52,12 +52,7 @@ pub(crate) fn acknowledged_writes(history: &History) -> Vec<Command> {
     let mut done = Vec::new();
     for event in &history.events {
         match event {
-            HistoryEvent::Invoked {
-                client,
-                operation,
-                command,
-                ..
-            } => {
+            HistoryEvent::Invoked { client, operation, command, .. } => {
                 invoked.insert((*client, *operation), command.clone());
             }
             HistoryEvent::Returned {

@@ -30,19 +30,11 @@ impl Script {
     fn finish(&mut self, at: u64, id: (ClientId, OperationId), state: OperationState) {
         let (client, operation) = id;
         let at = VirtualTime::new(at);
-        self.history.push(HistoryEvent::Returned {
-            client,
-            operation,
-            at,
-            state,
-        });
+        self.history.push(HistoryEvent::Returned { client, operation, at, state });
     }
 
     fn succeed(&mut self, at: u64, id: (ClientId, OperationId), result: CommandResult) {
-        let state = OperationState::Done {
-            at: VirtualTime::new(at),
-            result,
-        };
+        let state = OperationState::Done { at: VirtualTime::new(at), result };
         self.finish(at, id, state);
     }
 
@@ -76,9 +68,7 @@ fn get() -> Command {
 }
 
 fn get_result(value: Option<&'static str>) -> CommandResult {
-    CommandResult::Get {
-        value: value.map(to_bytes),
-    }
+    CommandResult::Get { value: value.map(to_bytes) }
 }
 
 fn compare_and_set(expected: Option<&'static str>, new: &'static str) -> Command {
@@ -90,18 +80,12 @@ fn compare_and_set(expected: Option<&'static str>, new: &'static str) -> Command
 }
 
 fn cas_result(swapped: bool, found: Option<&'static str>) -> CommandResult {
-    CommandResult::CompareAndSet {
-        swapped,
-        found: found.map(to_bytes),
-    }
+    CommandResult::CompareAndSet { swapped, found: found.map(to_bytes) }
 }
 
 #[test]
 fn wrong_result_is_detected_for_each_command() {
-    let append = Command::Append {
-        key: to_bytes("k"),
-        value: to_bytes("2"),
-    };
+    let append = Command::Append { key: to_bytes("k"), value: to_bytes("2") };
     let delete = Command::delete(to_bytes("k"));
     let steps = [
         (put("1"), CommandResult::Put, Some(CommandResult::Delete)),
@@ -119,11 +103,7 @@ fn wrong_result_is_detected_for_each_command() {
         ),
         (get(), get_result(Some("4")), Some(get_result(Some("12")))),
         (delete, CommandResult::Delete, None),
-        (
-            compare_and_set(None, "5"),
-            cas_result(true, None),
-            Some(cas_result(false, None)),
-        ),
+        (compare_and_set(None, "5"), cas_result(true, None), Some(cas_result(false, None))),
     ];
     let script = |corrupted: Option<usize>| {
         let mut script = Script::default();
@@ -151,25 +131,14 @@ fn batch_is_checked_per_key_and_column_family() {
         value: value.map(to_bytes),
     };
     let (raw, lock) = (ColumnFamily::Default, ColumnFamily::Lock);
-    let changes = vec![
-        change(lock, Some("1")),
-        change(raw, Some("2")),
-        change(lock, None),
-    ];
+    let changes = vec![change(lock, Some("1")), change(raw, Some("2")), change(lock, None)];
     let reads = |raw_value, lock_value| {
         let mut script = Script::default();
         let changes = changes.clone();
         let batch = script.invoke(0, 1, Command::Batch { changes });
         script.succeed(5, batch, CommandResult::Batch);
         for (at, cf, value) in [(10, raw, raw_value), (20, lock, lock_value)] {
-            let read = script.invoke(
-                at,
-                1,
-                Command::Get {
-                    cf,
-                    key: to_bytes("k"),
-                },
-            );
+            let read = script.invoke(at, 1, Command::Get { cf, key: to_bytes("k") });
             script.succeed(at + 5, read, get_result(value));
         }
         assert_eq!(script.convert().len(), 4);
@@ -243,10 +212,7 @@ fn concurrent_operations_use_separate_clients() {
     script.succeed(40, fourth, get_result(Some("1")));
     let clients = |script: &Script| {
         let operations = script.convert();
-        operations
-            .iter()
-            .map(|operation| operation.client)
-            .collect::<Vec<_>>()
+        operations.iter().map(|operation| operation.client).collect::<Vec<_>>()
     };
     assert_eq!(clients(&script), [1, 2, 3, 1]);
     assert!(script.is_linearizable());
@@ -263,14 +229,8 @@ fn incomplete_or_inconsistent_history_is_rejected() {
     assert_eq!(gap.convert(), Err(InvalidHistory::Incomplete { events: 1 }));
     let mut headless = whole.clone();
     headless.events.remove(0);
-    assert!(matches!(
-        headless.convert(),
-        Err(InvalidHistory::NeverInvoked { .. })
-    ));
+    assert!(matches!(headless.convert(), Err(InvalidHistory::NeverInvoked { .. })));
     let mut doubled = whole.clone();
     doubled.extend(whole);
-    assert!(matches!(
-        doubled.convert(),
-        Err(InvalidHistory::InvokedTwice { .. })
-    ));
+    assert!(matches!(doubled.convert(), Err(InvalidHistory::InvokedTwice { .. })));
 }

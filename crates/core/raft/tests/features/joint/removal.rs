@@ -69,10 +69,7 @@ fn group_elects_new_leader_after_leader_removes_itself() {
     let append = network.in_transit.pop_front().expect("no append was sent");
     network.deliver(append);
     network.cut_link_one_way(1, 2);
-    network
-        .node_mut(1)
-        .propose("lost".into())
-        .expect("propose failed");
+    network.node_mut(1).propose("lost".into()).expect("propose failed");
     network.settle();
     network.heal();
     for _ in 0..10 {
@@ -86,29 +83,18 @@ fn group_elects_new_leader_after_leader_removes_itself() {
 
 /// A vote rejection that carries the sender's last committed position.
 fn vote_rejection(at: u64, term_num: u64) -> MessageBody {
-    MessageBody::RequestVoteResponse {
-        granted: false,
-        commit: position(at, term_num),
-    }
+    MessageBody::RequestVoteResponse { granted: false, commit: position(at, term_num) }
 }
 
 #[test]
 fn vote_rejection_advances_commit_if_log_matches() {
-    for (commit, learned) in [
-        (position(2, 1), 2),
-        (position(3, 2), 0),
-        (position(2, 2), 0),
-        (position(4, 2), 0),
-    ] {
+    for (commit, learned) in
+        [(position(2, 1), 2), (position(3, 2), 0), (position(2, 2), 0), (position(4, 2), 0)]
+    {
         let mut node = new_node(1, 3, crate::harness::restored_log(&[1, 1, 1]));
         node.campaign();
         drain_messages(&mut node);
-        step(
-            &mut node,
-            2,
-            2,
-            vote_rejection(commit.index.get(), commit.term.get()),
-        );
+        step(&mut node, 2, 2, vote_rejection(commit.index.get(), commit.term.get()));
         assert_eq!(node.commit(), index(learned), "{commit}");
         assert_eq!(node.role(), Role::Candidate, "{commit}");
         assert_eq!(drain_readys(&mut node).committed.len() as u64, learned);
@@ -123,35 +109,22 @@ fn vote_messages_carry_committed_position() {
     let mut node = new_node(1, 3, restored());
     drain_messages(&mut node);
     node.campaign();
-    let body = MessageBody::RequestVote {
-        last: position(3, 2),
-        transfer: false,
-        commit,
-    };
+    let body = MessageBody::RequestVote { last: position(3, 2), transfer: false, commit };
     assert_eq!(drain_messages(&mut node)[0], message(1, 2, 3, body));
     let mut voter = new_node(1, 3, restored());
     drain_messages(&mut voter);
     let request = crate::harness::request_vote(position(1, 1));
     step(&mut voter, 2, 3, request);
-    assert_eq!(
-        drain_messages(&mut voter),
-        [message(1, 2, 3, vote_rejection(2, 2))]
-    );
+    assert_eq!(drain_messages(&mut voter), [message(1, 2, 3, vote_rejection(2, 2))]);
 }
 
 #[test]
 fn vote_request_advances_voter_commit_index() {
     let mut voter = new_node(1, 3, crate::harness::restored_log(&[1, 1, 1]));
-    let body = MessageBody::RequestVote {
-        last: position(1, 1),
-        transfer: false,
-        commit: position(1, 1),
-    };
+    let body =
+        MessageBody::RequestVote { last: position(1, 1), transfer: false, commit: position(1, 1) };
     step(&mut voter, 2, 2, body);
-    assert_eq!(
-        drain_messages(&mut voter),
-        [message(1, 2, 2, vote_rejection(1, 1))]
-    );
+    assert_eq!(drain_messages(&mut voter), [message(1, 2, 2, vote_rejection(1, 1))]);
     assert_eq!(voter.commit(), index(1));
 }
 
@@ -209,8 +182,7 @@ fn removed_leader_does_not_count_toward_quorum() {
     let mut node = start(config(1, 3), Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     propose_change(&mut node, &remove_member(1)).expect("propose failed");
-    node.propose("needs 2 and 3".into())
-        .expect("propose failed");
+    node.propose("needs 2 and 3".into()).expect("propose failed");
     drain_messages(&mut node);
     step(&mut node, 2, 1, append_matched(3));
     // Both entries are committed by peers 1 and 2, because the removal is not applied yet.
@@ -218,10 +190,7 @@ fn removed_leader_does_not_count_toward_quorum() {
     drain_messages(&mut node);
     assert_eq!(node.voters(), peers(&[2, 3]));
     let quorum = node.entry_quorum(index(3));
-    assert_eq!(
-        (quorum.incoming.have, quorum.incoming.lack),
-        (peers(&[2]), peers(&[3]))
-    );
+    assert_eq!((quorum.incoming.have, quorum.incoming.lack), (peers(&[2]), peers(&[3])));
 }
 
 #[test]
@@ -241,13 +210,7 @@ fn removed_peer_does_not_disrupt_leader_with_etcd_preset() {
 
 #[test]
 fn response_from_removed_peer_is_rejected() {
-    let mut node = start(
-        Config {
-            voters: peers(&[1, 2]),
-            ..config(1, 2)
-        },
-        Restored::default(),
-    );
+    let mut node = start(Config { voters: peers(&[1, 2]), ..config(1, 2) }, Restored::default());
     elect_and_commit(&mut node, &[2]);
     let result = node.step(message(3, 1, 1, append_matched(1)));
     assert!(matches!(result, Err(raft::StepError::UnknownPeer { .. })));

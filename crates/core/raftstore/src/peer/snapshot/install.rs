@@ -75,11 +75,7 @@ impl Installing {
 
     /// The installation progress, for display in the UI.
     pub(crate) fn state(&self) -> SnapshotState {
-        SnapshotState::Applying {
-            last: self.last,
-            moved: self.written,
-            of: self.data.len(),
-        }
+        SnapshotState::Applying { last: self.last, moved: self.written, of: self.data.len() }
     }
 
     fn region_state_op(&self, peer: &Peer, state: PeerState) -> RowOp {
@@ -160,8 +156,7 @@ impl Peer {
             let region = installing.region.id;
             applied = installing.last.index;
             ops.rows.extend(installing.sessions.flush_all(region));
-            ops.rows
-                .push(installing.region_state_op(self, PeerState::Normal));
+            ops.rows.push(installing.region_state_op(self, PeerState::Normal));
             ops.rows.push(receive::delete_rows_op(region));
         }
         installing.last_written = ops.end.or(installing.last_written.take());

@@ -159,10 +159,7 @@ impl Receiving {
 
     /// The number of ticks until the next chunk request is due.
     fn ticks_to_deadline(&self, ticks: u64, election_ticks: u64) -> u64 {
-        self.request
-            .next_retry_tick(election_ticks)
-            .saturating_sub(ticks)
-            .max(1)
+        self.request.next_retry_tick(election_ticks).saturating_sub(ticks).max(1)
     }
 }
 
@@ -217,8 +214,7 @@ impl Peer {
     /// Discards the received chunks, both in memory and on disk.
     pub(crate) fn discard_received_snapshot(&mut self) {
         if self.receiving.take().is_some() {
-            self.storage
-                .queue_rows(vec![delete_rows_op(self.region.id)]);
+            self.storage.queue_rows(vec![delete_rows_op(self.region.id)]);
         }
     }
 
@@ -238,10 +234,7 @@ impl Peer {
                 // The sender's `Sent` message arrives after the chunk that it refers to. If the
                 // chunk is still missing, it was lost in transit.
                 if (*nth, *lost) == (receiving.received, receiving.request.lost) {
-                    receiving.request = ChunkRequest {
-                        lost: lost + 1,
-                        ..ChunkRequest::default()
-                    };
+                    receiving.request = ChunkRequest { lost: lost + 1, ..ChunkRequest::default() };
                 }
             }
             TransferMessage::Gone => self.discard_received_snapshot(),
@@ -285,10 +278,7 @@ impl Peer {
             return;
         }
         request.is_retry = request.since.replace(ctx.ticks).is_some();
-        let message = TransferMessage::Want {
-            nth,
-            lost: request.lost,
-        };
+        let message = TransferMessage::Want { nth, lost: request.lost };
         let (to, last) = (receiving.origin.from, receiving.last);
         self.send_transfer_message(to, last, message, ctx);
     }
@@ -314,17 +304,11 @@ impl Peer {
 
 fn put_chunk_op(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
     let part = nth + 1;
-    put_row_op(
-        RowKey::Snapshot { region, part },
-        &Content::SnapshotChunk(bytes),
-    )
+    put_row_op(RowKey::Snapshot { region, part }, &Content::SnapshotChunk(bytes))
 }
 
 /// Returns the operation that deletes a region's snapshot rows.
 pub(crate) fn delete_rows_op(region: RegionId) -> RowOp {
     let key = |region| RowKey::Snapshot { region, part: 0 };
-    RowOp::DeleteRange {
-        from: key(region),
-        to: key(region.next()),
-    }
+    RowOp::DeleteRange { from: key(region), to: key(region.next()) }
 }

@@ -215,9 +215,8 @@ impl Peer {
             return;
         }
         let needed = self.min_snapshot_index();
-        let last = self
-            .find_cached_snapshot(needed, ctx)
-            .or_else(|| self.generate_snapshot(needed, ctx));
+        let last =
+            self.find_cached_snapshot(needed, ctx).or_else(|| self.generate_snapshot(needed, ctx));
         if last.is_none() && self.sending.generation.is_some() {
             return;
         }
@@ -298,10 +297,7 @@ impl Peer {
     fn start_snapshot_generation(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
         let log = self.raft.log();
         let (index, epoch) = self.snapshot_point();
-        let region = Region {
-            epoch,
-            ..self.region.clone()
-        };
+        let region = Region { epoch, ..self.region.clone() };
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
         let none = Sessions::default();
@@ -359,16 +355,10 @@ impl Peer {
     /// way to its only receiver. The receiver has made no progress yet, and needs fewer entries
     /// after a newer snapshot. This helps when many regions queue for a slow link.
     fn drop_outdated_snapshot(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
-        let Sending {
-            cached, transfers, ..
-        } = &mut self.sending;
+        let Sending { cached, transfers, .. } = &mut self.sending;
         let is_fetching = |transfer: &Transfer| transfer.last == last.index;
         let is_only = transfers.get(&to).is_some_and(is_fetching)
-            && transfers
-                .values()
-                .filter(|transfer| is_fetching(transfer))
-                .count()
-                == 1;
+            && transfers.values().filter(|transfer| is_fetching(transfer)).count() == 1;
         if nth == 0 && lost > 0 && is_only && last.index < self.applied {
             cached.remove(&last.index);
         }
@@ -385,9 +375,7 @@ impl Peer {
             self.sending.catching_up.clear();
         }
         let truncated = self.raft.log().truncated().index;
-        let Sending {
-            cached, transfers, ..
-        } = &mut self.sending;
+        let Sending { cached, transfers, .. } = &mut self.sending;
         cached.retain(|last, cached| {
             let is_open = transfers.values().any(|transfer| transfer.last == *last);
             *last >= truncated && (is_open || cached.is_in_use(ctx))
@@ -396,12 +384,7 @@ impl Peer {
 
     fn close_finished_transfers(&mut self, ctx: &PeerContext<'_>) {
         let (mut lost, mut arrived) = (Vec::new(), Vec::new());
-        let Sending {
-            cached,
-            transfers,
-            catching_up,
-            ..
-        } = &mut self.sending;
+        let Sending { cached, transfers, catching_up, .. } = &mut self.sending;
         let raft = &self.raft;
         transfers.retain(|to, transfer| {
             let follower = raft.progress().find(|follower| follower.id() == *to);
@@ -449,12 +432,7 @@ impl Peer {
     /// Returns the index after which log entries must be retained for followers that are fetching a
     /// snapshot or have just installed one. Returns `None` if no entries are needed.
     pub(in crate::peer) fn log_retention_index(&self) -> Option<LogIndex> {
-        let Sending {
-            cached,
-            generation,
-            catching_up,
-            ..
-        } = &self.sending;
+        let Sending { cached, generation, catching_up, .. } = &self.sending;
         let catches_up = |follower: &&Progress| catching_up.contains_key(&follower.id());
         let matched = self.raft.progress().filter(catches_up);
         let generation = generation.iter().map(|generation| generation.last.index);

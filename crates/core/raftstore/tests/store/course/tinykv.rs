@@ -36,10 +36,7 @@ use crate::harness::{
 type IndexTerm = (u64, u64);
 
 const fn position((index, term): IndexTerm) -> LogPosition {
-    LogPosition {
-        index: LogIndex::new(index),
-        term: Term::new(term),
-    }
+    LogPosition { index: LogIndex::new(index), term: Term::new(term) }
 }
 
 fn entries(log: &[IndexTerm]) -> Vec<Entry> {
@@ -53,10 +50,7 @@ fn entries(log: &[IndexTerm]) -> Vec<Entry> {
 }
 
 fn peer_at(id: u64, store: u64) -> PeerMeta {
-    PeerMeta {
-        id: PeerId::new(id),
-        store: StoreId::new(store),
-    }
+    PeerMeta { id: PeerId::new(id), store: StoreId::new(store) }
 }
 
 impl TestEnv {
@@ -170,9 +164,7 @@ impl Follower {
 
 #[test]
 pub(crate) fn peer_storage_term() {
-    let matched = |index| AppendResult::Matched {
-        index: LogIndex::new(index),
-    };
+    let matched = |index| AppendResult::Matched { index: LogIndex::new(index) };
     for term in 2..=6 {
         let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
         for own in [4, 5] {
@@ -222,11 +214,7 @@ pub(crate) fn peer_storage_append() {
     let rows: [(IndexTerm, &[IndexTerm], &[IndexTerm]); 6] = [
         ((2, 2), &[(3, 3), (4, 4), (5, 5)], &[(4, 4), (5, 5)]),
         ((2, 2), &[(3, 3), (4, 6), (5, 6)], &[(4, 6), (5, 6)]),
-        (
-            (2, 2),
-            &[(3, 3), (4, 4), (5, 5), (6, 5)],
-            &[(4, 4), (5, 5), (6, 5)],
-        ),
+        ((2, 2), &[(3, 3), (4, 4), (5, 5), (6, 5)], &[(4, 4), (5, 5), (6, 5)]),
         ((1, 1), &[(2, 3), (3, 3), (4, 5)], &[(4, 5)]),
         ((3, 3), &[(4, 5)], &[(4, 5)]),
         ((5, 5), &[(6, 5)], &[(4, 4), (5, 5), (6, 5)]),
@@ -254,22 +242,12 @@ pub(crate) fn peer_storage_append() {
 pub(crate) fn peer_storage_clear_meta() {
     let mut follower = Follower::with_log(&[(3, 3), (4, 4)]);
     follower.append((4, 4), &[(5, 5), (6, 6)]);
-    let tables = [
-        Table::RaftLog,
-        Table::RaftState,
-        Table::ApplyState,
-        Table::RegionState,
-    ];
+    let tables = [Table::RaftLog, Table::RaftState, Table::ApplyState, Table::RegionState];
     let count = |env: &TestEnv| tables.map(|table| env.row_keys(1, table).len());
     assert_eq!(count(&follower.env), [2, 1, 1, 1], "two runs of entries");
     let tombstone = StoreMessage {
-        epoch: RegionEpoch {
-            conf_ver: 2,
-            version: 1,
-        },
-        body: PeerMessage::Tombstone {
-            committed: LogPosition::default(),
-        },
+        epoch: RegionEpoch { conf_ver: 2, version: 1 },
+        body: PeerMessage::Tombstone { committed: LogPosition::default() },
         ..TestEnv::store_message(2, 1, 9, MessageBody::TimeoutNow)
     };
     follower.env.deliver(1, Input::Message(tombstone));
@@ -297,10 +275,7 @@ pub(crate) fn bootstrap_store() {
     let mut disk = MemoryDisk::new();
     disk.apply(&first);
     assert_eq!(first_write_after_boot(1, &disk.image()), Ok(None));
-    let foreign = Stop::ForeignDisk {
-        found: StoreId::new(1),
-        expected: StoreId::new(2),
-    };
+    let foreign = Stop::ForeignDisk { found: StoreId::new(1), expected: StoreId::new(2) };
     assert_eq!(first_write_after_boot(2, &disk.image()), Err(foreign));
 }
 
@@ -340,19 +315,9 @@ pub(crate) fn check_key_in_region() {
 #[test]
 pub(crate) fn is_initial_msg() {
     let nothing = LogPosition::default();
-    let heartbeat = |commit| MessageBody::Heartbeat {
-        commit: LogIndex::new(commit),
-        round: 0,
-    };
+    let heartbeat = |commit| MessageBody::Heartbeat { commit: LogIndex::new(commit), round: 0 };
     let rows = [
-        (
-            MessageBody::RequestVote {
-                last: nothing,
-                transfer: false,
-                commit: nothing,
-            },
-            true,
-        ),
+        (MessageBody::RequestVote { last: nothing, transfer: false, commit: nothing }, true),
         (heartbeat(0), true),
         (heartbeat(100), false),
         (
@@ -405,11 +370,7 @@ pub(crate) fn epoch_stale() {
         env.settle();
         let sent = env.record_messages(|_| false);
         let last = LogPosition::default();
-        let vote_request = MessageBody::RequestVote {
-            last,
-            transfer: false,
-            commit: last,
-        };
+        let vote_request = MessageBody::RequestVote { last, transfer: false, commit: last };
         let mut message = StoreMessage {
             epoch: epoch(10, 10),
             from: peer_at(9, 9),
@@ -419,10 +380,8 @@ pub(crate) fn epoch_stale() {
             inner.from = PeerId::new(9);
         }
         env.deliver(1, Input::Message(message));
-        let is_notified = sent
-            .borrow()
-            .iter()
-            .any(|it| matches!(it.body, PeerMessage::Tombstone { .. }));
+        let is_notified =
+            sent.borrow().iter().any(|it| matches!(it.body, PeerMessage::Tombstone { .. }));
         assert_eq!(is_notified, is_stale, "{own}");
     }
 }
@@ -432,13 +391,7 @@ pub(crate) fn check_region_epoch() {
     let mut env = TestEnv::new(1);
     env.start_with_region(1, ("", ""), epoch(2, 2));
     env.run_ms(500);
-    let all_epochs = [
-        epoch(2, 2),
-        epoch(1, 2),
-        epoch(3, 2),
-        epoch(2, 1),
-        epoch(2, 3),
-    ];
+    let all_epochs = [epoch(2, 2), epoch(1, 2), epoch(3, 2), epoch(2, 1), epoch(2, 3)];
     for sent_epoch in all_epochs {
         for command in [get("k"), put("k", "v")] {
             let mut request = request(env.replies.len() as u64 + 100, command);
@@ -448,21 +401,11 @@ pub(crate) fn check_region_epoch() {
             env.settle();
             let response = &env.replies_to(id)[0].result;
             let is_refused = matches!(response, Err(ReplyError::EpochNotMatch { .. }));
-            assert_eq!(
-                is_refused,
-                sent_epoch.version != 2,
-                "{sent_epoch}: {response:?}"
-            );
+            assert_eq!(is_refused, sent_epoch.version != 2, "{sent_epoch}: {response:?}");
         }
-        let add = OperatorStep::AddPeer {
-            peer: peer_at(7, 4),
-        };
+        let add = OperatorStep::AddPeer { peer: peer_at(7, 4) };
         let transfer = OperatorStep::TransferLeader { to: peer(1) };
-        let step = |step| FromScheduler::Step {
-            region: R1,
-            epoch: sent_epoch,
-            step,
-        };
+        let step = |step| FromScheduler::Step { region: R1, epoch: sent_epoch, step };
         let split = FromScheduler::SplitIds {
             region: R1,
             epoch: sent_epoch,
@@ -478,9 +421,7 @@ pub(crate) fn check_region_epoch() {
             }];
             let now = StoreTime::new(env.now);
             store.handle(&Envelope { now, inputs }, &mut Output::default());
-            let is_refused = store
-                .refusal_counts()
-                .contains_key(&Refused::StaleSchedulerMessage);
+            let is_refused = store.refusal_counts().contains_key(&Refused::StaleSchedulerMessage);
             assert_eq!(is_refused, sent_epoch != epoch(2, 2), "{message:?}");
         }
     }
@@ -518,16 +459,9 @@ pub(crate) fn raftstore_err_to_pb_error() {
 
     let errors: Vec<ReplyError> = errors.into_iter().filter_map(Result::err).collect();
     let expected = [
-        ReplyError::NotLeader {
-            region: R1,
-            leader: Some(peer(leader)),
-        },
-        ReplyError::RegionNotFound {
-            region: RegionId::new(9),
-        },
-        ReplyError::EpochNotMatch {
-            current: vec![region(3)],
-        },
+        ReplyError::NotLeader { region: R1, leader: Some(peer(leader)) },
+        ReplyError::RegionNotFound { region: RegionId::new(9) },
+        ReplyError::EpochNotMatch { current: vec![region(3)] },
         ReplyError::KeyNotInRegion { region: R1 },
     ];
     assert_eq!(errors[..4], expected);
@@ -539,12 +473,7 @@ pub(crate) fn raftstore_err_to_pb_error() {
     // Deliver a message that is addressed to a different store.
     let misrouted = TestEnv::store_message(1, 2, 9, MessageBody::TimeoutNow);
     env.deliver(3, Input::Message(misrouted));
-    let refused = env
-        .node(3)
-        .store
-        .as_ref()
-        .expect("store should be up")
-        .refusal_counts();
+    let refused = env.node(3).store.as_ref().expect("store should be up").refusal_counts();
     assert_eq!(refused.get(&Refused::WrongStore), Some(&1));
 }
 
@@ -572,24 +501,18 @@ pub(crate) fn gc_raft_log() {
 
 #[test]
 pub(crate) fn split_check() {
-    let options = StoreOptions {
-        region_max_bytes: 100,
-        region_split_bytes: 50,
-        ..config(1, 1, 1).options
-    };
+    let options =
+        StoreOptions { region_max_bytes: 100, region_split_bytes: 50, ..config(1, 1, 1).options };
     let mut env = TestEnv::with_options(1, 1, options);
     // Write five 21-byte key-value pairs, which represent versions of three user keys.
     for key in ["k1 2", "k1 1", "k2 2", "k2 1", "k3 3"] {
         env.write(R1, key, "seventeen  bytes!");
     }
     env.run_ms(500);
-    let split_key = env
-        .to_scheduler
-        .iter()
-        .find_map(|(_, message)| match message {
-            ToScheduler::AskSplit { key, .. } => Some(key.clone()),
-            _ => None,
-        });
+    let split_key = env.to_scheduler.iter().find_map(|(_, message)| match message {
+        ToScheduler::AskSplit { key, .. } => Some(key.clone()),
+        _ => None,
+    });
     assert_eq!(split_key, Some(to_bytes("k2 1")));
 }
 
@@ -598,11 +521,8 @@ const LAGGING_STORE: u64 = 3;
 
 /// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys.
 fn cluster_needing_snapshot(keys: u64) -> TestEnv {
-    let options = StoreOptions {
-        log_gc_entries: 10,
-        snapshot_chunk_bytes: 100,
-        ..config(1, 1, 1).options
-    };
+    let options =
+        StoreOptions { log_gc_entries: 10, snapshot_chunk_bytes: 100, ..config(1, 1, 1).options };
     let mut env = TestEnv::with_options(3, 3, options);
     env.isolated.insert(StoreId::new(LAGGING_STORE));
     for nth in 0..30 {
@@ -620,10 +540,9 @@ fn cluster_needing_snapshot(keys: u64) -> TestEnv {
 /// Returns the index, bytes and checksum of a chunk message.
 fn chunk_fields(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
     match &message.body {
-        PeerMessage::Transfer {
-            message: TransferMessage::Chunk { nth, bytes, crc },
-            ..
-        } => Some((*nth, bytes, *crc)),
+        PeerMessage::Transfer { message: TransferMessage::Chunk { nth, bytes, crc }, .. } => {
+            Some((*nth, bytes, *crc))
+        }
         _ => None,
     }
 }
@@ -677,11 +596,8 @@ pub(crate) fn snap_file() {
         let mut env = cluster_needing_snapshot(keys);
         let sent = env.record_messages(|_| true);
         env.run_ms(3_000);
-        let headers = sent
-            .borrow()
-            .iter()
-            .filter(|it| it.body.kind() == MessageKind::Snapshot)
-            .count();
+        let headers =
+            sent.borrow().iter().filter(|it| it.body.kind() == MessageKind::Snapshot).count();
         assert!(headers > 0, "no snapshot was sent");
         let leader = env.wait_for_leader_of(R1);
         let data = env.node(leader).view().data;

@@ -5,10 +5,7 @@ use super::*;
 impl TestEnv {
     /// Returns the ID of the store whose peer of `region` is the leader with the highest term.
     pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
-        let peers = self
-            .nodes
-            .iter()
-            .filter_map(|node| Some((node.id, node.peer(region)?)));
+        let peers = self.nodes.iter().filter_map(|node| Some((node.id, node.peer(region)?)));
         let leaders = peers.filter(|(_, view)| view.role == Role::Leader);
         let newest = leaders.max_by_key(|(_, view)| view.hard_state.term);
         newest.map(|(id, _)| id.get())
@@ -70,13 +67,7 @@ impl TestEnv {
         let seq = self.replies.len() as u64 + 1_000_000;
         let client = ClientId::new(session.map_or(9, |(client, _)| client));
         let id = RequestId { client, seq };
-        let request = Request {
-            id,
-            region,
-            epoch,
-            command,
-            session: session.map(|(_, seq)| seq),
-        };
+        let request = Request { id, region, epoch, command, session: session.map(|(_, seq)| seq) };
         self.deliver(leader, Input::Request(request));
         self.run_ms(200);
         let responses = self.replies_to(id);

@@ -24,15 +24,10 @@ fn snapshot_transfer_survives_crash_at_any_write() {
             env.assert_snapshot_installed();
             assert_eq!(env.keys_on(LAGGING_STORE, R1).len(), 12, "write {nth}");
             let writes = &env.node(LAGGING_STORE).writes;
-            states.extend(
-                writes
-                    .iter()
-                    .flat_map(|write| &write.ops)
-                    .filter_map(|op| match op {
-                        types::disk::RowOp::Put(row) => raftstore::rows::decode(row).ok(),
-                        _ => None,
-                    }),
-            );
+            states.extend(writes.iter().flat_map(|write| &write.ops).filter_map(|op| match op {
+                types::disk::RowOp::Put(row) => raftstore::rows::decode(row).ok(),
+                _ => None,
+            }));
         }
         if is_done {
             assert!(nth > 10, "{nth} writes");
@@ -63,10 +58,7 @@ fn snapshot_installation_restarts_after_crash() {
     env.node(LAGGING_STORE).disk_stalls = false;
     env.restart(LAGGING_STORE);
     let state = env.snapshot_state(LAGGING_STORE);
-    assert!(
-        matches!(state, SnapshotState::Applying { of: 40, .. }),
-        "{state:?}"
-    );
+    assert!(matches!(state, SnapshotState::Applying { of: 40, .. }), "{state:?}");
     // All chunks are on disk, so the installation needs no other store.
     env.isolated.insert(StoreId::new(LAGGING_STORE));
     env.run_ms(500);

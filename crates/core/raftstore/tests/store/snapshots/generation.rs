@@ -26,10 +26,7 @@ fn cluster_with_large_pending_snapshot() -> (TestEnv, u64) {
         env.settle();
     }
     env.run_ms(500);
-    let large_chunks = StoreOptions {
-        snapshot_chunk_bytes: 1 << 18,
-        ..small_chunk_options()
-    };
+    let large_chunks = StoreOptions { snapshot_chunk_bytes: 1 << 18, ..small_chunk_options() };
     env.deliver(leader, Input::Options(large_chunks));
     (env, leader)
 }
@@ -58,10 +55,7 @@ fn snapshot_is_generated_incrementally() {
     assert!(last.index < env.node(leader).view().applied);
     env.intercept = None;
     env.reconnect_and_catch_up();
-    assert_eq!(
-        env.keys_on(LAGGING_STORE, R1).len() as u64,
-        40 + LARGE_VALUE_COUNT + 1
-    );
+    assert_eq!(env.keys_on(LAGGING_STORE, R1).len() as u64, 40 + LARGE_VALUE_COUNT + 1);
     env.assert_snapshot_installed();
 }
 
@@ -78,9 +72,7 @@ fn generation_is_canceled_when_follower_catches_up() {
     assert_eq!(env.snapshot_state(leader), SnapshotState::Generating);
     env.isolated.insert(StoreId::new(LAGGING_STORE));
     let view = env.node(leader).view();
-    let result = AppendResult::Matched {
-        index: view.last.index,
-    };
+    let result = AppendResult::Matched { index: view.last.index };
     let body = MessageBody::AppendResponse { result };
     let message = TestEnv::store_message(LAGGING_STORE, leader, view.last.term.get(), body);
     env.deliver(leader, Input::Message(message));

@@ -47,9 +47,7 @@ fn parent_removal_during_install_keeps_child_data() {
         from: peer(1),
         to: peer(LAGGING_STORE),
         range: None,
-        body: PeerMessage::Tombstone {
-            committed: LogPosition::default(),
-        },
+        body: PeerMessage::Tombstone { committed: LogPosition::default() },
     };
     env.deliver(LAGGING_STORE, Input::Message(tombstone));
     env.node(LAGGING_STORE).disk_stalls = false;

@@ -62,11 +62,7 @@ pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
         let mut requests = session.frame().admin.iter();
         requests.all(|request| request.state != AdminState::Pending)
     })?;
-    ensure!(
-        has_ended,
-        "a request never completed: {:?}",
-        session.frame().admin
-    );
+    ensure!(has_ended, "a request never completed: {:?}", session.frame().admin);
     Ok(())
 }
 
@@ -92,10 +88,7 @@ pub(super) fn has_lost_data(session: &Session) -> bool {
     use Action::{CorruptRow, RemoveStore, Wipe};
     let mut actions = session.actions.iter();
     actions.any(|(_, action)| {
-        matches!(
-            action,
-            Some(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. })
-        )
+        matches!(action, Some(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. }))
     })
 }
 
@@ -132,16 +125,8 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
 /// Writes to the first key of `region`, retrying until the write succeeds. Returns `false` on
 /// timeout, or if the region has no quorum.
 pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<bool> {
-    let key = [
-        &region.start[..],
-        &[0][..usize::from(region.start.is_empty())],
-    ]
-    .concat();
-    let deadline = session
-        .sim
-        .conductor()
-        .now()
-        .plus(RECOVERY_TIMEOUT_MS * 1_000);
+    let key = [&region.start[..], &[0][..usize::from(region.start.is_empty())]].concat();
+    let deadline = session.sim.conductor().now().plus(RECOVERY_TIMEOUT_MS * 1_000);
     while session.sim.conductor().now() < deadline && has_quorum(session, region.id) {
         let command = Command::put(key.clone(), "check");
         let ActionOutcome::Submitted(id) =
@@ -201,10 +186,8 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
     };
     let members = leader.conf_state();
     let is_running = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
-    let mut voters = region
-        .peers
-        .iter()
-        .filter(|peer| members.is_voter(peer.id) && is_running(peer.store));
+    let mut voters =
+        region.peers.iter().filter(|peer| members.is_voter(peer.id) && is_running(peer.store));
     !members.is_joint()
         && voters.all(|voter| {
             groups()

@@ -83,10 +83,7 @@ impl Session {
     }
 
     pub(super) fn frame(&self) -> &Frame {
-        self.page
-            .frame
-            .as_ref()
-            .expect("a frame is sent on connect")
+        self.page.frame.as_ref().expect("a frame is sent on connect")
     }
 
     /// Advances virtual time by `ms` and sends the new cluster state to the page. Fails if an
@@ -111,9 +108,7 @@ impl Session {
 
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
     pub(super) fn click(&mut self, command: Command) -> bool {
-        self.page
-            .msg_after_confirmation(command)
-            .is_ok_and(|msg| self.send_inputs([msg]))
+        self.page.msg_after_confirmation(command).is_ok_and(|msg| self.send_inputs([msg]))
     }
 
     /// Sends a sequence of user inputs to the page, and returns whether they produced a cluster
@@ -138,8 +133,7 @@ impl Session {
         for (id, action) in actions {
             let result = self.sim.act(action.clone());
             if result.is_ok() {
-                self.actions
-                    .push((self.sim.conductor().now(), Some(action)));
+                self.actions.push((self.sim.conductor().now(), Some(action)));
             }
             self.deliver_to_page(FromConductor::Acted { id, result });
         }
@@ -149,8 +143,7 @@ impl Session {
     /// Selects the region at `index`, with regions sorted by start key.
     pub(super) fn show_region(&mut self, index: usize) {
         let region = self.frame().regions[index].region.id;
-        self.page
-            .update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
+        self.page.update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
         self.sim.conductor_mut().select_region(region);
         self.send_frame();
     }
@@ -158,19 +151,13 @@ impl Session {
     /// Heals all recoverable faults and turns off automatic scheduling.
     pub(super) fn heal_faults(&mut self) {
         self.sim.heal(&self.initial_settings);
-        let off = |name: &str| Action::Set {
-            name: name.to_owned(),
-            value: 0,
-        };
+        let off = |name: &str| Action::Set { name: name.to_owned(), value: 0 };
         let mut actions = Vec::from(["repair", "balance_region", "balance_leader"].map(off));
         actions.push(Action::Workload(None));
         for store in self.sim.conductor().stores() {
             let request = OperatorRequest::BringOnline { store };
             actions.extend([
-                Action::CrashAt {
-                    store,
-                    moment: None,
-                },
+                Action::CrashAt { store, moment: None },
                 Action::Start { store },
                 Action::Operator { request },
             ]);

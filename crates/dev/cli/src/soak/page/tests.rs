@@ -26,11 +26,7 @@ const S4: StoreId = StoreId::new(4);
 
 /// Creates a cluster of five stores with S1 as the leader.
 fn start_cluster(replicas: u64, scheduler: bool) -> Result<Session> {
-    let mut session = Session::open(Settings {
-        replicas,
-        scheduler,
-        ..Settings::default()
-    });
+    let mut session = Session::open(Settings { replicas, scheduler, ..Settings::default() });
     session.run_ms(100)?;
     session.click(commands::CAMPAIGN.on(S1));
     session.run_ms(1_000)?;
@@ -40,20 +36,14 @@ fn start_cluster(replicas: u64, scheduler: bool) -> Result<Session> {
 
 fn request_voter_change(session: &mut Session, voters: &[u64]) -> Goal {
     let voters: Vec<StoreId> = voters.iter().copied().map(StoreId::new).collect();
-    assert!(
-        change_voters(session, &voters),
-        "the voter change was not sent"
-    );
+    assert!(change_voters(session, &voters), "the voter change was not sent");
     Goal::Voters(R1, voters)
 }
 
 /// Waits until all goals are met, and checks that the cluster is healthy afterward.
 fn wait_for_goals(session: &mut Session, goals: &[Goal]) -> Result<()> {
     let are_met = |session: &Session| goals.iter().all(|goal| goal.is_met(session.frame()));
-    ensure!(
-        checks::run_until(session, 10_000, are_met)?,
-        "not reached: {goals:?}"
-    );
+    ensure!(checks::run_until(session, 10_000, are_met)?, "not reached: {goals:?}");
     checks::check_requests_complete(session, Vec::new())?;
     assert_eq!(session.notices, []);
     checks::check_regions_recover(session)
@@ -128,10 +118,7 @@ fn split_waits_until_joint_consensus_ends() -> Result<()> {
     assert!(session.page.joint().is_some());
     assert!(split_region(&mut session, "m"));
     session.run_ms(1_000)?;
-    assert_eq!(
-        session.notices,
-        [PageNotice::Waits(DisabledReason::NoQuorum)]
-    );
+    assert_eq!(session.notices, [PageNotice::Waits(DisabledReason::NoQuorum)]);
     session.notices.clear();
     session.click(commands::START.on(S4));
     wait_for_goals(&mut session, &[voters, Goal::Boundary("m".to_owned())])

@@ -53,12 +53,7 @@ impl User {
             stores: self.rng.between(3, 6),
             replicas: self.rng.between(1, 5),
             scheduler: self.rng.chance(700),
-            preset: self.pick(&[
-                Preset::TinyKv,
-                Preset::TinyKv,
-                Preset::Etcd,
-                Preset::Mit6824,
-            ]),
+            preset: self.pick(&[Preset::TinyKv, Preset::TinyKv, Preset::Etcd, Preset::Mit6824]),
             read_mode: self.pick(&[ReadMode::Log, ReadMode::ReadIndex]),
             ..Settings::default()
         }
@@ -121,10 +116,7 @@ impl User {
             }
             5 | 6 => (&commands::ADD_PEER, Some(Goal::Peer(region, store))),
             7 | 8 => (&commands::REMOVE_PEER, Some(Goal::NoPeer(region, store))),
-            9 => (
-                &commands::TRANSFER_LEADER,
-                Some(Goal::Leader(region, store)),
-            ),
+            9 => (&commands::TRANSFER_LEADER, Some(Goal::Leader(region, store))),
             10 => (&commands::SEND_SNAPSHOT, None),
             _ => {
                 session.click(commands::COMPACT.command());
@@ -182,10 +174,7 @@ impl User {
     fn wipe_or_corrupt_disk(&mut self, session: &mut Session) {
         let store = self.pick(&session.page.stores());
         session.click(commands::CRASH.on(store));
-        session.click(
-            self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW])
-                .on(store),
-        );
+        session.click(self.pick(&[&commands::WIPE, &commands::CORRUPT_ROW]).on(store));
     }
 
     /// Runs an unsafe recovery if the page offers one. Otherwise crashes some stores, so that a
@@ -252,12 +241,7 @@ pub(super) fn change_voters(session: &mut Session, voters: &[StoreId]) -> bool {
     let current = session.page.voting_stores();
     let mut toggled = session.page.stores();
     toggled.retain(|store| voters.contains(store) != current.contains(store));
-    apply_tool_to_stores(
-        session,
-        Tool::Voters,
-        toggled,
-        RegionMsg::ChangeVoters.into(),
-    )
+    apply_tool_to_stores(session, Tool::Voters, toggled, RegionMsg::ChangeVoters.into())
 }
 
 /// Splits the selected region at `key`, or in half if `key` is empty. Returns whether the page sent
@@ -280,11 +264,7 @@ fn apply_tool_to_stores(
     apply: Msg,
 ) -> bool {
     let mut inputs = vec![NetworkMsg::SelectTool(tool).into()];
-    inputs.extend(
-        clicked
-            .into_iter()
-            .map(|store| Msg::from(StoreMsg::Select(Some(store)))),
-    );
+    inputs.extend(clicked.into_iter().map(|store| Msg::from(StoreMsg::Select(Some(store)))));
     inputs.push(apply);
     session.send_inputs(inputs)
 }

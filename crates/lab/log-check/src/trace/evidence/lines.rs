@@ -45,12 +45,7 @@ impl<'a> Lines<'a> {
                 }
                 _ => None,
             };
-            Some(Indexed {
-                text,
-                us,
-                group,
-                key,
-            })
+            Some(Indexed { text, us, group, key })
         };
         Self(trace::lines(trace).filter_map(index).collect())
     }
@@ -148,11 +143,7 @@ impl<'a> Lines<'a> {
     ) -> impl Iterator<Item = Applied> {
         let places = places.filter(move |place| self.0[*place].key == Some(Key::Applied(server)));
         let messages = places.map_while(move |place| match self.line(place)? {
-            Line::Applied {
-                incarnation,
-                message,
-                ..
-            } if incarnation == wanted => Some(message),
+            Line::Applied { incarnation, message, .. } if incarnation == wanted => Some(message),
             _ => None,
         });
         messages.filter(|message| *message != Applied::Other)
@@ -189,9 +180,7 @@ impl<'a> Lines<'a> {
         server: u32,
     ) -> Option<(Position, Line<'a>)> {
         let group = self.0[near].group;
-        let places = places
-            .take(MAX_SEARCH_LINES)
-            .filter(|place| self.0[*place].group == group);
+        let places = places.take(MAX_SEARCH_LINES).filter(|place| self.0[*place].group == group);
         let own = places.filter(|place| self.acting_server(*place) == Some(server));
         let mut own = own.filter_map(|place| Some((place, self.line(place)?)));
         own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
@@ -201,9 +190,9 @@ impl<'a> Lines<'a> {
     pub(super) fn rpc_answered_after(&self, place: Position, server: u32) -> Option<Rpc<'a>> {
         let (at, line) = self.find_first_action(place + 1..self.end(), place, server)?;
         match line {
-            Line::Progress { rpc, .. } => self
-                .find_rpc(place, rpc)
-                .filter(|it| it.responded == Some(at)),
+            Line::Progress { rpc, .. } => {
+                self.find_rpc(place, rpc).filter(|it| it.responded == Some(at))
+            }
             _ => None,
         }
     }

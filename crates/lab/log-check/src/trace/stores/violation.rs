@@ -44,11 +44,7 @@ pub(crate) enum StoreViolation {
     /// A region's end key is not greater than its start key.
     EmptyRegion { region: u32 },
     /// The number of Raft members differs from that of the persisted region.
-    MembersDiffer {
-        counted: u64,
-        saved: u64,
-        source: MembersSource,
-    },
+    MembersDiffer { counted: u64, saved: u64, source: MembersSource },
     /// After a snapshot, the persisted last index is below the applied index.
     LogBeforeSnapshot { index: u64, last: u64 },
     /// A snapshot lowers the persisted applied index.
@@ -110,11 +106,9 @@ impl StoreViolation {
     pub(crate) fn title(self) -> Message {
         let id = |region: u32| u64::from(region);
         match self {
-            Self::RegionsOverlap { region, other } => message!(
-                "rule-store-overlap",
-                region = id(region),
-                second = id(other)
-            ),
+            Self::RegionsOverlap { region, other } => {
+                message!("rule-store-overlap", region = id(region), second = id(other))
+            }
             Self::RegionsDiffer { version, conf } => message!("rule-store-mismatch", version, conf),
             Self::EpochDecreased { from, to } => message!(
                 "rule-store-epoch",
@@ -131,12 +125,9 @@ impl StoreViolation {
             Self::DataAfterIndex { index } => message!("rule-store-late-data", index),
             Self::Skipped { index } => message!("rule-store-skipped", index),
             Self::RemovedApplies => message!("rule-store-removed"),
-            Self::DataDiffer { index, keys } => message!(
-                "rule-store-other-data",
-                index,
-                keys = keys.0,
-                other_keys = keys.1
-            ),
+            Self::DataDiffer { index, keys } => {
+                message!("rule-store-other-data", index, keys = keys.0, other_keys = keys.1)
+            }
             Self::AppliedAgain { index } => message!("rule-store-again", index),
             Self::StrayKey { region } => {
                 message!("rule-store-key-outside-region", region = id(region))
@@ -207,14 +198,12 @@ impl StoreViolation {
             Self::EmptyRegion { .. } => ("summary-store-empty", "advice-store-check-split"),
             Self::LogBeforeSnapshot { .. } => ("summary-store-stale-log", "advice-store-set-last"),
             Self::MembersDiffer { source, .. } => match source {
-                MembersSource::Start => (
-                    "summary-store-other-members",
-                    "advice-store-members-of-disk",
-                ),
-                MembersSource::Snapshot => (
-                    "summary-store-other-members",
-                    "advice-store-members-of-snapshot",
-                ),
+                MembersSource::Start => {
+                    ("summary-store-other-members", "advice-store-members-of-disk")
+                }
+                MembersSource::Snapshot => {
+                    ("summary-store-other-members", "advice-store-members-of-snapshot")
+                }
                 MembersSource::Change => {
                     ("summary-store-other-members", "advice-store-change-both")
                 }
@@ -226,10 +215,7 @@ impl StoreViolation {
     /// arguments as [`Self::title`].
     pub(crate) fn event_title(self, is_first: bool) -> Message {
         let key = self.event_message_key(is_first).into();
-        Message {
-            key,
-            ..self.title()
-        }
+        Message { key, ..self.title() }
     }
 
     const fn event_message_key(self, is_first: bool) -> &'static str {

@@ -28,21 +28,13 @@ pub(super) fn explain_commit(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanat
             reasons
                 .extend(lacking.filter_map(|observed| explain_missing_entry(past, now, observed)));
             let count = holders.len() as u64;
-            let has_own_entry = now
-                .log_end()
-                .is_some_and(|(last, _)| last == now.state.term);
+            let has_own_entry = now.log_end().is_some_and(|(last, _)| last == now.state.term);
             let text = match past.voter_count(now) {
                 Some(all) if count <= all / 2 => "explain-no-majority",
                 _ if !has_own_entry => "explain-older-term",
                 _ => "explain-not-committed-yet",
             };
-            message!(
-                text,
-                server,
-                index = next,
-                holders = server_names(&holders),
-                term
-            )
+            message!(text, server, index = next, holders = server_names(&holders), term)
         }
     };
     Explanation { summary, reasons }
@@ -75,12 +67,9 @@ fn explain_last_commit(past: &Past<'_>, now: StateRef<'_, '_>, index: u64) -> Re
         return past.build_reason(place, summary, code, evidence);
     }
     let sentence = match past.rpc_being_handled(set) {
-        Some(rpc) => message!(
-            "explain-takes-commit",
-            server,
-            index,
-            leader = Name(rpc.request.from)
-        ),
+        Some(rpc) => {
+            message!("explain-takes-commit", server, index, leader = Name(rpc.request.from))
+        }
         None => message!("explain-sets-commit", server, index),
     };
     past.explain_change(set, Field::Commit, sentence)
@@ -100,12 +89,7 @@ fn find_servers_with_entry<'p, 'a>(
 }
 
 fn server_names(servers: &[StateRef<'_, '_>]) -> Names {
-    Names(
-        servers
-            .iter()
-            .map(|observed| observed.state.server)
-            .collect(),
-    )
+    Names(servers.iter().map(|observed| observed.state.server).collect())
 }
 
 /// Explains why `follower` lacks an entry, based on the outcome of the leader's latest request to

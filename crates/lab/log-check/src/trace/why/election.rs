@@ -84,19 +84,12 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
     if let Some(before) = before.filter(|before| before.state.is_leader()) {
         let sentence = message!("explain-keeps-role", server, term);
         return Explanation {
-            summary: message!(
-                "explain-leads-unelected",
-                server,
-                term,
-                won = before.state.term
-            ),
+            summary: message!("explain-leads-unelected", server, term, won = before.state.term),
             reasons: vec![past.explain_change(won, Field::Term, sentence)],
         };
     }
     let vote_rpcs = one_request_per_voter(vote_rpcs, won.at);
-    let voted = vote_rpcs
-        .iter()
-        .filter(|rpc| is_granted_before(rpc, won.at));
+    let voted = vote_rpcs.iter().filter(|rpc| is_granted_before(rpc, won.at));
     let voters = Names(voted.clone().map(|rpc| rpc.request.to).collect());
     let mut reasons = explain_campaign(past, now, &vote_rpcs);
     reasons.extend(voted.map(|rpc| explain_vote_response(past, rpc)));
@@ -115,13 +108,7 @@ fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]
         Some(1) => message!("explain-leads-alone", server),
         Some(all) if votes > all / 2 => message!("explain-leads-by-votes", server, voters),
         Some(all) if unclear.is_empty() && !vote_rpcs.is_empty() => {
-            message!(
-                "explain-leads-without-quorum",
-                server,
-                term,
-                votes,
-                size = all
-            )
+            message!("explain-leads-without-quorum", server, term, votes, size = all)
         }
         _ => message!("explain-leads-unknown", server, term),
     };
@@ -137,11 +124,7 @@ fn explain_campaign(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_
     let server = now.state.server;
     let last_contact =
         latest_leader_request(past, server, entered.at).map(|rpc| explain_last_contact(past, rpc));
-    let sentence = message!(
-        "explain-campaigns",
-        server = now.name(),
-        term = now.state.term
-    );
+    let sentence = message!("explain-campaigns", server = now.name(), term = now.state.term);
     let code = entered.state.causes.assignment(Field::Term);
     let requests = vote_rpcs.iter().map(|rpc| rpc.sent).collect();
     let campaign = past.build_reason((entered.at, server), sentence, code, requests);
@@ -150,11 +133,7 @@ fn explain_campaign(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_
 
 fn explain_last_contact(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (from, to) = (rpc.request.from, rpc.request.to);
-    let sentence = message!(
-        "explain-last-contact",
-        server = Name(to),
-        leader = Name(from)
-    );
+    let sentence = message!("explain-last-contact", server = Name(to), leader = Name(from));
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
     past.build_reason((arrived, to), sentence, None, vec![rpc.sent])
 }
@@ -222,17 +201,9 @@ fn explain_candidate(
         Some(_) => explain_vote_response(past, rpc),
         None => past.explain_missing_response(rpc),
     }));
-    let votes = vote_rpcs
-        .iter()
-        .filter(|rpc| is_granted_before(rpc, past.end()))
-        .count() as u64
-        + 1;
-    let summary = message!(
-        "explain-has-votes",
-        server = now.name(),
-        term = now.state.term,
-        votes
-    );
+    let votes =
+        vote_rpcs.iter().filter(|rpc| is_granted_before(rpc, past.end())).count() as u64 + 1;
+    let summary = message!("explain-has-votes", server = now.name(), term = now.state.term, votes);
     Explanation { summary, reasons }
 }
 
@@ -245,11 +216,9 @@ fn explain_follower(
     let (entered, before) = past.find_last_change(now, |state| state.term);
     let mut reasons = vec![match before {
         Some(before) => explain_term_change(past, before, entered),
-        None => past.explain_change(
-            entered,
-            Field::Term,
-            message!("explain-starts-in", server, term),
-        ),
+        None => {
+            past.explain_change(entered, Field::Term, message!("explain-starts-in", server, term))
+        }
     }];
     if let (stopped, Some(_)) = past.find_last_change(now, |state| state.leads) {
         reasons.push(past.explain_change(
@@ -260,12 +229,7 @@ fn explain_follower(
     }
     reasons.extend(append.map(|rpc| explain_last_contact(past, rpc)));
     let summary = match append {
-        Some(rpc) => message!(
-            "explain-follows",
-            server,
-            leader = Name(rpc.request.from),
-            term
-        ),
+        Some(rpc) => message!("explain-follows", server, leader = Name(rpc.request.from), term),
         None => message!("explain-no-leader", server, term),
     };
     Explanation { summary, reasons }
@@ -278,9 +242,7 @@ fn explain_term_change(
     entered: StateRef<'_, '_>,
 ) -> Reason {
     let (server, term) = (entered.state.server, entered.state.term);
-    let request = past
-        .rpc_being_handled(entered)
-        .filter(|rpc| rpc.term == Some(term));
+    let request = past.rpc_being_handled(entered).filter(|rpc| rpc.term == Some(term));
     let is_between = |at: Position| (before.at..entered.at).contains(&at);
     let has_term = |rpc: &&Rpc<'_>| {
         let reply = rpc.reply.as_ref().filter(|_| rpc.request.from == server);
@@ -307,17 +269,11 @@ pub(super) fn explain_vote(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanatio
         let response = (rpc.request.from, rpc.is_accepted());
         responses.entry(response).or_insert(rpc);
     }
-    let granted = responses
-        .keys()
-        .filter(|(_, success)| *success == Some(true));
+    let granted = responses.keys().filter(|(_, success)| *success == Some(true));
     let mut chosen: Vec<u32> = granted.map(|(candidate, _)| *candidate).collect();
     chosen.extend(own.first().map(|_| server));
     let mut reasons = explain_campaign(past, now, &own);
-    reasons.extend(
-        responses
-            .values()
-            .map(|rpc| explain_vote_response(past, rpc)),
-    );
+    reasons.extend(responses.values().map(|rpc| explain_vote_response(past, rpc)));
     let text = match () {
         () if !chosen.is_empty() => "explain-voted-for",
         () if responses.is_empty() => "explain-no-vote-request",
@@ -341,19 +297,14 @@ fn explain_vote_response(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let voted = voted.filter(|_| rpc.is_accepted() == Some(true));
     let mut evidence = rpc.line_positions();
     evidence.extend(voted.as_ref().map(|(observed, _)| observed.at));
-    let sentence = match (
-        rpc.is_accepted(),
-        find_rejection_reason(past, rpc, &mut evidence),
-    ) {
+    let sentence = match (rpc.is_accepted(), find_rejection_reason(past, rpc, &mut evidence)) {
         (None, _) => message!("explain-response-unknown"),
         (Some(true), None) => message!("explain-votes"),
         (Some(true), Some(reason)) => message!("explain-votes-although", reason),
         (Some(false), None) => message!("explain-rejects-unknown"),
         (Some(false), Some(reason)) => message!("explain-rejects", reason),
     };
-    let sentence = sentence
-        .with("voter", Name(voter))
-        .with("candidate", Name(candidate));
+    let sentence = sentence.with("voter", Name(voter)).with("candidate", Name(candidate));
     let code = voted.map(|(_, code)| code);
     past.build_reason((responded, voter), sentence, code, evidence)
 }
@@ -381,10 +332,7 @@ fn find_rejection_reason(
     });
     if let Some(other) = earlier_vote {
         evidence.extend(other.line_positions());
-        return Some(message!(
-            "explain-has-voted",
-            candidate = Name(other.request.from)
-        ));
+        return Some(message!("explain-has-voted", candidate = Name(other.request.from)));
     }
     let theirs = past.states_before(candidate, rpc.sent).next()?;
     let (own_end, their_end) = (own.log_end()?, theirs.log_end()?);

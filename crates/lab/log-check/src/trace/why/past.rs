@@ -65,13 +65,12 @@ impl<'a> Past<'a> {
         store: u32,
         end: Position,
     ) -> impl Iterator<Item = StateRef<'_, 'a>> {
-        self.lines_before(end)
-            .filter_map(move |(at, line)| match line {
-                Line::State(state) if store_of(state.server) == store_of(store) => {
-                    Some(StateRef { at, state })
-                }
-                _ => None,
-            })
+        self.lines_before(end).filter_map(move |(at, line)| match line {
+            Line::State(state) if store_of(state.server) == store_of(store) => {
+                Some(StateRef { at, state })
+            }
+            _ => None,
+        })
     }
 
     pub(super) fn latest_state(&self, store: u32) -> Option<StateRef<'_, 'a>> {
@@ -137,9 +136,9 @@ impl<'a> Past<'a> {
     pub(super) fn find_link_cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
         let link = (store_of(link.0), store_of(link.1));
         let newest = self.lines_before(end).find_map(|(at, line)| match line {
-            Line::Link {
-                from, to, is_up, ..
-            } if (*from, *to) == link => Some((!is_up).then_some(at)),
+            Line::Link { from, to, is_up, .. } if (*from, *to) == link => {
+                Some((!is_up).then_some(at))
+            }
             _ => None,
         });
         newest.flatten()
@@ -148,12 +147,10 @@ impl<'a> Past<'a> {
     /// Returns the number of voters according to a server, if known.
     pub(super) fn voter_count(&self, observed: StateRef<'_, '_>) -> Option<u64> {
         let members = observed.state.members.map(|members| members.count as u64);
-        let size = self
-            .lines_before(observed.at)
-            .find_map(|(_, line)| match line {
-                Line::Start { size, .. } => Some(u64::from(*size)),
-                _ => None,
-            });
+        let size = self.lines_before(observed.at).find_map(|(_, line)| match line {
+            Line::Start { size, .. } => Some(u64::from(*size)),
+            _ => None,
+        });
         members.or(size).filter(|voters| *voters > 0)
     }
 

@@ -26,9 +26,7 @@ impl Clients {
     }
 
     fn record_response(&mut self, id: u64, rest: &str) {
-        self.trace
-            .wait(1)
-            .emit_event(&format!("\"answer\":{id}{rest}"));
+        self.trace.wait(1).emit_event(&format!("\"answer\":{id}{rest}"));
     }
 
     /// Records a completed write.
@@ -75,23 +73,13 @@ fn stale_read_cites_missed_write() {
         &clients.trace,
         "Get(x) by client 3 misses an earlier put by client 1",
         "",
-        &[
-            "Client 1 has set x to 14",
-            "Client 3 requests x",
-            "Client 3 gets 13 for x",
-        ],
+        &["Client 1 has set x to 14", "Client 3 requests x", "Client 3 gets 13 for x"],
     );
-    let violation = clients
-        .violation()
-        .expect("expected a linearizability violation");
+    let violation = clients.violation().expect("expected a linearizability violation");
     assert_eq!(violation.rule, Invariant::Linearizable);
     assert_eq!(en(&violation.summary()), "A client reads stale data");
     assert!(zh(&violation.title()).contains("Get(x)") && violation.location().is_none());
-    let proofs: Vec<bool> = violation
-        .moments
-        .iter()
-        .map(|moment| moment.is_proof)
-        .collect();
+    let proofs: Vec<bool> = violation.moments.iter().map(|moment| moment.is_proof).collect();
     assert_eq!(proofs, [true, false, true]);
 }
 
@@ -103,20 +91,13 @@ fn detects_lost_and_duplicated_appends() {
     clients.record_write(2, "Append", "b1");
     clients.record_get(2, "a1b1");
     clients.assert_no_violation();
-    let mut twice = Clients {
-        trace: clients.trace.clone(),
-        ..clients
-    };
+    let mut twice = Clients { trace: clients.trace.clone(), ..clients };
     clients.record_get(1, "a1");
     assert_explanation(
         &clients.trace,
         "Get(x) by client 1 misses an earlier append by client 2",
         "",
-        &[
-            "Client 2 has appended b1 to x",
-            "Client 1 requests x",
-            "Client 1 gets a1 for x",
-        ],
+        &["Client 2 has appended b1 to x", "Client 1 requests x", "Client 1 gets a1 for x"],
     );
     twice.record_get(1, "a1b1a1");
     let title = twice.trace.explanation().0;
@@ -136,10 +117,7 @@ fn detects_non_monotonic_reads() {
     clients.assert_no_violation();
     clients.record_get(3, "13");
     let title = clients.trace.explanation().0;
-    assert_eq!(
-        title,
-        "Get(x) by client 3 misses a value that client 2 had already read"
-    );
+    assert_eq!(title, "Get(x) by client 3 misses a value that client 2 had already read");
 }
 
 #[test]
@@ -169,10 +147,7 @@ fn checks_versioned_puts() {
     clients.assert_no_violation();
     let all = clients.trace.clone();
     let after = |change: &dyn Fn(&mut Clients)| {
-        let mut clients = Clients {
-            trace: all.clone(),
-            last_id: 100,
-        };
+        let mut clients = Clients { trace: all.clone(), last_id: 100 };
         change(&mut clients);
         clients.trace.explanation().0
     };
@@ -205,10 +180,7 @@ fn read_of_missing_key_is_not_reported_as_unwritten_value() {
     clients.record_versioned_put(2, "b", 0, "ErrVersion");
     clients.record_versioned_get(3, "", 0);
     let title = clients.trace.explanation().0;
-    assert_eq!(
-        title,
-        "No ordering of the requests explains the result of Get(x) for client 3"
-    );
+    assert_eq!(title, "No ordering of the requests explains the result of Get(x) for client 3");
 }
 
 /// This history comes from a real student solution, in which a retried put caused one wrong
@@ -259,11 +231,7 @@ fn ignores_keys_with_unknown_values() {
     clients.record_get(1, "never written");
     clients.assert_no_violation();
     // Malformed lines are ignored.
-    for wrong in [
-        "\"answer\":99",
-        "\"ask\":7",
-        "\"answer\":1,\"after\":[1],\"value\":\"\"",
-    ] {
+    for wrong in ["\"answer\":99", "\"ask\":7", "\"answer\":1,\"after\":[1],\"value\":\"\""] {
         clients.trace.emit_event(wrong);
     }
     clients.assert_no_violation();
@@ -271,10 +239,7 @@ fn ignores_keys_with_unknown_values() {
 
 #[test]
 fn new_cluster_resets_client_history() {
-    let mut clients = Clients {
-        trace: new_cluster(3),
-        ..Clients::default()
-    };
+    let mut clients = Clients { trace: new_cluster(3), ..Clients::default() };
     clients.trace.elect(0, &[1, 2]);
     clients.trace.commit_new_entry(0, &[1, 2]);
     clients.record_write(1, "Put", "a");
@@ -296,10 +261,7 @@ fn new_cluster_resets_client_history() {
 
 #[test]
 fn truncated_history_is_not_a_violation() {
-    let mut clients = Clients {
-        trace: new_cluster(3),
-        ..Clients::default()
-    };
+    let mut clients = Clients { trace: new_cluster(3), ..Clients::default() };
     clients.record_write(1, "Put", "a");
     clients.record_write(1, "Put", "a");
     for _ in 2..50_000 {
@@ -316,10 +278,7 @@ fn truncated_history_is_not_a_violation() {
 
 #[test]
 fn pending_request_survives_restart_of_empty_cluster() {
-    let mut clients = Clients {
-        trace: new_cluster(3),
-        ..Clients::default()
-    };
+    let mut clients = Clients { trace: new_cluster(3), ..Clients::default() };
     let early = clients.record_request(1, "Append", ",\"value\":\"a\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
@@ -331,10 +290,7 @@ fn pending_request_survives_restart_of_empty_cluster() {
     clients.assert_no_violation();
     clients.trace.restart(1, |_| {});
     clients.record_get(2, "");
-    assert!(
-        clients.violation().is_some(),
-        "lost data should be reported"
-    );
+    assert!(clients.violation().is_some(), "lost data should be reported");
 }
 
 #[test]
@@ -343,9 +299,7 @@ fn scan_violation_names_the_missed_key() {
     clients.record_write(1, "Put", "a");
     let scan = clients.record_request(2, "Scan", "");
     clients.record_response(scan, "");
-    let violation = clients
-        .violation()
-        .expect("expected a linearizability violation");
+    let violation = clients.violation().expect("expected a linearizability violation");
     assert_eq!(en(&violation.title()), "A scan misses an earlier put to x");
     assert_eq!(violation.moments.len(), 2);
 }

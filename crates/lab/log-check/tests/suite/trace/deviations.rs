@@ -20,21 +20,14 @@ fn cluster() -> Trace {
 /// and a term. S1 makes `change` and replies.
 fn append(trace: &mut Trace, previous: (u64, u64), count: u64, change: fn(&mut Server), ok: bool) {
     let ((index, of), Server { term, commit, .. }) = (previous, trace.servers[0].clone());
-    let entries = if count > 0 {
-        format!("[{count},1]")
-    } else {
-        String::new()
-    };
+    let entries = if count > 0 { format!("[{count},1]") } else { String::new() };
     let args = format!(
         "\"Term\":{term},\"PreLogIndex\":{index},\"PreLogTerm\":{of},\"Entries\":[{entries}],\
         \"LeaderCommit\":{commit}"
     );
     let rpc = trace.wait(50).send_request((0, 1), "AppendEntries", &args);
     trace.update_server(1, HANDLER, change);
-    trace.respond(
-        rpc,
-        &format!("\"Term\":{},\"Success\":{ok}", trace.servers[1].term),
-    );
+    trace.respond(rpc, &format!("\"Term\":{},\"Success\":{ok}", trace.servers[1].term));
 }
 
 /// Returns the deviation that is reported after `step` has run `times` times.
@@ -53,9 +46,7 @@ fn conforming_cluster_has_no_deviation() {
         trace.campaign(leader);
         trace.start_server((leader + 2) % 3);
         let others = [(leader + 1) % 3, (leader + 2) % 3];
-        others
-            .iter()
-            .for_each(|id| trace.request_vote(leader, *id, true));
+        others.iter().for_each(|id| trace.request_vote(leader, *id, true));
         trace.become_leader(leader);
         trace.commit_new_entry(leader, &others);
     };
@@ -90,10 +81,7 @@ fn one_wrong_append_is_enough_if_it_damages_a_log() {
 
 #[test]
 fn append_below_commit_index_need_not_be_stored() {
-    assert_eq!(
-        deviation_after(cluster(), 5, |it| append(it, (1, 1), 3, |_| {}, true)),
-        ""
-    );
+    assert_eq!(deviation_after(cluster(), 5, |it| append(it, (1, 1), 3, |_| {}, true)), "");
 }
 
 #[test]
@@ -101,13 +89,7 @@ fn reports_entries_from_stale_leader() {
     let mut trace = cluster();
     trace.wait(500).campaign(1);
     assert_eq!(
-        deviation_after(trace, 1, |it| append(
-            it,
-            (2, 1),
-            1,
-            |it| it.log.push(1),
-            true
-        )),
+        deviation_after(trace, 1, |it| append(it, (2, 1), 1, |it| it.log.push(1), true)),
         "S1 is in term 2 but stores entries that S0 sent in term 1"
     );
 }
@@ -124,10 +106,7 @@ fn rejections_are_blamed_on_the_side_that_is_wrong() {
         after(5, (2, 1)),
         "S1 rejects the entries that S0 sends after entry 2, although that entry matches"
     );
-    assert_eq!(
-        after(8, (3, 1)),
-        "S0 keeps sending the entries after 3, which S1 has rejected"
-    );
+    assert_eq!(after(8, (3, 1)), "S0 keeps sending the entries after 3, which S1 has rejected");
     assert_eq!(
         after(5, (2, 7)),
         "S0 sends S1 an append that follows entry 2 from term 7, but its own log has no such entry"
@@ -155,10 +134,7 @@ fn races_on_different_servers_do_not_add_up() {
 fn old_delays_do_not_explain_a_failure() {
     let mut trace = cluster();
     (0..8).for_each(|_| append(&mut trace, (3, 1), 1, |_| {}, false));
-    assert_eq!(
-        deviation_after(trace, 1, |it| it.wait(4_000).exchange_append(0, 1)),
-        ""
-    );
+    assert_eq!(deviation_after(trace, 1, |it| it.wait(4_000).exchange_append(0, 1)), "");
 }
 
 #[test]
@@ -213,14 +189,7 @@ fn reports_rejected_vote_before_the_log_is_implemented() {
         let request = format!(r#""from":0,"to":1,"call":"RequestVote","args":{{"Term":{term}}}"#);
         let reply = format!(r#""is":"back","reply":{{"Term":{term},"VoteGranted":false}}"#);
         let (arrival, response) = (rpc(r#""is":"there""#), rpc(r#""is":"answered""#));
-        for line in [
-            state(0),
-            rpc(&request),
-            arrival,
-            state(1),
-            response,
-            rpc(&reply),
-        ] {
+        for line in [state(0), rpc(&request), arrival, state(1), response, rpc(&reply)] {
             checker.check_line(format!(r#"{{"us":{term},{line}}}"#).as_bytes());
         }
     }
@@ -253,11 +222,7 @@ fn deviation_outranks_an_earlier_transient_violation_if_the_cluster_is_stuck() {
 fn reports_wrong_last_log_term() {
     let step = |trace: &mut Trace| {
         trace.wait(500).campaign(1);
-        trace.send_request(
-            (1, 2),
-            "RequestVote",
-            r#""Term":2,"LastLogIndex":2,"LastLogTerm":2"#,
-        );
+        trace.send_request((1, 2), "RequestVote", r#""Term":2,"LastLogIndex":2,"LastLogTerm":2"#);
     };
     let title = deviation_after(cluster(), 1, step);
     assert!(title.starts_with("S1 requests a vote from S2 with last log term 2"));
@@ -278,9 +243,7 @@ fn reports_needless_elections() {
     let after = |ms, offset| {
         deviation_after(new_cluster(3), 5, |trace| {
             let next = (trace.servers[0].term * offset % 3) as usize;
-            trace
-                .wait(ms)
-                .elect(next, &[(next + 1) % 3, (next + 2) % 3]);
+            trace.wait(ms).elect(next, &[(next + 1) % 3, (next + 2) % 3]);
         })
     };
     assert_eq!(
@@ -291,10 +254,7 @@ fn reports_needless_elections() {
         after(400, 1),
         "S1 starts an election because its leader, S0, has sent it nothing for 404 ms"
     );
-    assert_eq!(
-        after(400, 0),
-        "S0 starts an election although it is the leader of term 1"
-    );
+    assert_eq!(after(400, 0), "S0 starts an election although it is the leader of term 1");
 }
 
 #[test]
@@ -306,10 +266,7 @@ fn deviation_replaces_the_log_damage_that_follows() {
     let source = "func (rf *Raft) AppendEntries(args *Args, reply *Reply) {\n}\n";
     assert!(trace.blamed_line(source).contains("AppendEntries"));
     let later = trace.outcome().consequences;
-    assert_eq!(
-        en(&later[0].summary()),
-        "A leader commits an entry without a majority"
-    );
+    assert_eq!(en(&later[0].summary()), "A leader commits an entry without a majority");
 }
 
 #[test]
@@ -335,20 +292,14 @@ fn deviation_that_began_before_a_violation_is_the_root_cause() {
     outcome.blame_failure(None, false);
     let all = outcome.broken.iter().chain(&outcome.consequences);
     let all: Vec<_> = all.map(|it| en(&it.summary())).collect();
-    assert!(
-        all.len() > 1 && all[0] == "A leader starts an election",
-        "{all:?}"
-    );
+    assert!(all.len() > 1 && all[0] == "A leader starts an election", "{all:?}");
 }
 
 /// Some solutions never set `Success` in the reply to a heartbeat.
 #[test]
 fn rejected_heartbeats_without_a_mismatch_are_ignored() {
     for previous in [(0, 0), (2, 1)] {
-        assert_eq!(
-            deviation_after(cluster(), 8, |it| append(it, previous, 0, |_| {}, false)),
-            ""
-        );
+        assert_eq!(deviation_after(cluster(), 8, |it| append(it, previous, 0, |_| {}, false)), "");
     }
 }
 
@@ -357,9 +308,7 @@ fn reports_snapshot_that_is_resent_after_its_reply() {
     let mut trace = cluster();
     (0..2).for_each(|id| trace.update_server(id, HANDLER, |it| it.snapshot = 1));
     let step = |trace: &mut Trace| {
-        let rpc = trace
-            .wait(50)
-            .send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
+        let rpc = trace.wait(50).send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
         trace.respond(rpc, r#""Term":1"#);
     };
     assert_eq!(deviation_after(trace.clone(), 3, step), "");
@@ -383,9 +332,7 @@ fn leader_that_loses_an_entry_after_sending_it_sent_the_right_one() {
 #[test]
 fn leader_that_steps_down_with_its_old_vote_does_not_campaign() {
     let step = |trace: &mut Trace| {
-        trace
-            .wait(50)
-            .update_server(0, HANDLER, |it| (it.term, it.leads) = (it.term + 1, false));
+        trace.wait(50).update_server(0, HANDLER, |it| (it.term, it.leads) = (it.term + 1, false));
         trace.wait(300).elect(0, &[1, 2]);
     };
     assert_eq!(deviation_after(cluster(), 5, step), "");

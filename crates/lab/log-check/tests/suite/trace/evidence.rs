@@ -9,8 +9,7 @@ use super::support::{Trace, new_cluster};
 fn collect_evidence(trace: &Trace) -> Vec<Evidence> {
     let violation = trace.violation().expect("expected a violation");
     let all = extract_evidence(&trace.to_bytes(), &violation.moments).into_iter();
-    all.map(|one| one.expect("each moment should have evidence"))
-        .collect()
+    all.map(|one| one.expect("each moment should have evidence")).collect()
 }
 
 fn format_message(message: Option<&TracedMessage>) -> String {
@@ -23,9 +22,7 @@ fn format_message(message: Option<&TracedMessage>) -> String {
 
 fn format_changes(evidence: &Evidence) -> Vec<String> {
     let changes = evidence.changes.iter();
-    changes
-        .map(|it| format!("{} {}>{}", it.name, it.from, it.to))
-        .collect()
+    changes.map(|it| format!("{} {}>{}", it.name, it.from, it.to)).collect()
 }
 
 #[test]
@@ -58,10 +55,7 @@ fn evidence_shows_vote_changed_twice_in_one_step() {
         r#""in":"RequestVote","by":{"vote":"raft.go:187","clear":"raft.go:170"}"#
     ));
     trace.respond(rpc, r#""Term":1,"VoteGranted":true"#);
-    assert_eq!(
-        format_changes(&collect_evidence(&trace)[1]),
-        ["vote 0>… → 2"]
-    );
+    assert_eq!(format_changes(&collect_evidence(&trace)[1]), ["vote 0>… → 2"]);
 }
 
 #[test]
@@ -106,9 +100,7 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
     let all = collect_evidence(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
     // Both events refer to the same RPC, so the request and the response are each shown only once.
-    let messages = all
-        .iter()
-        .map(|it| (it.received.is_some(), it.sent.is_some()));
+    let messages = all.iter().map(|it| (it.received.is_some(), it.sent.is_some()));
     assert_eq!(messages.collect::<Vec<_>>(), [(true, false), (false, true)]);
 }
 

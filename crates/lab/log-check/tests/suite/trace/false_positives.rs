@@ -309,12 +309,7 @@ fn groups_and_tests_are_checked_separately() {
     let mixed: Vec<String> = one.lines().iter().cloned().chain(renamed).collect();
     assert_eq!(check_trace(&mixed).broken, None);
     let next = ["=== RUN   TestReElection2A".to_owned()];
-    let tests = one
-        .lines()
-        .iter()
-        .chain(&next)
-        .chain(other.lines())
-        .cloned();
+    let tests = one.lines().iter().chain(&next).chain(other.lines()).cloned();
     assert_eq!(check_trace(&tests.collect::<Vec<_>>()).broken, None);
 }
 
@@ -351,11 +346,7 @@ fn allows_snapshot_to_skip_entries() {
     trace.commit_new_entry(0, &[1]);
     trace.commit_new_entry(0, &[1]);
     trace.update_server(0, ("raft.go:500", "Snapshot"), |server| server.snapshot = 3);
-    let rpc = trace.send_request(
-        (0, 2),
-        "InstallSnapshot",
-        "\"Term\":1,\"LastIncludedIndex\":3",
-    );
+    let rpc = trace.send_request((0, 2), "InstallSnapshot", "\"Term\":1,\"LastIncludedIndex\":3");
     trace.update_server(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
@@ -475,10 +466,7 @@ fn allows_resuming_from_persisted_applied_index() {
     trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
     trace.print_output("apply error: server 1 apply out of order, expected index 1, got 2");
-    assert_eq!(
-        trace.explanation().0,
-        "S1 applies entry 2 but skips entry 1"
-    );
+    assert_eq!(trace.explanation().0, "S1 applies entry 2 but skips entry 1");
 }
 
 #[test]

@@ -53,15 +53,9 @@ const LOSSES: [Loss; 3] = [
 fn lost_state_blames_persist_only_if_it_omits_the_field() {
     for (encode, lose) in LOSSES {
         let trace = lossy_restart(true, None, lose);
-        assert!(
-            trace.blamed_line(PERSISTENCE).contains(") readPersist("),
-            "{encode}"
-        );
+        assert!(trace.blamed_line(PERSISTENCE).contains(") readPersist("), "{encode}");
         let omitted = PERSISTENCE.replace(encode, &format!("// {encode}"));
-        assert!(
-            trace.blamed_line(&omitted).contains(") persist("),
-            "{encode}"
-        );
+        assert!(trace.blamed_line(&omitted).contains(") persist("), "{encode}");
     }
 }
 
@@ -69,11 +63,7 @@ fn lost_state_blames_persist_only_if_it_omits_the_field() {
 fn state_that_is_never_saved_blames_empty_persist() {
     let skeleton = PERSISTENCE.replace("rf.persister.Save", "// rf.persister.Save");
     for (_, lose) in LOSSES {
-        assert!(
-            lossy_restart(false, None, lose)
-                .blamed_line(&skeleton)
-                .contains(") persist(")
-        );
+        assert!(lossy_restart(false, None, lose).blamed_line(&skeleton).contains(") persist("));
     }
 }
 
@@ -81,10 +71,7 @@ fn state_that_is_never_saved_blames_empty_persist() {
 fn missing_call_to_persist_blames_the_assignment() {
     let trace = lossy_restart(false, None, |it| it.vote = -1);
     let violation = trace.diagnose(PERSISTENCE, None).broken;
-    assert_eq!(
-        violation.and_then(|it| Some(it.location()?.line)),
-        Some(187)
-    );
+    assert_eq!(violation.and_then(|it| Some(it.location()?.line)), Some(187));
 }
 
 #[test]
@@ -133,9 +120,7 @@ func (r *Raft) handleResponse(m pb.Message) {
 fn append_from_follower(source: &str, stack: &[&str]) -> Trace {
     let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    let lines = stack
-        .iter()
-        .map(|text| format!("raft.go:{}", line_number(source, text)));
+    let lines = stack.iter().map(|text| format!("raft.go:{}", line_number(source, text)));
     let lines: Vec<String> = lines.collect();
     let request = r#""call":"MsgAppend","args":{"Term":1}"#;
     let (at, via) = (&lines[0], lines[1..].join(" "));
@@ -173,10 +158,7 @@ fn sender_of_flood_is_the_caller_of_the_helper() {
         callers: vec!["raft.go:5".to_owned(), "raft.go:13".to_owned()],
     };
     let sender = locate_sender(Some(code), "MsgAppend", &source_files(SENDERS));
-    assert_eq!(
-        sender.expect("expected a sender").function,
-        "handleResponse"
-    );
+    assert_eq!(sender.expect("expected a sender").function, "handleResponse");
 }
 
 #[test]
@@ -206,9 +188,7 @@ fn stall_has_a_hint_in_the_code_that_should_act() {
         func (rf *Raft) onReply() {\n\tif rf.matchIndex[i] >= n {\n\t}\n}\n";
     let hint = |trace: &Trace| {
         let stall = trace.outcome().standstill.expect("expected a stall");
-        stall
-            .find_hint(&source_files(source))
-            .map(|code| code.function)
+        stall.find_hint(&source_files(source)).map(|code| code.function)
     };
     let mut idle = new_cluster(3);
     idle.wait(3_000).emit_event(r#""net":"Reliable","on":true"#);

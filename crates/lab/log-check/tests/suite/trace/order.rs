@@ -28,10 +28,7 @@ fn snapshot_installed_after_newer_entries_is_stale() {
     trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        (title.as_str(), line.as_str()),
-        (STALE_SNAPSHOT_TITLE, "InstallSnapshot")
-    );
+    assert_eq!((title.as_str(), line.as_str()), (STALE_SNAPSHOT_TITLE, "InstallSnapshot"));
 }
 
 #[test]
@@ -71,10 +68,7 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
     trace.apply_command(0, 2, 100);
     trace.print_output("server 0 apply out of order, expected index 4, got 2");
     let title = trace.explanation().0;
-    assert!(
-        title.contains("snapshot") && !title.contains("again"),
-        "{title}"
-    );
+    assert!(title.contains("snapshot") && !title.contains("again"), "{title}");
 }
 
 #[test]
@@ -85,10 +79,7 @@ fn commit_decrease_by_append_is_not_blamed_on_snapshot() {
     let rpc = trace.send_append(0, 1, 3);
     trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
     trace.respond(rpc, r#""Term":1,"Success":true"#);
-    assert_eq!(
-        trace.explanation().0,
-        "the commit index of S1 decreases from 3 to 2"
-    );
+    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
 }
 
 #[test]
@@ -97,10 +88,7 @@ fn delayed_snapshot_delivery_is_not_stale() {
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
     trace.update_server(1, ("raft.go:865", "applier"), |it| it.commit = 2);
-    assert_eq!(
-        trace.explanation().0,
-        "the commit index of S1 decreases from 3 to 2"
-    );
+    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
 }
 
 #[test]
@@ -138,9 +126,7 @@ fn double_vote_is_reported_in_order_despite_delayed_response() {
 fn term_lost_in_restart_is_not_reported_as_lost_vote() {
     let mut trace = trace_with_applied_entries(0);
     let incarnation = trace.servers[1].incarnation;
-    trace.emit_event(&format!(
-        r#""saved":1,"life":{incarnation},"term":1,"vote":0"#
-    ));
+    trace.emit_event(&format!(r#""saved":1,"life":{incarnation},"term":1,"vote":0"#));
     trace.restart(1, |it| it.term = 0);
     let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarted in term 0";
@@ -153,10 +139,8 @@ fn server_that_never_led_is_not_described_as_deposed() {
     trace.wait(5).send_append(1, 2, 3);
     trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 2);
     let (_, _, moments) = trace.explanation();
-    let expected = [
-        "A vote request from S0 sets the term to 1",
-        "S1 sends a message as the leader of term 1",
-    ];
+    let expected =
+        ["A vote request from S0 sets the term to 1", "S1 sends a message as the leader of term 1"];
     assert_eq!(moments, expected);
 }
 
@@ -246,10 +230,7 @@ fn reordered_snapshots_blame_snapshot_handler() {
     trace.apply_command(1, 4, 100);
     trace.print_output("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
-    let (title, handler) = (
-        STALE_SNAPSHOT_TITLE.replace("S0", "S1"),
-        "InstallSnapshot".to_owned(),
-    );
+    let (title, handler) = (STALE_SNAPSHOT_TITLE.replace("S0", "S1"), "InstallSnapshot".to_owned());
     assert_eq!(trace.explanation(), (title, handler, moments.into()));
 }
 
@@ -277,13 +258,8 @@ fn unrecorded_votes_are_listed_in_send_order() {
     trace.update_server(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
     let quick = trace.wait(5).send_vote_request(2, 1);
     trace.respond(quick, granted);
-    trace.emit_event(&format!(
-        r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#
-    ));
-    assert_eq!(
-        trace.explanation().2,
-        ["S1 votes for S0", "S1 votes for S2"]
-    );
+    trace.emit_event(&format!(r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#));
+    assert_eq!(trace.explanation().2, ["S1 votes for S0", "S1 votes for S2"]);
 }
 
 #[test]
@@ -315,8 +291,5 @@ fn blames_commit_decrease_if_commit_and_applied_share_field() {
     }
     let (_, line, moments) = trace.explanation();
     assert_eq!(line, "raft.go:590 AppendEntries");
-    assert_eq!(
-        moments[1],
-        "S0 lowers its commit index to before the first entry"
-    );
+    assert_eq!(moments[1], "S0 lowers its commit index to before the first entry");
 }

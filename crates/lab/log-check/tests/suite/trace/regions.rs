@@ -24,10 +24,7 @@ fn election_quorum_uses_known_members() {
     };
     with_members(&[1, 2, 3]).assert_no_violation();
     let (title, ..) = with_members(&[1, 2, 3, 4, 5]).explanation();
-    assert_eq!(
-        title,
-        "S1 becomes leader in term 1 with at most 2 of 5 votes"
-    );
+    assert_eq!(title, "S1 becomes leader in term 1 with at most 2 of 5 votes");
     // Replica 69 is the fifth peer created on store 5. The trace omits the votes of such peers, so
     // the quorum cannot be checked.
     with_members(&[1, 2, 3, 4, 69]).assert_no_violation();
@@ -71,9 +68,7 @@ fn find_store_violation(lines: &[&str]) -> Option<(String, usize)> {
     let mut trace = new_region(3);
     for line in lines {
         trace.wait(1);
-        trace.emit_event(&format!(
-            "{line},\"at\":\"peer_msg_handler.go:7\",\"in\":\"process\""
-        ));
+        trace.emit_event(&format!("{line},\"at\":\"peer_msg_handler.go:7\",\"in\":\"process\""));
     }
     let violation = trace.violation()?;
     let line = violation.location().map(|code| code.line);
@@ -99,10 +94,7 @@ fn detects_overlapping_regions_on_one_store() {
     let split = saved_region_line(0, 1, (2, 1), "", "6b35");
     let new = |store, from| saved_region_line(4, store, (1, 1), from, "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
-    assert_eq!(
-        find_store_violation(&[&first, start, &split, &new(1, "6b35")]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&first, start, &split, &new(1, "6b35")]), None);
     assert_eq!(
         find_store_violation(&[&first, start, &new(2, "6b35")]),
         None,
@@ -118,50 +110,28 @@ fn detects_overlapping_regions_on_one_store() {
 #[test]
 fn detects_region_mismatch_and_epoch_decrease() {
     let all = saved_region_line(0, 1, (2, 5), "", "");
-    assert_eq!(
-        find_store_violation(&[&all, &saved_region_line(0, 2, (1, 5), "", "6b")]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&all, &saved_region_line(0, 2, (1, 5), "", "6b")]), None);
     let differ = find_store_violation(&[&all, &saved_region_line(0, 2, (2, 5), "", "6b")])
         .expect("expected a violation");
-    assert_eq!(
-        differ.0,
-        "S1 and S2 disagree about a region in epoch (2, 5)"
-    );
+    assert_eq!(differ.0, "S1 and S2 disagree about a region in epoch (2, 5)");
     let on = |store, stores| {
-        format!(
-            "{},\"stores\":{stores}",
-            saved_region_line(0, store, (2, 5), "", "")
-        )
+        format!("{},\"stores\":{stores}", saved_region_line(0, store, (2, 5), "", ""))
     };
-    assert_eq!(
-        find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[1,2,3]")]), None);
     assert!(find_store_violation(&[&on(1, "[1,2,3]"), &on(2, "[3,2,1]")]).is_some());
     let decreased = find_store_violation(&[&all, &saved_region_line(0, 1, (2, 4), "", "")])
         .expect("expected a violation");
-    assert_eq!(
-        decreased.0,
-        "the epoch on S1 decreases from (2, 5) to (2, 4)"
-    );
+    assert_eq!(decreased.0, "the epoch on S1 decreases from (2, 5) to (2, 4)");
 }
 
 #[test]
 fn checks_applied_index_against_data_and_commit() {
     let together = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
     let data = store_write_line("\"commit\":8,\"rows\":1");
-    assert_eq!(
-        find_store_violation(&[&together, &data]),
-        None,
-        "the data may belong to entry 8"
-    );
+    assert_eq!(find_store_violation(&[&together, &data]), None, "the data may belong to entry 8");
     let late = find_store_violation(&[&together, &store_write_line("\"commit\":7,\"rows\":1")])
         .expect("expected a violation");
-    assert_eq!(
-        late.0,
-        "S1 persists applied index 7 before the data of that entry"
-    );
+    assert_eq!(late.0, "S1 persists applied index 7 before the data of that entry");
     let early = find_store_violation(&[&store_write_line("\"index\":9,\"commit\":8,\"rows\":0")])
         .expect("expected a violation");
     assert_eq!(early.0, "S1 applies entry 9 but has committed only up to 8");
@@ -177,11 +147,7 @@ fn detects_reapply_after_restart() {
     let applied = store_write_line("\"index\":7,\"commit\":7,\"rows\":1");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let mut trace = new_region(3);
-    for line in [
-        &applied,
-        start,
-        &store_write_line("\"commit\":7,\"rows\":1"),
-    ] {
+    for line in [&applied, start, &store_write_line("\"commit\":7,\"rows\":1")] {
         trace.wait(1).emit_event(line);
     }
     let title = "S1 applies entries up to 7, restarts, and reapplies some of them";
@@ -189,10 +155,7 @@ fn detects_reapply_after_restart() {
     let mut violation = trace.violation().expect("expected a violation");
     let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
     violation.resolve_locations(&[("raft.go".to_owned(), source)].into());
-    assert_eq!(
-        violation.location().map(|code| &*code.function),
-        Some("newRaft")
-    );
+    assert_eq!(violation.location().map(|code| &*code.function), Some("newRaft"));
 }
 
 #[test]
@@ -202,10 +165,7 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     (0..2).for_each(|_| trace.commit_new_entry(1, &[2, 3]));
     trace.emit_event(&store_write_line("\"index\":2,\"commit\":1,\"rows\":0"));
     trace.set_commit(1, 1);
-    assert_eq!(
-        trace.explanation().0,
-        "the commit index of S1 decreases from 2 to 1"
-    );
+    assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 2 to 1");
 }
 
 #[test]
@@ -245,19 +205,11 @@ fn detects_epoch_and_data_divergence() {
         let digest = format!("\"index\":{index},\"commit\":{index},\"keys\":4,\"sum\":{sum}");
         format!("\"group\":0,\"wrote\":{store},\"life\":1,{digest},\"rows\":1")
     };
-    let (one, other) = (
-        saved_region_line(0, 1, (1, 1), "", ""),
-        saved_region_line(0, 2, (1, 1), "", ""),
-    );
+    let (one, other) =
+        (saved_region_line(0, 1, (1, 1), "", ""), saved_region_line(0, 2, (1, 1), "", ""));
     let first = holds(1, 7, 50);
-    assert_eq!(
-        find_store_violation(&[&one, &other, &first, &holds(2, 7, 50)]),
-        None
-    );
-    assert_eq!(
-        find_store_violation(&[&one, &other, &first, &holds(2, 8, 51)]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 7, 50)]), None);
+    assert_eq!(find_store_violation(&[&one, &other, &first, &holds(2, 8, 51)]), None);
     let split = saved_region_line(0, 2, (2, 1), "", "6b");
     let title = "S1 and S2 have both applied entry 7 but have saved different epochs".to_owned();
     let found = find_store_violation(&[&one, &split, &first, &holds(2, 7, 50)]);
@@ -317,19 +269,13 @@ fn recreated_peer_starts_with_fresh_state() {
     let removed = all.replace("false", "true");
     let start = "\"group\":0,\"start\":1,\"life\":9,\"of\":3";
     let first = store_write_line("\"index\":0,\"rows\":0");
-    assert_eq!(
-        find_store_violation(&[&applied, &removed, start, &first]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&applied, &removed, start, &first]), None);
     // The region's second peer on S1 replaces the first and has a smaller key range.
     let next = saved_region_line(0, 17, (2, 3), "", "6b35");
     let split = saved_region_line(4, 1, (2, 3), "6b35", "");
     let start = "\"group\":4,\"start\":1,\"life\":9,\"of\":3";
     let early = store_write_line("\"index\":5,\"commit\":5,\"rows\":0").replace(":1,", ":17,");
-    assert_eq!(
-        find_store_violation(&[&all, &applied, &next, &early, start, &split]),
-        None
-    );
+    assert_eq!(find_store_violation(&[&all, &applied, &next, &early, start, &split]), None);
 }
 
 #[test]
@@ -393,16 +339,10 @@ fn proposals_to_old_leader_are_not_a_stall() {
     trace.elect(2, &[3, 4]);
     trace.commit_new_entry(2, &[3, 4]);
     (0..3).for_each(|_| trace.propose(1));
-    trace
-        .wait(5_000)
-        .emit_event("\"net\":\"DropFilter\",\"on\":true");
+    trace.wait(5_000).emit_event("\"net\":\"DropFilter\",\"on\":true");
     assert_eq!(describe_stall(&trace), None);
     trace.propose(2);
-    assert_eq!(
-        describe_stall(&trace),
-        None,
-        "a recent proposal is not a stall"
-    );
+    assert_eq!(describe_stall(&trace), None, "a recent proposal is not a stall");
 }
 
 #[test]
@@ -459,10 +399,7 @@ fn violation_title(lines: &[&str]) -> String {
 #[test]
 fn detects_conf_change_applied_twice() {
     let first = region_peers_line(3, "[1,2,3]");
-    assert_eq!(
-        violation_title(&[&first, &region_peers_line(4, "[1,2]")]),
-        ""
-    );
+    assert_eq!(violation_title(&[&first, &region_peers_line(4, "[1,2]")]), "");
     assert_eq!(
         violation_title(&[&first, &region_peers_line(5, "[1,2,3]")]),
         "",
@@ -492,11 +429,7 @@ fn duplicate_response_does_not_mask_worse_violation() {
     let second = flawed("second");
     let twice = "S1 responds to the same request twice".to_owned();
     assert_eq!(find_store_violation(&[first, &second]), Some((twice, 2)));
-    for (flaw, expected) in [
-        ("header", "header"),
-        ("results", "do not match"),
-        ("txn", "scan"),
-    ] {
+    for (flaw, expected) in [("header", "header"), ("results", "do not match"), ("txn", "scan")] {
         let worse = flawed(flaw);
         let mut lines = [first, &second].repeat(5);
         lines.push(&worse);
@@ -543,14 +476,8 @@ fn allows_membership_tracked_outside_progress_map() {
         trace.violation().is_some()
     };
     assert!(!is_reported(&[2, 3], &[2, 3]), "a peer may omit itself");
-    assert!(
-        !is_reported(&[1, 2, 3], &[]),
-        "only leaders may track peers"
-    );
-    assert!(
-        is_reported(&[1, 2, 3], &[1, 2]),
-        "unsaved change must be reported"
-    );
+    assert!(!is_reported(&[1, 2, 3], &[]), "only leaders may track peers");
+    assert!(is_reported(&[1, 2, 3], &[1, 2]), "unsaved change must be reported");
 }
 
 #[test]
@@ -559,9 +486,7 @@ fn outage_event_advances_clock_of_idle_region() {
     trace.elect(1, &[2, 3]);
     trace.commit_new_entry(1, &[2, 3]);
     trace.kill_server(1);
-    trace
-        .wait(5_000)
-        .emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
+    trace.wait(5_000).emit_event("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
     assert!(describe_stall(&trace).is_some_and(|text| text.starts_with("No leader is elected")));
 }
 
@@ -609,10 +534,7 @@ fn detects_stale_last_index_after_snapshot() {
     let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
     assert_eq!(trace.explanation().0, title);
     let violation = trace.violation().expect("expected a violation");
-    assert_eq!(
-        violation.location().map(|code| &*code.function),
-        Some("ApplySnapshot")
-    );
+    assert_eq!(violation.location().map(|code| &*code.function), Some("ApplySnapshot"));
 }
 
 #[test]
@@ -620,18 +542,13 @@ fn newly_split_region_is_not_a_stall() {
     let mut trace = new_region(3);
     trace.elect(1, &[2, 3]);
     trace.commit_new_entry(1, &[2, 3]);
-    trace
-        .wait(9_000)
-        .emit_event("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
+    trace.wait(9_000).emit_event("\"group\":4,\"start\":1,\"life\":9,\"of\":3");
     assert_eq!(describe_stall(&trace), None);
 }
 
 #[test]
 fn duplicate_peer_id_disables_region_checks() {
-    let (early, shared) = (
-        store_write_line("\"index\":9,\"commit\":8,\"rows\":0"),
-        "\"shared\":4",
-    );
+    let (early, shared) = (store_write_line("\"index\":9,\"commit\":8,\"rows\":0"), "\"shared\":4");
     assert!(find_store_violation(&[&early, shared]).is_some());
     assert_eq!(find_store_violation(&[shared, &early]), None);
 }

@@ -17,10 +17,7 @@ fn trace_report_lists_events_with_source_lines() {
     assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
     let headline = en(&clean.headline);
     let checked = headline.strip_prefix("No violations found. Checked: ");
-    assert!(
-        checked.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
-        "{checked:?}"
-    );
+    assert!(checked.is_some_and(|it| it.starts_with("3 servers, 1 term, ")), "{checked:?}");
     let failed = trace.lines().join("\n") + "\n--- FAIL: TestPersist12C (4.2s)\n";
     assert_eq!(check_log_text(&failed).verdict, Verdict::Inconclusive);
 
@@ -29,10 +26,7 @@ fn trace_report_lists_events_with_source_lines() {
     let report = check_log_text(&trace.lines().join("\n"));
     let proof = report.proof.expect("expected a violation");
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
-    assert_eq!(
-        en(&proof.what),
-        "S1 voted for S0 in term 1 but lost the vote on restart"
-    );
+    assert_eq!(en(&proof.what), "S1 voted for S0 in term 1 but lost the vote on restart");
     assert_eq!(
         en(&proof.cause),
         "Persist the term, vote and log before you reply or request votes, and restore them on \
@@ -40,19 +34,13 @@ fn trace_report_lists_events_with_source_lines() {
     );
     let steps = &report.sections[0];
     assert_eq!(en(&steps.title), "Step by step");
-    assert_eq!(
-        en(&steps.lines[0]),
-        "0.002 s  S1 votes for S0  (raft.go:187 RequestVote)"
-    );
+    assert_eq!(en(&steps.lines[0]), "0.002 s  S1 votes for S0  (raft.go:187 RequestVote)");
 }
 
 #[test]
 fn trace_without_states_has_no_verdict() {
     let lines = new_cluster(3).lines().join("\n");
-    let starts: Vec<_> = lines
-        .lines()
-        .filter(|line| line.contains("\"start\":"))
-        .collect();
+    let starts: Vec<_> = lines.lines().filter(|line| line.contains("\"start\":")).collect();
     assert_eq!(starts.len(), 3);
     assert_eq!(check_log_text(&starts.join("\n")).verdict, Verdict::NoData);
 }

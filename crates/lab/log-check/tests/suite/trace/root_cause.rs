@@ -70,10 +70,7 @@ fn discarded_entry_applied_after_restart_blames_read_persist() {
     let mut trace = restart_after_snapshot(0);
     trace.apply_command(1, 1, 104);
     let (title, _, moments) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1 had applied up to 3 but restarts with applied index 0"
-    );
+    assert_eq!(title, "S1 had applied up to 3 but restarts with applied index 0");
     assert_eq!(moments, ["S1 restarts", "S1 resumes with applied index 0"]);
     assert!(trace.blamed_line(RAFT).contains("readPersist"));
     let differ = "Two servers apply different commands at the same index";
@@ -90,12 +87,7 @@ fn allows_applied_index_to_be_raised_late() {
     delivered.apply_command(1, 4, 100);
     let mut delivered_as_entry = restart_after_snapshot(0);
     delivered_as_entry.apply_command(1, 3, 100);
-    for trace in [
-        restart_after_snapshot(0),
-        lazy,
-        delivered,
-        delivered_as_entry,
-    ] {
+    for trace in [restart_after_snapshot(0), lazy, delivered, delivered_as_entry] {
         trace.assert_no_violation();
     }
 }
@@ -115,16 +107,9 @@ fn only_a_crash_while_applying_is_blamed_on_the_restart() {
     let blamed = |trace: &Trace, line| summaries(&trace.diagnose(RAFT, Some(line)));
     let mut trace = restart_after_snapshot(0);
     assert_eq!(blamed(&trace, "command :="), [NOT_RESTORED]);
-    assert!(
-        blamed(&trace, "entry :=").is_empty(),
-        "the index is raised first"
-    );
+    assert!(blamed(&trace, "entry :=").is_empty(), "the index is raised first");
     assert!(blamed(&trace, "term :=").is_empty(), "nothing is applied");
-    for (index, is_blamed) in [
-        ("[-1]", false),
-        ("[-2]", true),
-        ("[9] with length 2", false),
-    ] {
+    for (index, is_blamed) in [("[-1]", false), ("[-2]", true), ("[9] with length 2", false)] {
         let code = Code {
             file: "raft.go".to_owned(),
             line: line_number(RAFT, "entry :="),
@@ -136,10 +121,7 @@ fn only_a_crash_while_applying_is_blamed_on_the_restart() {
     }
     assert!(blamed(&restart_after_snapshot(3), "command :=").is_empty());
     trace.apply_command(1, 4, 100);
-    assert!(
-        blamed(&trace, "command :=").is_empty(),
-        "the server has recovered"
-    );
+    assert!(blamed(&trace, "command :=").is_empty(), "the server has recovered");
 }
 
 /// Returns a trace in which `function` of S1 installs a snapshot at entry 2, and keeps the commit
@@ -160,15 +142,9 @@ fn duplicate_apply_after_stale_snapshot_blames_the_install() {
         let mut trace = stale_install(function, 2);
         trace.apply_command(1, 3, 100);
         let (title, line, moments) = trace.explanation();
-        assert_eq!(
-            title,
-            "S1 rolls back to a snapshot that ends at 2 after reaching entry 5"
-        );
+        assert_eq!(title, "S1 rolls back to a snapshot that ends at 2 after reaching entry 5");
         assert_eq!(line, format!("raft.go:520 {function}"));
-        assert_eq!(
-            moments[1],
-            "S1 replaces its log with a snapshot that ends at 2"
-        );
+        assert_eq!(moments[1], "S1 replaces its log with a snapshot that ends at 2");
         let again = "A server applies an entry twice";
         assert_eq!(summaries(&trace.outcome()), [STALE_SNAPSHOT, again]);
     }
@@ -183,10 +159,7 @@ fn allows_stale_snapshot_that_does_no_harm() {
     // A snapshot that only compacts the log does not explain a later duplicate.
     let mut compacted = stale_install("InstallSnapshot", 5);
     compacted.apply_command(1, 5, 100);
-    assert_eq!(
-        summaries(&compacted.outcome()),
-        ["A server applies an entry twice"]
-    );
+    assert_eq!(summaries(&compacted.outcome()), ["A server applies an entry twice"]);
 }
 
 /// Appends a put, and a later get that misses it.
@@ -212,10 +185,7 @@ fn stale_read_is_blamed_on_snapshot_unless_service_checks_it() {
     assert!(blamed(&trace, "kv.restore(m.Snapshot)").is_empty());
     add_stale_read(&mut trace);
     let stale_read = "A client reads stale data";
-    assert_eq!(
-        blamed(&trace, "kv.restore(m.Snapshot)"),
-        [STALE_SNAPSHOT, stale_read]
-    );
+    assert_eq!(blamed(&trace, "kv.restore(m.Snapshot)"), [STALE_SNAPSHOT, stale_read]);
     for check in [
         "if m.SnapshotIndex > kv.applied {",
         "if kv.rf.CondInstallSnapshot(term, index, data) {",
@@ -230,16 +200,11 @@ fn earliest_violation_is_reported_with_each_later_kind_once() {
     let mut trace = five_applied_entries();
     trace.wait(5).apply_command(1, 5, 100);
     for id in [1, 2] {
-        trace
-            .wait(5)
-            .update_server(id, ("raft.go:9", "ticker"), |it| it.term = 0);
+        trace.wait(5).update_server(id, ("raft.go:9", "ticker"), |it| it.term = 0);
     }
     add_stale_read(&mut trace);
-    let expected = [
-        "A server applies an entry twice",
-        "A term decreases",
-        "A client reads stale data",
-    ];
+    let expected =
+        ["A server applies an entry twice", "A term decreases", "A client reads stale data"];
     assert_eq!(summaries(&trace.outcome()), expected);
 }
 
@@ -291,10 +256,7 @@ fn every_symptom_of_ignored_config_applied_blames_new_raft() {
         let mut trace = restarted_store(0);
         symptom(&mut trace);
         let outcome = trace.outcome();
-        assert_eq!(
-            (&*summaries(&outcome)[0], outcome.consequences.len()),
-            (NOT_RESTORED, 1)
-        );
+        assert_eq!((&*summaries(&outcome)[0], outcome.consequences.len()), (NOT_RESTORED, 1));
         assert!(trace.blamed_line(TINYKV).contains("newRaft"));
         let advice = en(&outcome.broken.expect("expected a violation").advice());
         assert!(advice.contains("`Config.Applied`"), "{advice}");
@@ -356,9 +318,7 @@ fn advice_mentions_locks_only_in_the_mit_labs() {
         let mut trace = new_cluster(3);
         trace.members = members;
         trace.campaign(1);
-        trace
-            .wait(5)
-            .update_server(1, ("raft.go:9", "Step"), |it| it.term = 0);
+        trace.wait(5).update_server(1, ("raft.go:9", "Step"), |it| it.term = 0);
         en(&trace.violation().expect("expected a violation").advice())
     };
     assert!(advice(None).contains("lock"));

@@ -30,11 +30,7 @@ fn cleared_vote_is_reported_after_second_vote() {
         &trace,
         "S3 votes twice in term 1: for S0, then for S4",
         "raft.go:241 AppendEntries",
-        &[
-            "S3 votes for S0",
-            "A heartbeat from S0 clears its vote",
-            "S3 votes for S4",
-        ],
+        &["S3 votes for S0", "A heartbeat from S0 clears its vote", "S3 votes for S4"],
     );
     let violation = trace.violation().expect("expected a violation");
     assert_eq!(violation.rule, Invariant::OneVotePerTerm);
@@ -68,11 +64,7 @@ fn blames_vote_cleared_in_handler_that_granted_it() {
         &vote_after_response("\"vote\":\"raft.go:188\""),
         "S3 votes twice in term 1: for S0, then for S4",
         "raft.go:148 ",
-        &[
-            "S3 votes for S0",
-            "A vote request from S0 clears its vote",
-            "S3 votes for S4",
-        ],
+        &["S3 votes for S0", "A vote request from S0 clears its vote", "S3 votes for S4"],
     );
     // Without the call stack, the vote may have been cleared correctly for the new term, so the
     // checker blames the handler for not recording the new vote.
@@ -95,10 +87,7 @@ fn missing_step_down_blames_term_change() {
         &trace,
         "S0, the leader in term 1, moves to term 2 without stepping down",
         "raft.go:180 RequestVote",
-        &[
-            "S0 is leader in term 1",
-            "A vote request from S1 carries term 2, but S0 remains leader",
-        ],
+        &["S0 is leader in term 1", "A vote request from S1 carries term 2, but S0 remains leader"],
     );
 }
 
@@ -120,10 +109,7 @@ fn detects_leader_elected_with_stale_votes() {
         &trace,
         "S0 becomes leader in term 2 with at most 2 of 5 votes",
         "raft.go:219 startElection",
-        &[
-            "S0 receives a reply from S2 to a request from term 1",
-            "S0 is leader in term 2",
-        ],
+        &["S0 receives a reply from S2 to a request from term 1", "S0 is leader in term 2"],
     );
 }
 
@@ -160,10 +146,7 @@ fn detects_stale_append_truncating_committed_entries() {
         &trace,
         "S2 loses entry 1, which it had committed",
         "raft.go:261 AppendEntries",
-        &[
-            "S2 commits entry 1",
-            "A heartbeat from S0 removes entry 1 from S2",
-        ],
+        &["S2 commits entry 1", "A heartbeat from S0 removes entry 1 from S2"],
     );
 }
 
@@ -180,10 +163,7 @@ fn detects_commit_of_old_term_entry() {
     trace.propose(1);
     trace.wait(10).exchange_append(1, 2);
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1, the leader in term 2, commits up to entry 1, which is from term 1"
-    );
+    assert_eq!(title, "S1, the leader in term 2, commits up to entry 1, which is from term 1");
     assert_eq!(line, "raft.go:350 advanceCommit");
 }
 
@@ -205,10 +185,7 @@ fn commit_without_quorum_blames_lost_entry() {
         &trace,
         "S0 commits entry 2, which only 1 of 3 servers have",
         "raft.go:261 AppendEntries",
-        &[
-            "An append from S0 removes entry 2 from S1",
-            "S0 commits entry 2",
-        ],
+        &["An append from S0 removes entry 2 from S1", "S0 commits entry 2"],
     );
 }
 
@@ -234,10 +211,7 @@ fn detects_commit_based_on_stale_response() {
         &trace,
         "S0 receives a reply from term 1 and commits entry 3, which only 1 of 5 servers have",
         "raft.go:350 advanceCommit",
-        &[
-            "S0 receives a reply from S1 to a request from term 1",
-            "S0 commits entry 3",
-        ],
+        &["S0 receives a reply from S1 to a request from term 1", "S0 commits entry 3"],
     );
 }
 
@@ -250,11 +224,7 @@ fn detects_state_lost_in_restart() {
         &trace,
         "S1 voted for S0 in term 1 but lost the vote on restart",
         "raft.go:187 RequestVote",
-        &[
-            "S1 votes for S0",
-            "S1 restarts",
-            "S1 no longer has this vote in term 1",
-        ],
+        &["S1 votes for S0", "S1 restarts", "S1 no longer has this vote in term 1"],
     );
 
     let mut trace = new_cluster(3);
@@ -262,10 +232,7 @@ fn detects_state_lost_in_restart() {
     trace.commit_new_entry(0, &[1, 2]);
     trace.restart(1, |server| server.log.clear());
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1 accepted entry 1 from term 1 but lost it on restart"
-    );
+    assert_eq!(title, "S1 accepted entry 1 from term 1 but lost it on restart");
     assert_eq!(line, "raft.go:240 AppendEntries");
 
     let mut trace = new_cluster(3);
@@ -300,10 +267,7 @@ fn detects_response_sent_before_state_is_persisted() {
         &trace,
         "S1 votes for S0 in term 1 and replies without persisting the vote",
         "raft.go:187 RequestVote",
-        &[
-            "S1 votes for S0",
-            "S1 sends S0 a success reply before persisting its state",
-        ],
+        &["S1 votes for S0", "S1 sends S0 a success reply before persisting its state"],
     );
 
     let mut trace = new_cluster(3);
@@ -312,10 +276,7 @@ fn detects_response_sent_before_state_is_persisted() {
     trace.propose(0);
     trace.exchange_append(0, 1);
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1 accepts entry 1 from term 1 and replies without persisting it"
-    );
+    assert_eq!(title, "S1 accepts entry 1 from term 1 and replies without persisting it");
     assert_eq!(line, "raft.go:240 AppendEntries");
 
     // Some implementations persist after releasing the lock but before responding.
@@ -347,10 +308,7 @@ fn detects_stale_snapshot_install() {
     });
     trace.respond(rpc, "\"Term\":1");
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1 rolls back to a snapshot that ends at 2 after reaching entry 4"
-    );
+    assert_eq!(title, "S1 rolls back to a snapshot that ends at 2 after reaching entry 4");
     assert_eq!(line, "raft.go:520 InstallSnapshot");
 }
 
@@ -367,19 +325,13 @@ fn detects_duplicate_skipped_and_divergent_applies() {
     };
     let mut twice = applied();
     twice.apply_command(0, 2, 101);
-    assert_eq!(
-        twice.explanation().0,
-        "S0 applies entry 2 again after applying up to 2"
-    );
+    assert_eq!(twice.explanation().0, "S0 applies entry 2 again after applying up to 2");
     let mut gap = applied();
     gap.apply_command(1, 2, 101);
     assert_eq!(gap.explanation().0, "S1 applies entry 2 but skips entry 1");
     let mut differ = applied();
     differ.apply_command(1, 1, 7);
-    assert_eq!(
-        differ.explanation().0,
-        "S0 and S1 apply different commands at index 1"
-    );
+    assert_eq!(differ.explanation().0, "S0 and S1 apply different commands at index 1");
 }
 
 #[test]
@@ -389,11 +341,7 @@ fn blames_snapshot_install_if_snapshot_is_applied_late() {
     for _ in 0..3 {
         trace.commit_new_entry(0, &[1, 2]);
     }
-    let rpc = trace.send_request(
-        (0, 1),
-        "InstallSnapshot",
-        "\"Term\":1,\"LastIncludedIndex\":2",
-    );
+    let rpc = trace.send_request((0, 1), "InstallSnapshot", "\"Term\":1,\"LastIncludedIndex\":2");
     trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| {
         server.snapshot = 2;
     });
@@ -403,10 +351,7 @@ fn blames_snapshot_install_if_snapshot_is_applied_late() {
     trace.assert_no_violation();
     trace.print_output("server 1 apply out of order, expected index 1, got 3");
     let (title, line, _) = trace.explanation();
-    assert_eq!(
-        title,
-        "S1 applies entry 3 before the snapshot that ends at 2"
-    );
+    assert_eq!(title, "S1 applies entry 3 before the snapshot that ends at 2");
     assert_eq!(line, "InstallSnapshot");
 }
 
@@ -489,10 +434,7 @@ fn old_entry_after_snapshot_is_reported_only_if_tester_fails() {
     // In the 2021 labs, a service may reject a snapshot.
     trace.assert_no_violation();
     trace.print_output("apply error: server 0 apply out of order, expected index 4, got 2");
-    assert_eq!(
-        trace.explanation().0,
-        "S0 applies entry 2 after a snapshot that ends at 3"
-    );
+    assert_eq!(trace.explanation().0, "S0 applies entry 2 after a snapshot that ends at 3");
 }
 
 #[test]
@@ -516,10 +458,7 @@ fn blames_snapshot_install_if_entry_is_applied_first() {
         &trace,
         "S2 applies entry 4 before the snapshot that ends at 3",
         "raft.go:520 InstallSnapshot",
-        &[
-            "S2 replaces its log with a snapshot that ends at 3",
-            "S2 applies entry 4",
-        ],
+        &["S2 replaces its log with a snapshot that ends at 3", "S2 applies entry 4"],
     );
 }
 
@@ -533,10 +472,7 @@ fn detects_append_from_deposed_leader() {
     trace.assert_no_violation();
     trace.wait(10).commit_new_entry(1, &[0, 2]);
     let (title, _, moments) = trace.explanation();
-    assert_eq!(
-        title,
-        "S0 acts as leader in term 2 without winning that election"
-    );
+    assert_eq!(title, "S0 acts as leader in term 2 without winning that election");
     assert_eq!(moments[0], "A vote request from S1 makes S0 step down");
 }
 
@@ -548,10 +484,7 @@ fn detects_entries_modified_before_send() {
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
     trace.send_request((0, 2), "AppendEntries", args);
     let (title, _, moments) = trace.explanation();
-    assert_eq!(
-        title,
-        "S0 sends an entry from term 2 as the leader of term 1"
-    );
+    assert_eq!(title, "S0 sends an entry from term 2 as the leader of term 1");
     // The entry is not in any state line yet, so the send is the only event listed.
     assert_eq!(moments, ["S0 sends a message as the leader of term 1"]);
 }

@@ -17,11 +17,7 @@ struct Sharded {
 impl Sharded {
     /// Creates a trace whose configurations, from number 1, assign the shard to `owners`.
     fn new(owners: &[u32]) -> Self {
-        let mut sharded = Self {
-            trace: Trace::default(),
-            newest: 0,
-            requests: 0,
-        };
+        let mut sharded = Self { trace: Trace::default(), newest: 0, requests: 0 };
         sharded.emit(r#""group":1,"sharded":true"#);
         for owner in owners {
             sharded.reconfigure(*owner);
@@ -42,9 +38,7 @@ impl Sharded {
     fn start(&mut self, call: &str, value: &str) -> u64 {
         self.requests += 1;
         let id = self.requests;
-        self.emit(&format!(
-            r#""ask":{id},"client":{id},"call":"{call}","key":"x"{value}"#
-        ));
+        self.emit(&format!(r#""ask":{id},"client":{id},"call":"{call}","key":"x"{value}"#));
         id
     }
 
@@ -52,9 +46,7 @@ impl Sharded {
     fn finish(&mut self, id: u64, gid: Option<u32>) {
         let newest = self.newest;
         if let Some(gid) = gid {
-            self.emit(&format!(
-                r#""shard":0,"gid":{gid},"request":{id},"newest":{newest}"#
-            ));
+            self.emit(&format!(r#""shard":0,"gid":{gid},"request":{id},"newest":{newest}"#));
         }
         self.emit(&format!(r#""answer":{id}"#));
     }
@@ -158,9 +150,7 @@ fn stale_read_is_a_consequence_of_two_owners() {
 fn configuration_must_not_differ_between_queries() {
     let mut trace = new_cluster(3);
     for owners in ["[1,2]", "[1,2]", "[1,3]"] {
-        trace
-            .wait(1)
-            .emit_event(&format!(r#""config":4,"owners":{owners}"#));
+        trace.wait(1).emit_event(&format!(r#""config":4,"owners":{owners}"#));
     }
     let title = "Two queries for configuration 4 disagree about the owner of shard 1";
     let steps = [
@@ -176,12 +166,7 @@ fn check_groups(traces: &[&Trace]) -> Outcome {
     for (group, trace) in (100..).zip(traces) {
         let start = format!(r#"{{"group":{group},"#);
         lines.push(format!(r#"{start}"us":0,"sharded":true}}"#));
-        lines.extend(
-            trace
-                .lines()
-                .iter()
-                .map(|line| line.replacen('{', &start, 1)),
-        );
+        lines.extend(trace.lines().iter().map(|line| line.replacen('{', &start, 1)));
     }
     check_trace(&lines)
 }
@@ -207,10 +192,7 @@ fn raft_violation_names_its_group() {
     let outcome = check_groups(&[&cluster_led_by(2, 1), &faulty]);
     let violation = outcome.broken.expect("expected a violation");
     let title = format!("Group 101: {}", faulty.explanation().0);
-    assert_eq!(
-        (en(&violation.title()), violation.group()),
-        (title, Some(101))
-    );
+    assert_eq!((en(&violation.title()), violation.group()), (title, Some(101)));
 }
 
 #[test]

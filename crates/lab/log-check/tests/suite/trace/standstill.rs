@@ -83,14 +83,9 @@ fn trace_with_rejected_appends() -> Trace {
 fn rejected_append_blames_code_that_built_request() {
     let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
         func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
-    let mut stall = trace_with_rejected_appends()
-        .outcome()
-        .standstill
-        .expect("expected a stall");
+    let mut stall = trace_with_rejected_appends().outcome().standstill.expect("expected a stall");
     stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())].into());
-    let line = stall
-        .location()
-        .map(|code| (code.line, code.function.as_str()));
+    let line = stall.location().map(|code| (code.line, code.function.as_str()));
     assert_eq!(line, Some((4, "replicate")));
 }
 
@@ -116,9 +111,7 @@ fn heartbeats_do_not_reset_rejection_count() {
             let rpc = trace.wait(50).send_append(0, 1, 2);
             trace.respond(rpc, r#""Term":1,"Success":false"#);
             let heartbeat = &format!(r#""Term":1,"PrevLogIndex":{previous},"Entries":[]"#);
-            let rpc = trace
-                .wait(50)
-                .send_request((0, 1), "AppendEntries", heartbeat);
+            let rpc = trace.wait(50).send_request((0, 1), "AppendEntries", heartbeat);
             trace.respond(rpc, &format!(r#""Term":1,"Success":{is_success}"#));
         }
         assert_eq!(
@@ -190,11 +183,7 @@ fn late_votes_do_not_win_election() {
         trace.send_vote_request(2, 0);
         trace.respond(late, &format!(r#""Term":{term},"VoteGranted":true"#));
     }
-    assert!(
-        describe_stall(&trace)
-            .1
-            .ends_with("no candidate wins a majority.")
-    );
+    assert!(describe_stall(&trace).1.ends_with("no candidate wins a majority."));
 }
 
 #[test]
@@ -221,11 +210,7 @@ fn stall_report_uses_commit_index_of_current_leader() {
     for _ in 0..20 {
         trace.wait(100).exchange_append(1, 2);
     }
-    assert!(
-        describe_stall(&trace)
-            .1
-            .ends_with("the leader's commit index stays at 0.")
-    );
+    assert!(describe_stall(&trace).1.ends_with("the leader's commit index stays at 0."));
 }
 
 #[test]

@@ -32,11 +32,7 @@ pub(crate) struct Trace {
 
 /// Creates a cluster of `size` running servers.
 pub(crate) fn new_cluster(size: usize) -> Trace {
-    let mut trace = Trace {
-        us: 1_000,
-        servers: vec![Server::default(); size],
-        ..Trace::default()
-    };
+    let mut trace = Trace { us: 1_000, servers: vec![Server::default(); size], ..Trace::default() };
     for id in 0..size {
         trace.servers[id].vote = -1;
         trace.start_server(id);
@@ -64,9 +60,7 @@ impl Trace {
         self.incarnations += 1;
         self.servers[id].incarnation = self.incarnations;
         let (incarnation, size) = (self.incarnations, self.servers.len());
-        self.emit_event(&format!(
-            "\"start\":{id},\"life\":{incarnation},\"of\":{size}"
-        ));
+        self.emit_event(&format!("\"start\":{id},\"life\":{incarnation},\"of\":{size}"));
         self.emit_state(id, "raft.go:900", "Make", "");
     }
 
@@ -106,9 +100,7 @@ impl Trace {
             ("cut", old.log.len() > new.log.len()),
         ];
         let changed = changes.iter().filter(|(_, is_changed)| *is_changed);
-        let by: Vec<String> = changed
-            .map(|(name, _)| format!("\"{name}\":\"{line}\""))
-            .collect();
+        let by: Vec<String> = changed.map(|(name, _)| format!("\"{name}\":\"{line}\"")).collect();
         if old != *new {
             self.emit_state(id, line, function, &by.join(","));
         }
@@ -122,19 +114,10 @@ impl Trace {
                 log.push(format!("[{},{term}]", nth + 1));
             }
         }
-        let Server {
-            incarnation,
-            term,
-            vote,
-            leads,
-            commit,
-            ..
-        } = server;
+        let Server { incarnation, term, vote, leads, commit, .. } = server;
         let members = self.members.as_ref();
         let members = members.map_or(String::new(), |members| format!("\"peers\":{members:?},"));
-        let applied = server
-            .applied
-            .map_or(String::new(), |it| format!("\"applied\":{it},"));
+        let applied = server.applied.map_or(String::new(), |it| format!("\"applied\":{it},"));
         let (last, log) = (server.log.len(), log.join(","));
         let state = format!(
             "\"id\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
@@ -164,9 +147,7 @@ impl Trace {
     pub(crate) fn respond(&mut self, rpc: u64, reply: &str) {
         self.emit_event(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
         self.wait(1);
-        self.emit_event(&format!(
-            "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{{reply}}}"
-        ));
+        self.emit_event(&format!("\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{{reply}}}"));
     }
 
     /// Emits a vote request and its response.
@@ -182,10 +163,7 @@ impl Trace {
             }
         });
         let term = self.servers[voter].term;
-        self.respond(
-            rpc,
-            &format!("\"Term\":{term},\"VoteGranted\":{is_granted}"),
-        );
+        self.respond(rpc, &format!("\"Term\":{term},\"VoteGranted\":{is_granted}"));
     }
 
     pub(crate) fn send_vote_request(&mut self, candidate: usize, voter: usize) -> u64 {
@@ -255,9 +233,7 @@ impl Trace {
         previous: usize,
     ) {
         let rpc = self.send_append(leader, follower, previous);
-        let Server {
-            term, log, commit, ..
-        } = self.servers[leader].clone();
+        let Server { term, log, commit, .. } = self.servers[leader].clone();
         self.update_server(follower, ("raft.go:240", "AppendEntries"), |server| {
             if term > server.term {
                 (server.term, server.vote) = (term, -1);
@@ -344,14 +320,10 @@ impl Trace {
 
     /// Returns the source line that is blamed in a solution whose `raft.go` is `source`.
     pub(crate) fn blamed_line<'a>(&self, source: &'a str) -> &'a str {
-        let violation = self
-            .diagnose(source, None)
-            .broken
-            .expect("expected a violation");
+        let violation = self.diagnose(source, None).broken.expect("expected a violation");
         let code = violation.location().expect("expected a location");
         let line = source.lines().nth((code.line as usize).wrapping_sub(1));
-        line.unwrap_or_else(|| panic!("no such line: {code:?}"))
-            .trim()
+        line.unwrap_or_else(|| panic!("no such line: {code:?}")).trim()
     }
 
     /// Asserts that no violation is reported.
@@ -398,12 +370,8 @@ pub(crate) fn source_files(source: &str) -> SourceFiles {
 
 /// Returns the number of the first line of `source` that contains `text`.
 pub(crate) fn line_number(source: &str, text: &str) -> u32 {
-    let found = (1..)
-        .zip(source.lines())
-        .find(|(_, line)| line.contains(text));
-    found
-        .unwrap_or_else(|| panic!("`{text}` is not in the source"))
-        .0
+    let found = (1..).zip(source.lines()).find(|(_, line)| line.contains(text));
+    found.unwrap_or_else(|| panic!("`{text}` is not in the source")).0
 }
 
 pub(crate) fn check_trace(lines: &[String]) -> Outcome {

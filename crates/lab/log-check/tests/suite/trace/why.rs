@@ -8,20 +8,13 @@ use crate::support::en;
 
 /// Returns the summary, followed by each reason with its source location.
 fn explanation_lines(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
-    let question = Question {
-        topic,
-        region: 1,
-        store,
-        us: trace.us,
-    };
+    let question = Question { topic, region: 1, store, us: trace.us };
     let answer = explain(&trace.to_bytes(), question);
     let mut text = vec![en(&answer.summary)];
     for reason in answer.reasons {
         let is_in_trace = |line: &String| trace.lines().contains(line);
         assert!(!reason.evidence.is_empty() && reason.evidence.iter().all(is_in_trace));
-        let code = reason
-            .code
-            .map(|code| format!(" {}:{}", code.file, code.line));
+        let code = reason.code.map(|code| format!(" {}:{}", code.file, code.line));
         text.push(en(&reason.sentence) + &code.unwrap_or_default());
     }
     text
@@ -74,10 +67,7 @@ fn votes_are_reported_as_unknown_if_response_is_unrecognized() {
     trace.respond(rpc, "\"Term\":1,\"Status\":7");
     trace.become_leader(0);
     let text = explanation_lines(&trace, 0, Topic::Role);
-    assert_eq!(
-        text[0],
-        "S0 is leader in term 1. The trace does not show which votes it counted."
-    );
+    assert_eq!(text[0], "S0 is leader in term 1. The trace does not show which votes it counted.");
 }
 
 #[test]
@@ -91,16 +81,10 @@ fn explains_outcome_of_each_vote_request() {
     trace.request_vote(0, 3, false);
     trace.emit_event(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
     let text = explanation_lines(&trace, 0, Topic::Role);
-    assert_eq!(
-        text[0],
-        "S0 is requesting votes in term 1. It has 1 vote, including its own."
-    );
+    assert_eq!(text[0], "S0 is requesting votes in term 1. It has 1 vote, including its own.");
     assert_contains(&text, "S2 rejects S0: it has voted for S1 in this term.");
     assert_contains(&text, "S3 rejects S0. The reason is unknown.");
-    assert_contains(
-        &text,
-        "S0 receives no reply from S4: the link is down. test_test.go:62",
-    );
+    assert_contains(&text, "S0 receives no reply from S4: the link is down. test_test.go:62");
 }
 
 #[test]
@@ -108,17 +92,9 @@ fn in_flight_vote_is_inferred_from_voter_state() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.request_vote(0, 1, true);
-    let back = trace
-        .lines()
-        .iter()
-        .rposition(|line| line.contains(r#""is":"back""#));
+    let back = trace.lines().iter().rposition(|line| line.contains(r#""is":"back""#));
     let text = trace.lines()[..back.expect("trace should contain a response")].join("\n");
-    let question = Question {
-        topic: Topic::Vote,
-        region: 1,
-        store: 1,
-        us: trace.us,
-    };
+    let question = Question { topic: Topic::Vote, region: 1, store: 1, us: trace.us };
     let answer = explain(text.as_bytes(), question);
     assert_eq!(en(&answer.reasons[0].sentence), "S1 votes for S0.");
 }
@@ -143,17 +119,9 @@ fn explains_follower_stale_leader_and_crashed_server() {
     trace.wait(300).elect(1, &[2]);
     let text = explanation_lines(&trace, 2, Topic::Role);
     assert!(text[0].starts_with("S2 follows S1"), "{text:#?}");
-    assert_contains(
-        &text,
-        "S2 adopts term 2 from a request sent by S1. raft.go:187",
-    );
-    let old = explanation_lines(&trace, 0, Topic::Role)
-        .pop()
-        .unwrap_or_default();
-    assert!(
-        old.contains("No message with a newer term has reached S0"),
-        "{old}"
-    );
+    assert_contains(&text, "S2 adopts term 2 from a request sent by S1. raft.go:187");
+    let old = explanation_lines(&trace, 0, Topic::Role).pop().unwrap_or_default();
+    assert!(old.contains("No message with a newer term has reached S0"), "{old}");
     trace.kill_server(2);
     assert_contains(&explanation_lines(&trace, 2, Topic::Role), "S2 crashes.");
 }

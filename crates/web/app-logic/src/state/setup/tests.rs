@@ -21,18 +21,11 @@ fn url_sets_cluster_and_settings() {
 
 #[test]
 fn generated_url_preserves_cluster_name_and_parts() {
-    for text in [
-        "",
-        "embed=1",
-        "embed=1&disks=real&show=stage+log&allow=crash",
-    ] {
+    for text in ["", "embed=1", "embed=1&disks=real&show=stage+log&allow=crash"] {
         let page = parse_query(text);
         let next = format!("{}-2", page.cluster_name_prefix().as_str());
         let next = parse_cluster_name(&next).expect("a name");
-        let settings = Settings {
-            stores: 4,
-            ..page.settings
-        };
+        let settings = Settings { stores: 4, ..page.settings };
         let url = page.url(&next, settings);
         let opened = parse_query(&url.replace('+', " ")[1..]);
         assert_eq!(opened.cluster, next, "{url}");
@@ -45,10 +38,7 @@ fn all_invalid_parameters_are_reported() {
     let setup = parse_query("cluster=A/b&stroes=3&seed=x");
     assert_eq!(setup.errors.len(), 3);
     let setup = parse_query("stores=12");
-    assert!(matches!(
-        setup.errors[..],
-        [SetupError::Setting(SettingError::OutOfRange { .. })]
-    ));
+    assert!(matches!(setup.errors[..], [SetupError::Setting(SettingError::OutOfRange { .. })]));
 }
 
 #[test]
@@ -57,10 +47,7 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
         parse_query("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
     assert_eq!(setup.errors, []);
     let ignored = ["utm_source", "fbclid", "gclid", "ref", "id", "v", "source"];
-    assert_eq!(
-        (setup.ignored, setup.settings.stores),
-        (ignored.map(String::from).into(), 3)
-    );
+    assert_eq!((setup.ignored, setup.settings.stores), (ignored.map(String::from).into(), 3));
     for (typo, meant) in [
         ("stroes", "stores"),
         ("store", "stores"),
@@ -88,64 +75,36 @@ fn generated_url_omits_invalid_parameters() {
     let again = parse_query(&plain[1..]);
     assert_eq!((again.errors.len(), again.embed), (0, true));
     let wrong = parse_query("cluster=A/b&lang=zh");
-    assert_eq!(
-        wrong.url(&wrong.named, default_settings()),
-        "?cluster=default&lang=zh-CN"
-    );
+    assert_eq!(wrong.url(&wrong.named, default_settings()), "?cluster=default&lang=zh-CN");
 }
 
 #[test]
 fn url_settings_that_differ_are_reported_as_ignored() {
     let setup = parse_query("cluster=x&stores=3&preset=etcd&replicas=9");
     assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
-    let in_force = Settings {
-        loss_permille: 9,
-        ..default_settings()
-    };
+    let in_force = Settings { loss_permille: 9, ..default_settings() };
     let ignored_settings = setup.ignored_settings(in_force);
-    let names: Vec<_> = ignored_settings
-        .iter()
-        .map(|(spec, value)| (spec.name, spec.format(*value)))
-        .collect();
-    assert_eq!(
-        names,
-        [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]
-    );
+    let names: Vec<_> =
+        ignored_settings.iter().map(|(spec, value)| (spec.name, spec.format(*value))).collect();
+    assert_eq!(names, [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]);
     // A setting is also reported as ignored if the URL specifies its default value.
-    let five = parse_query("stores=5").ignored_settings(Settings {
-        stores: 7,
-        ..default_settings()
-    });
+    let five =
+        parse_query("stores=5").ignored_settings(Settings { stores: 7, ..default_settings() });
     assert_eq!(five.len(), 1);
 }
 
 #[test]
 fn alternate_cluster_name_derives_from_settings() {
-    let alternate = |text: &str| {
-        parse_query(text)
-            .alternate_cluster_name()
-            .as_str()
-            .to_owned()
-    };
-    assert_eq!(
-        alternate("stores=3&preset=etcd"),
-        "default-stores-3-preset-etcd"
-    );
+    let alternate = |text: &str| parse_query(text).alternate_cluster_name().as_str().to_owned();
+    assert_eq!(alternate("stores=3&preset=etcd"), "default-stores-3-preset-etcd");
     let many = "stores=3&latency_ms_min=50&latency_ms_max=80&disk_ms_min=9&disk_ms_max=10";
     let long = alternate(many);
-    assert!(
-        long.starts_with("cluster-") && long == alternate(many),
-        "{long}"
-    );
+    assert!(long.starts_with("cluster-") && long == alternate(many), "{long}");
 }
 
 #[test]
 fn ordered_changes_keep_settings_valid_at_each_step() {
-    let target = Settings {
-        latency_ms_min: 50,
-        latency_ms_max: 80,
-        ..default_settings()
-    };
+    let target = Settings { latency_ms_min: 50, latency_ms_max: 80, ..default_settings() };
     for (from, to) in [(default_settings(), target), (target, default_settings())] {
         let mut at = from;
         for (name, value) in ordered_setting_changes(from, to) {
@@ -181,16 +140,8 @@ fn embed_cluster_name_is_stable_and_has_fallbacks() {
     let name = |text: &str| parse_query(text).cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
-    assert_eq!(
-        plain,
-        name("embed=1&lang=zh"),
-        "the name must be stable across reloads"
-    );
-    for other in [
-        "embed=1&stores=3",
-        "embed=1&cluster=lesson",
-        "embed=1&cluster=other",
-    ] {
+    assert_eq!(plain, name("embed=1&lang=zh"), "the name must be stable across reloads");
+    for other in ["embed=1&stores=3", "embed=1&cluster=lesson", "embed=1&cluster=other"] {
         assert_ne!(plain, name(other));
     }
     let mut setup = parse_query("embed=1");
@@ -216,14 +167,8 @@ fn lessons_and_embeds_default_to_simulated_disks() {
     assert_eq!(parse_query("disks=fast").errors.len(), 1);
     assert_eq!(parse_query("disks=real").worker_role(), "conductor");
     assert_eq!(parse_query("embed=1").worker_role(), "simulated");
-    assert_eq!(
-        parse_query("embed=1&recording=x").worker_role(),
-        "continued"
-    );
-    assert_eq!(
-        parse_query("embed=1&recording=x&lesson=partition").worker_role(),
-        "simulated"
-    );
+    assert_eq!(parse_query("embed=1&recording=x").worker_role(), "continued");
+    assert_eq!(parse_query("embed=1&recording=x&lesson=partition").worker_role(), "simulated");
     assert_eq!(parse_query("recording=x").worker_role(), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
         let setup = parse_query(text).with_real_disks();
@@ -248,11 +193,7 @@ fn preset_accepts_name_or_number() {
 
 #[test]
 fn fixed_membership_replicates_on_all_stores() {
-    let replicas = |more| {
-        parse_query(&format!("stores=5&preset=mit6824{more}"))
-            .settings
-            .replicas
-    };
+    let replicas = |more| parse_query(&format!("stores=5&preset=mit6824{more}")).settings.replicas;
     assert_eq!((replicas(""), replicas("&replicas=3")), (9, 3));
 }
 
@@ -268,11 +209,7 @@ fn defaults_enable_scheduler_and_full_replication() {
 
 #[test]
 fn settings_round_trip_through_url() {
-    let settings = Settings {
-        stores: 7,
-        seed: 99,
-        ..default_settings()
-    };
+    let settings = Settings { stores: 7, seed: 99, ..default_settings() };
     let text = url("x", settings);
     assert_eq!(text, "?cluster=x&stores=7&seed=99");
     assert_eq!(parse_query(&text[1..]).settings, settings);

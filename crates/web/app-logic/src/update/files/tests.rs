@@ -34,11 +34,7 @@ fn exercise_file() -> ScenarioFile {
         goal: Some("leads(S2)".to_owned()),
         allowed: Some(vec![Permission::Crash]),
         scene: Some(Scene {
-            settings: Settings {
-                stores: 3,
-                election_ticks: 999,
-                ..Settings::default()
-            },
+            settings: Settings { stores: 3, election_ticks: 999, ..Settings::default() },
             lines: vec!["set election_ticks = 10".to_owned()],
             sequel: Vec::new(),
             line_numbers: vec![7],
@@ -52,19 +48,15 @@ fn receive(state: &mut State, message: FromLesson) -> Vec<Effect> {
 
 fn embed_page(more: &str) -> State {
     let mut state = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
-    assert_eq!(
-        state.open_cluster(false),
-        [Effect::FetchFile(URL.to_owned())]
-    );
+    assert_eq!(state.open_cluster(false), [Effect::FetchFile(URL.to_owned())]);
     state
 }
 
 #[test]
 fn embed_options_override_scenario_file() {
-    for (more, goal, allow) in [
-        ("", "leads(S2)", "crash"),
-        ("goal=whole&allow=none", "whole", "none"),
-    ] {
+    for (more, goal, allow) in
+        [("", "leads(S2)", "crash"), ("goal=whole&allow=none", "whole", "none")]
+    {
         let mut state = embed_page(more);
         receive(&mut state, FromLesson::File(Box::new(exercise_file())));
         let options = &state.setup.options;
@@ -78,18 +70,10 @@ fn reset_restores_settings_from_scenario_file() {
     let mut state = embed_page("");
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
-    let reset = Msg::Cluster(ClusterMsg::Reset {
-        use_url_settings: false,
-    });
+    let reset = Msg::Cluster(ClusterMsg::Reset { use_url_settings: false });
     let settings = exercise_file().scene.expect("a scene").settings;
-    let expected = Effect::send(ToConductor::Reset {
-        settings,
-        is_paused: true,
-    });
-    assert_eq!(
-        state.update(Event::Msg(reset), 0.0).first(),
-        Some(&expected)
-    );
+    let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
+    assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&expected));
 }
 
 #[test]
@@ -99,18 +83,11 @@ fn input_is_ignored_while_exercise_is_resetting() {
     state.phase = Phase::Open;
     state.on_script_finished(Ok(false));
     let accepts_input = |state: &mut State| {
-        let crash = Action::Crash {
-            store: StoreId::new(1),
-        };
+        let crash = Action::Crash { store: StoreId::new(1) };
         [state.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
     };
     assert_eq!(accepts_input(&mut state), [true; 2]);
-    state.update(
-        Event::Msg(Msg::Cluster(ClusterMsg::Reset {
-            use_url_settings: false,
-        })),
-        0.0,
-    );
+    state.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
     assert_eq!(accepts_input(&mut state), [false; 2]);
     state.on_script_finished(Ok(false));
     assert_eq!(accepts_input(&mut state), [true; 2]);
@@ -139,10 +116,7 @@ fn exercise_opens_in_its_own_cluster() {
     let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
     let mut state = page_with_query(query);
-    assert!(matches!(
-        state.open_cluster(false)[..],
-        [Effect::FetchFile(_)]
-    ));
+    assert!(matches!(state.open_cluster(false)[..], [Effect::FetchFile(_)]));
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(state.setup.lesson_url(None), "?cluster=default");
 }

@@ -42,10 +42,7 @@ fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
 
 fn seek_goals(sent: &[ToConductor]) -> Vec<(RequestId, Goal)> {
     let goal = |message: &ToConductor| match message {
-        ToConductor::Replay {
-            id,
-            job: ReplayJob::Go { to, .. },
-        } => Some((*id, *to)),
+        ToConductor::Replay { id, job: ReplayJob::Go { to, .. } } => Some((*id, *to)),
         _ => None,
     };
     sent.iter().filter_map(goal).collect()
@@ -53,10 +50,7 @@ fn seek_goals(sent: &[ToConductor]) -> Vec<(RequestId, Goal)> {
 
 /// A replay result for the moment at `now`.
 fn seek_result(id: RequestId, now: u64) -> FromConductor {
-    let result = Ok(ReplayResult {
-        frame: Some(Box::new(frame(now))),
-        ..ReplayResult::default()
-    });
+    let result = Ok(ReplayResult { frame: Some(Box::new(frame(now))), ..ReplayResult::default() });
     FromConductor::Replay { id, result }
 }
 
@@ -88,10 +82,7 @@ fn seek_pauses_cluster_and_go_live_resumes() {
 #[test]
 fn only_latest_queued_seek_runs() {
     let mut state = page_at_time(9_000);
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(1_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(1_000)))));
     for target in [2_000, 3_000, 4_000] {
         let sent = dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(target))));
         assert_eq!(seek_goals(&sent), []);
@@ -114,29 +105,18 @@ fn step_back_starts_from_current_event() {
 #[test]
 fn cluster_is_read_only_while_viewing_past() {
     let mut state = page_at_time(9_000);
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(4_000)))));
     receive(&mut state, seek_result(seeks[0].0, 4_000));
     let store = StoreId::new(1);
     let sent = dispatch(&mut state, Msg::Act(Action::Crash { store }));
     assert_eq!(sent, []);
-    assert!(
-        state
-            .notices
-            .iter()
-            .any(|notice| notice.what == PageNotice::InThePast)
-    );
+    assert!(state.notices.iter().any(|notice| notice.what == PageNotice::InThePast));
 }
 
 #[test]
 fn read_only_shortcuts_work_while_viewing_past() {
     let mut state = page_at_time(9_000);
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(4_000)))));
     receive(&mut state, seek_result(seeks[0].0, 4_000));
     let shortcut = |key: &str| {
         let mut all = state.commands(state.stage.selected.as_slice()).into_iter();
@@ -152,10 +132,7 @@ fn read_only_shortcuts_work_while_viewing_past() {
 #[test]
 fn failed_seek_notifies_and_stays_live() {
     let mut state = page_at_time(9_000);
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(4_000)))));
     let reason = "another engine".to_owned();
     let result = Err(ReplayError::Diverged { reason });
     let id = seeks[0].0;
@@ -195,11 +172,7 @@ fn recording_plays_to_end_and_stays_open() {
     let seeks = seek_goals(&dispatch(&mut state, play));
     assert_eq!(seeks[0].1, time_goal(1_000));
     let started = Event::Conductor(Box::new(seek_result(seeks[0].0, 1_000)));
-    assert!(
-        state
-            .update(started, 0.0)
-            .contains(&Effect::AdvancePlayback)
-    );
+    assert!(state.update(started, 0.0).contains(&Effect::AdvancePlayback));
     assert!(state.is_running());
     // Scenes play at 0.1×, so 100 ms of real time advance the run by 10 ms.
     let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
@@ -242,10 +215,7 @@ fn log_scene_expands_dock_in_short_window() {
 #[test]
 fn jump_to_end_stays_in_recording() {
     let mut state = page_with_scene();
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(1_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(1_000)))));
     receive(&mut state, seek_result(seeks[0].0, 1_000));
     let end = Msg::Dock(DockMsg::Viewport(ViewportChange::Live));
     let seeks = seek_goals(&dispatch(&mut state, end));
@@ -293,10 +263,7 @@ fn scene_part_changes_with_playback_position() {
     let mut state = page_with_scene_at(400_000);
     assert_eq!(state.scene_part(), Some(ScenePart::Subject));
     assert_eq!(state.scene_and_time(), Some(("election", None)));
-    let seeks = seek_goals(&dispatch(
-        &mut state,
-        Msg::Past(PastMsg::GoTo(time_goal(500_000))),
-    ));
+    let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(500_000)))));
     receive(&mut state, seek_result(seeks[0].0, 500_000));
     assert_eq!(state.scene_part(), Some(ScenePart::After));
     let moment = Some("0.500000".to_owned());
@@ -323,27 +290,19 @@ fn presenter_next_button_keeps_finished_scene_open() {
 /// A replay result for a newly opened run.
 fn replay_result(id: RequestId) -> FromConductor {
     let frames = vec![frame(1_000), frame(901_000)];
-    let result = Ok(ReplayResult {
-        frames,
-        ..ReplayResult::default()
-    });
+    let result = Ok(ReplayResult { frames, ..ReplayResult::default() });
     FromConductor::Replay { id, result }
 }
 
 #[test]
 fn run_loaded_after_navigating_away_is_ignored() {
     let scenario = || Msg::Past(PastMsg::Open(OtherRun::Scenario(String::new())));
-    let crash = Action::Crash {
-        store: StoreId::new(1),
-    };
+    let crash = Action::Crash { store: StoreId::new(1) };
     let navigations = [
         ("Escape", Msg::Close),
         ("the present", Msg::Past(PastMsg::GoLive)),
         ("a crash", Msg::Act(crash)),
-        (
-            "an earlier moment",
-            Msg::Past(PastMsg::GoTo(time_goal(4_000))),
-        ),
+        ("an earlier moment", Msg::Past(PastMsg::GoTo(time_goal(4_000)))),
         ("a question", Msg::Past(PastMsg::Why)),
         ("another run", scenario()),
     ];
@@ -383,14 +342,8 @@ fn playback_does_not_close_comparison() {
     let [ToConductor::Replay { id, .. }] = sent[..] else {
         panic!("{sent:?}");
     };
-    let compared = Compared {
-        runs: [vec![frame(1_000)], vec![frame(1_000)]],
-        difference: None,
-    };
-    let result = Ok(ReplayResult {
-        compared: Some(compared.into()),
-        ..ReplayResult::default()
-    });
+    let compared = Compared { runs: [vec![frame(1_000)], vec![frame(1_000)]], difference: None };
+    let result = Ok(ReplayResult { compared: Some(compared.into()), ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
     state.update(Event::AdvancePlayback, 100.0);
     assert!(state.demo.comparison.is_some());

@@ -30,16 +30,11 @@ use crate::{
 };
 
 const S3: StoreId = StoreId::new(3);
-const EXERCISE_URL_PARAMS: [(&str, &str); 3] = [
-    ("cluster", "exercise"),
-    ("disks", "simulated"),
-    ("scenario", "a.toml"),
-];
+const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
+    [("cluster", "exercise"), ("disks", "simulated"), ("scenario", "a.toml")];
 
 fn load_page(pairs: &[(&str, &str)], place: Option<Place>) -> State {
-    let pairs = pairs
-        .iter()
-        .map(|&(name, text)| (name.to_owned(), text.to_owned()));
+    let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
     let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
     if let Some(place) = place {
         state.restore(Place::decode(&place.encode()).expect("a valid text"));
@@ -63,14 +58,7 @@ fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
 fn open_cluster(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
     let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
     let mut messages = sent_messages(state.open_cluster(false));
-    messages.extend(receive(
-        state,
-        FromConductor::Opened {
-            cluster,
-            resumed,
-            disks,
-        },
-    ));
+    messages.extend(receive(state, FromConductor::Opened { cluster, resumed, disks }));
     messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
     messages
 }
@@ -84,18 +72,14 @@ fn paused_frame(now: u64) -> Frame {
 /// The first frame after a reload of a cluster that was paused at `now`.
 fn first_frame_after_reload(now: u64) -> Frame {
     let event = EventId { segment: 2, seq: 0 };
-    Frame {
-        event,
-        ..paused_frame(now)
-    }
+    Frame { event, ..paused_frame(now) }
 }
 
 fn find_replay_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
     messages.iter().find_map(|message| match message {
-        ToConductor::Replay {
-            id,
-            job: job @ (ReplayJob::Go { .. } | ReplayJob::Share { .. }),
-        } => Some((*id, job)),
+        ToConductor::Replay { id, job: job @ (ReplayJob::Go { .. } | ReplayJob::Share { .. }) } => {
+            Some((*id, job))
+        }
         _ => None,
     })
 }
@@ -109,37 +93,19 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 
     let mut state = load_page(&[], old.view_state());
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
-    assert!(matches!(
-        messages[0],
-        ToConductor::Open {
-            is_paused: true,
-            ..
-        }
-    ));
+    assert!(matches!(messages[0], ToConductor::Open { is_paused: true, .. }));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
     assert!(messages.contains(&ToConductor::Show(before.region.id)));
     assert!(!messages.contains(&ToConductor::Run(Run::Play)));
     let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
-    let to = Goal::Moment(ReplayMoment {
-        event: before.event,
-        now: Some(before.now),
-    });
-    assert_eq!(
-        *go,
-        ReplayJob::Go {
-            to,
-            region: before.region.id
-        }
-    );
+    let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
+    assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
     assert_eq!(
         (state.stage.selected, state.inspector.tab, state.dock.panel),
         (Some(S3), Tab::Log, Panel::Client)
     );
 
-    let result = Ok(ReplayResult {
-        frame: Some(Box::new(before)),
-        ..ReplayResult::default()
-    });
+    let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
     assert!(state.shows_state_before_reload());
     let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
@@ -150,29 +116,17 @@ fn reload_restores_paused_moment_and_accepts_commands() {
 #[test]
 fn saved_state_of_another_run_is_not_restored() {
     let place = open_page(paused_frame(5_000)).view_state();
-    let messages = open_cluster(
-        &mut load_page(&[], place.clone()),
-        true,
-        first_frame_after_reload(9_000_000),
-    );
-    assert_eq!(
-        find_replay_job(&messages),
-        None,
-        "another tab has run the cluster"
-    );
+    let messages =
+        open_cluster(&mut load_page(&[], place.clone()), true, first_frame_after_reload(9_000_000));
+    assert_eq!(find_replay_job(&messages), None, "another tab has run the cluster");
     let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
-    assert!(
-        messages.contains(&ToConductor::Run(Run::Play)),
-        "a new cluster should start running"
-    );
+    assert!(messages.contains(&ToConductor::Run(Run::Play)), "a new cluster should start running");
     assert_eq!(load_page(&[("embed", "1")], place).view_state(), None);
 }
 
 #[test]
 fn invalid_saved_state_is_rejected_or_clamped() {
-    let mut place = open_page(paused_frame(5_000))
-        .view_state()
-        .expect("a place");
+    let mut place = open_page(paused_frame(5_000)).view_state().expect("a place");
     let text = place.encode();
     for end in 0..text.len() {
         assert_eq!(Place::decode(&text[..end]), None);
@@ -182,10 +136,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     let mut state = load_page(&[], Some(place));
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
     assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
-    assert_eq!(
-        (find_replay_job(&messages), state.stage.selected),
-        (None, Some(StoreId::new(1)))
-    );
+    assert_eq!((find_replay_job(&messages), state.stage.selected), (None, Some(StoreId::new(1))));
 }
 
 #[test]
@@ -209,10 +160,7 @@ fn saved_state_of_solved_exercise() -> Option<Place> {
     let (mut state, _) = open_exercise(None);
     let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
-    let result = Ok(ReplayResult {
-        link: vec![7],
-        ..ReplayResult::default()
-    });
+    let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });
     let mut place = state.view_state()?;
     place.exercise.as_mut()?.is_reached = Some(true);
@@ -224,29 +172,19 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
     let (mut state, messages) = open_exercise(saved_state_of_solved_exercise());
     assert_eq!(state.worker_role(), "continued");
     assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
-    assert!(
-        !messages
-            .iter()
-            .any(|message| matches!(message, ToConductor::Script { .. }))
-    );
+    assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
     receive(&mut state, FromConductor::Scripted(Ok(true)));
     assert!(state.can_submit());
 
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
-    assert_eq!(
-        (state.worker_role(), state.reload.exercise),
-        ("simulated", None)
-    );
+    assert_eq!((state.worker_role(), state.reload.exercise), ("simulated", None));
 }
 
 #[test]
 fn exercise_restarts_if_its_saved_run_is_damaged() {
     let refused = FromConductor::Scripted(Err("damaged".to_owned()));
-    for event in [
-        Event::Conductor(Box::new(refused)),
-        Event::Died("panic".to_owned()),
-    ] {
+    for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
         let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
         assert_eq!((state.worker_role(), state.notices.len()), ("simulated", 1));

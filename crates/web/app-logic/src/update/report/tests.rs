@@ -90,11 +90,7 @@ fn respond(page: &mut State, messages: Vec<ToConductor>, log: &[u64]) {
         let (region, first) = (R1, LogIndex::new(*first));
         let (key, bytes) = (RowKey::RaftLog { region, first }, Bytes::new());
         let value = RowValue { bytes, crc: 0 };
-        RowView {
-            row: Row { key, value },
-            key: Bytes::new(),
-            fields: Vec::new(),
-        }
+        RowView { row: Row { key, value }, key: Bytes::new(), fields: Vec::new() }
     };
     for message in messages {
         let response = match message {
@@ -102,10 +98,7 @@ fn respond(page: &mut State, messages: Vec<ToConductor>, log: &[u64]) {
                 let result = Ok(ActionOutcome::Done);
                 FromConductor::Acted { id, result }
             }
-            ToConductor::Query {
-                id,
-                query: Query::Rows(store),
-            } => {
+            ToConductor::Query { id, query: Query::Rows(store) } => {
                 let rows = log.iter().map(row).collect();
                 let result = Ok(Answer::Rows(RowsView { store, rows }));
                 FromConductor::Answer { id, result }
@@ -140,10 +133,7 @@ fn compaction_reports_index_then_deleted_rows() {
     show(&mut page, compaction_frame(1_100, AdminState::Pending, 3));
     assert_eq!(headline(&page)[1], "Waiting for the result…");
     show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
-    assert_eq!(
-        headline(&page),
-        ["S1 compacted its log of R1 up to index 6."]
-    );
+    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
     let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 6));
     respond(&mut page, queries, &[7]);
     let expected = [
@@ -161,10 +151,7 @@ fn row_count_is_omitted_if_log_grew_before_compaction() {
     let mut page = page_after(compaction());
     let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 8));
     respond(&mut page, queries, &[9]);
-    assert_eq!(
-        headline(&page)[0],
-        "S1 compacted its log of R1 up to index 8."
-    );
+    assert_eq!(headline(&page)[0], "S1 compacted its log of R1 up to index 8.");
 }
 
 #[test]
@@ -175,10 +162,7 @@ fn failure_is_withdrawn_if_request_completes_late() {
     assert!(headline(&page)[1].contains("timed out"));
     assert!(!page.can_show_changes());
     show(&mut page, compaction_frame(22_000, AdminState::Done, 6));
-    assert_eq!(
-        headline(&page),
-        ["S1 compacted its log of R1 up to index 6."]
-    );
+    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
 }
 
 #[test]
@@ -232,10 +216,7 @@ fn final_report_still_warns_about_lost_quorum() {
     ];
     assert_eq!(crash(1_100, 1), expected);
     assert_eq!(crash(5_000, 1), expected);
-    assert_eq!(
-        crash(9_000, 3)[2],
-        "R1 has no quorum and cannot commit writes."
-    );
+    assert_eq!(crash(9_000, 3)[2], "R1 has no quorum and cannot commit writes.");
 }
 
 #[test]
@@ -249,10 +230,7 @@ fn show_changes_selects_new_leader() {
     show(&mut page, frame);
     assert_eq!(headline(&page)[2], "S2 is now the leader of R1, in term 7.");
     dispatch(&mut page, ReportMsg::ShowChanges);
-    assert_eq!(
-        (page.stage.selected, page.inspector.tab),
-        (Some(S2), Tab::Raft)
-    );
+    assert_eq!((page.stage.selected, page.inspector.tab), (Some(S2), Tab::Raft));
 }
 
 #[test]
@@ -265,10 +243,7 @@ fn merge_reports_range_of_target() {
     frame.admin[0].action = merge;
     (frame.region.id, frame.regions[0].region.id) = (target, target);
     show(&mut page, frame);
-    assert_eq!(
-        headline(&page)[0],
-        r#"R1 merged into R2, which now covers ["", ∞)."#
-    );
+    assert_eq!(headline(&page)[0], r#"R1 merged into R2, which now covers ["", ∞)."#);
     let messages = dispatch(&mut page, ReportMsg::ShowChanges);
     assert!(!messages.contains(&ToConductor::Show(R1)), "R1 is gone");
 }
@@ -276,11 +251,7 @@ fn merge_reports_range_of_target() {
 #[test]
 fn recovery_reports_outcome_of_request_to_survivor() {
     let mut before = frame_at(1_000);
-    before.recovery.outages.push(Outage {
-        region: R1,
-        survivor: Some(S2),
-        ..Outage::default()
-    });
+    before.recovery.outages.push(Outage { region: R1, survivor: Some(S2), ..Outage::default() });
     let (source, regions) = (before.region.clone(), Vec::new());
     let command = AdminCommand::Recover(Box::new(RecoveryPlan { source, regions }));
     let mut page = open_page(before);
@@ -303,10 +274,7 @@ fn recovery_reports_outcome_of_request_to_survivor() {
     let mut done = frame_with(22_000, AdminState::Done);
     done.regions[0].region.peers.retain(|peer| peer.store == S2);
     show(&mut page, done);
-    assert_eq!(
-        headline(&page)[0],
-        "The voters of R1 changed from S1 S2 S3 S4 S5 to S2."
-    );
+    assert_eq!(headline(&page)[0], "The voters of R1 changed from S1 S2 S3 S4 S5 to S2.");
     dispatch(&mut page, ReportMsg::ShowChanges);
     assert_eq!(page.stage.selected, Some(S2));
 }
@@ -337,18 +305,13 @@ fn reload_discards_report() {
 /// Answers the seek in `messages`, and returns its target time in milliseconds.
 fn finish_seek(page: &mut State, messages: &[ToConductor]) -> Option<u64> {
     let (id, ms) = messages.iter().find_map(|message| match message {
-        ToConductor::Replay {
-            id,
-            job: ReplayJob::Go {
-                to: Goal::Time(at), ..
-            },
-        } => Some((*id, at.get() / 1_000)),
+        ToConductor::Replay { id, job: ReplayJob::Go { to: Goal::Time(at), .. } } => {
+            Some((*id, at.get() / 1_000))
+        }
         _ => None,
     })?;
-    let result = Ok(ReplayResult {
-        frame: Some(Box::new(frame_at(ms))),
-        ..ReplayResult::default()
-    });
+    let result =
+        Ok(ReplayResult { frame: Some(Box::new(frame_at(ms))), ..ReplayResult::default() });
     receive(page, FromConductor::Replay { id, result });
     Some(ms)
 }

@@ -75,18 +75,15 @@ pub fn render_filters(cx: ViewContext<'_>) -> Html {
 pub fn render_feed(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
     let lines = cx.state.history.feed.lines.iter();
-    let mut lines = lines
-        .filter(|line| line.matches(filter) && !cx.state.reveals_bug(&line.what))
-        .peekable();
+    let mut lines =
+        lines.filter(|line| line.matches(filter) && !cx.state.reveals_bug(&line.what)).peekable();
     if lines.peek().is_none() {
         return html! { <p class="empty">{ cx.t("feed-empty") }</p> };
     }
     let shown = lines.by_ref().take(INITIAL_LINE_COUNT + filter.older);
     let shown: Vec<Html> = shown.map(|one| render_line(cx, one)).collect();
-    let older = Msg::Dock(DockMsg::Filter(Filter {
-        older: filter.older + LINES_PER_PAGE,
-        ..filter
-    }));
+    let older =
+        Msg::Dock(DockMsg::Filter(Filter { older: filter.older + LINES_PER_PAGE, ..filter }));
     html! {
         <ol class="feed" data-testid="feed" aria-label={cx.t("feed-title")} tabindex="0">
             { for shown }
@@ -103,14 +100,12 @@ pub fn render_feed(cx: ViewContext<'_>) -> Html {
 pub fn describe_line(cx: ViewContext<'_>, frame: &Frame, line: &Line) -> Option<(String, Message)> {
     Some(match &line.what {
         What::Action(action) => (cx.actor_name(), variants::describe_action(action)),
-        What::Links { blocked, unblocked } => (
-            cx.actor_name(),
-            variants::describe_link_change(blocked, unblocked),
-        ),
-        What::Fact(fact) => (
-            fact.store.to_string(),
-            facts::describe(fact, frame, &cx.state.history.feed.peers),
-        ),
+        What::Links { blocked, unblocked } => {
+            (cx.actor_name(), variants::describe_link_change(blocked, unblocked))
+        }
+        What::Fact(fact) => {
+            (fact.store.to_string(), facts::describe(fact, frame, &cx.state.history.feed.peers))
+        }
         What::Late(_) | What::Skipped(_) => return None,
     })
 }
@@ -119,10 +114,7 @@ fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
-    let mut item = FeedItem {
-        at: line.at,
-        ..FeedItem::default()
-    };
+    let mut item = FeedItem { at: line.at, ..FeedItem::default() };
     item.text = match &line.what {
         What::Fact(fact) => {
             let (body, region) = (&fact.fact.body, fact.fact.region);
@@ -182,9 +174,7 @@ struct FeedItem {
 
 impl PureComponent for FeedItem {
     fn render(&self, cx: Ui<'_>) -> Html {
-        let name = self
-            .store
-            .map_or_else(|| self.actor.clone(), |store| store.to_string());
+        let name = self.store.map_or_else(|| self.actor.clone(), |store| store.to_string());
         html! {
             <li class={self.class} data-testid={self.id}
                 data-store={self.store.map(|store| store.get().to_string())}
@@ -234,11 +224,7 @@ fn repeated_event_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> S
     let until = format_seconds(last.at.get());
     cx.tr(
         "feed-repeated",
-        [
-            ("words", text.into()),
-            ("count", count.into()),
-            ("until", until.into()),
-        ],
+        [("words", text.into()), ("count", count.into()), ("until", until.into())],
     )
 }
 

@@ -88,9 +88,7 @@ impl<'a> View<'a> {
     /// `None`, the span is still ongoing.
     fn visible_span(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
         let left = self.x(begin).max(-DRAWN_WIDTH_LEFT_PX);
-        let right = end
-            .map_or(DRAWN_WIDTH_RIGHT_PX, |end| self.x(end))
-            .min(DRAWN_WIDTH_RIGHT_PX);
+        let right = end.map_or(DRAWN_WIDTH_RIGHT_PX, |end| self.x(end)).min(DRAWN_WIDTH_RIGHT_PX);
         (right > left).then_some((left, right))
     }
 
@@ -347,8 +345,7 @@ fn time_at_pointer(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use
     let (edge, scale) = (view.edge, view.scale);
     move |event| {
         VirtualTime::new(
-            edge.get()
-                .saturating_sub((distance_to_right_edge(event) / scale * 1e6) as u64),
+            edge.get().saturating_sub((distance_to_right_edge(event) / scale * 1e6) as u64),
         )
     }
 }
@@ -376,8 +373,7 @@ fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
 /// A click listener that seeks to the time under the pointer, unless the click ends a drag.
 fn seek_on_click(cx: ViewContext<'_>, view: &View<'_>) -> Callback<MouseEvent> {
     let instant = time_at_pointer(view);
-    cx.send
-        .reform(move |event: MouseEvent| Msg::Past(PastMsg::Click(instant(&event))))
+    cx.send.reform(move |event: MouseEvent| Msg::Past(PastMsg::Click(instant(&event))))
 }
 
 /// Renders the playhead at the displayed time, and shades everything after it.
@@ -387,11 +383,7 @@ fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     }
     let x = view.x(view.frame.now);
     // Shift the time label left so that the right edge does not clip it.
-    let tag = if view.is_playhead_near_edge(cx) {
-        x.min(view.x(view.edge) - 28.0)
-    } else {
-        x
-    };
+    let tag = if view.is_playhead_near_edge(cx) { x.min(view.x(view.edge) - 28.0) } else { x };
     html! {
         <g class="ln-playhead" data-testid="playhead">
             <rect class="ln-future" x={px(x)} y="16"
@@ -430,16 +422,13 @@ impl PureComponent for Axis {
         let lines: String = ticks.iter().map(line).collect();
         let label = |at: &VirtualTime| {
             let text = format_seconds(at.get());
-            let text = text[..text.len() - (3 - digits)]
-                .trim_end_matches('.')
-                .to_owned();
+            let text = text[..text.len() - (3 - digits)].trim_end_matches('.').to_owned();
             html! { <text class="ln-tick" x={px(x(*at))} y="12">{ text }</text> }
         };
         // Omit tick labels that would overlap the time label of the playhead or the right edge.
         let is_free = |at: &&VirtualTime| {
             let is_near = |other| (x(**at) - x(other)).abs() < MIN_TICK_LABEL_GAP;
-            self.labeled
-                .is_none_or(|[now, edge]| !(is_near(now) || is_near(edge)))
+            self.labeled.is_none_or(|[now, edge]| !(is_near(now) || is_near(edge)))
         };
         html! {
             <>
@@ -502,9 +491,7 @@ impl LeaderBand {
         let (left, right) = self.span;
         let over = later.iter().map(|one| one.span);
         over.filter(|(from, to)| *from < right && *to > left)
-            .fold(right - left, |room, (_, to)| {
-                room.min((right - to).max(0.0))
-            })
+            .fold(right - left, |room, (_, to)| room.min((right - to).max(0.0)))
     }
 
     /// The band's label, shortened to fit `width` pixels, or `None` if no label fits.
@@ -513,10 +500,7 @@ impl LeaderBand {
         match width {
             width if width > 130.0 => Some(cx.tr(
                 "timeline-leads",
-                [
-                    ("term", term.into()),
-                    ("store", self.store.to_string().into()),
-                ],
+                [("term", term.into()), ("store", self.store.to_string().into())],
             )),
             width if width > 32.0 => Some(format!("T{term}")),
             _ => None,
@@ -539,18 +523,11 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
                 && let Some(span) = view.visible_span(begin, end)
             {
                 let reaches_edge = end.is_none_or(|end| end > view.edge);
-                bands.push(LeaderBand {
-                    term,
-                    store,
-                    span,
-                    reaches_edge,
-                });
+                bands.push(LeaderBand { term, store, span, reaches_edge });
             }
         }
     }
-    types::sort::by_key(&mut bands, |band| {
-        (band.term, band.store, band.reaches_edge)
-    });
+    types::sort::by_key(&mut bands, |band| (band.term, band.store, band.reaches_edge));
     bands
 }
 
@@ -598,11 +575,7 @@ fn role_style(role: &RegionRole, lane: f64) -> (Classes, f64) {
     match role {
         RegionRole::Unknown => (classes!("ln-gap"), lane / 2.0),
         RegionRole::None => (classes!("ln-none"), 1.0),
-        RegionRole::Peer {
-            term,
-            is_learner,
-            role,
-        } => {
+        RegionRole::Peer { term, is_learner, role } => {
             let (class, thickness) = match role {
                 _ if *is_learner => ("ln-learner", 8.0),
                 Role::Leader => ("ln-leader", lane / 2.0),
@@ -686,10 +659,7 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
             <g class="ln-msgs" data-testid="timeline-messages">{ all.render() }</g>
         </>
     };
-    [
-        html! { <g class="ln-msgs is-load">{ busy.render() }</g> },
-        above,
-    ]
+    [html! { <g class="ln-msgs is-load">{ busy.render() }</g> }, above]
 }
 
 /// Appends an SVG path command. It runs thousands of times per frame, so it does not allocate.
@@ -719,11 +689,7 @@ fn line_endpoints(view: &View<'_>, flight: &Flight) -> Option<((f64, f64), (f64,
     let held = message.held.map(|held| held.since);
     let end = flight.end.or(held).unwrap_or(message.due);
     let (from, to) = (view.y(message.from)?, view.y(message.to)?);
-    let share = if flight.is_lost || held.is_some() {
-        0.5
-    } else {
-        1.0
-    };
+    let share = if flight.is_lost || held.is_some() { 0.5 } else { 1.0 };
     let is_seen = view.is_drawn(message.sent) || view.is_drawn(end);
     let (a, b) = (view.x(message.sent), view.x(end));
     is_seen.then_some(((a, from), (b, from + (to - from) * share)))

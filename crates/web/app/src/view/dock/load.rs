@@ -98,14 +98,7 @@ pub(super) fn render_graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> H
     let is_visible = |sample: &&LoadSample| {
         view.is_drawn(begin(sample.number)) || view.is_drawn(begin(sample.number + 1))
     };
-    let samples = || {
-        cx.state
-            .history
-            .timeline
-            .load_samples()
-            .iter()
-            .filter(is_visible)
-    };
+    let samples = || cx.state.history.timeline.load_samples().iter().filter(is_visible);
     let (mut max_done, mut max_batch) = (1, 1);
     for sample in samples() {
         max_done = sample.done.max(max_done);

@@ -59,11 +59,7 @@ struct Window {
 impl Window {
     fn new(cx: ViewContext<'_>, columns: u64) -> Option<Self> {
         let frame = cx.state.frame.as_ref()?;
-        let end = frame
-            .stores
-            .iter()
-            .map(|store| store.last.index.get())
-            .max()?;
+        let end = frame.stores.iter().map(|store| store.last.index.get()).max()?;
         let first = (end + 1).saturating_sub(columns).max(1);
         let entry = cx.state.key_moment_log_index();
         let first = entry.map_or(first, |it| first.min(it.get().saturating_sub(columns / 2)));
@@ -86,11 +82,7 @@ impl Window {
         let leader = cx.state.leader();
         let leader_entries = leader.map_or_else(Vec::new, |leader| leader.entries.clone());
         let lane = row_height(cx);
-        let cell = if lane < 32.0 {
-            (1.5, 15.0)
-        } else {
-            (4.5, 17.0)
-        };
+        let cell = if lane < 32.0 { (1.5, 15.0) } else { (4.5, 17.0) };
         Some(Self {
             first,
             last: first + columns - 1,
@@ -164,8 +156,7 @@ const fn char_width(c: char) -> u32 {
 
 /// Whether `log` has an entry from another term at the index of `entry`.
 fn conflicts(log: &[EntryBrief], entry: &EntryBrief) -> bool {
-    log.iter()
-        .any(|other| other.index == entry.index && other.term != entry.term)
+    log.iter().any(|other| other.index == entry.index && other.term != entry.term)
 }
 
 fn violation_cell(
@@ -201,11 +192,7 @@ pub fn render_header(cx: ViewContext<'_>, columns: u64) -> Html {
     let region = cx.state.frame.as_ref().map(|frame| {
         let has_values = Window::new(cx, columns).is_some_and(|window| window.column > CELL_WIDTH);
         cx.tr(
-            if has_values {
-                "log-values"
-            } else {
-                "log-terms"
-            },
+            if has_values { "log-values" } else { "log-terms" },
             [("region", frame.region.id.to_string().into())],
         )
     });
@@ -491,11 +478,7 @@ fn render_earlier_entries(cx: Ui<'_>, window: &Window, store: &StoreFrame) -> Ht
     if last == 0 || store.peer.is_none() {
         return Html::default();
     }
-    let width = if last < window.first {
-        LEFT_MARGIN - 7.0
-    } else {
-        window.x(last + 1) - 3.0
-    };
+    let width = if last < window.first { LEFT_MARGIN - 7.0 } else { window.x(last + 1) - 3.0 };
     let (class, key) = if compacted < earlier {
         ("lm-before is-held", "log-earlier")
     } else {
@@ -525,10 +508,7 @@ fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html 
         (contradicts || window.broken == Some((Some(store.id), index))).then_some("bad"),
         (!on_disk).then_some("wet"),
     );
-    let position = LogPosition {
-        index: entry.index,
-        term: entry.term,
-    };
+    let position = LogPosition { index: entry.index, term: entry.term };
     let value = window.values.iter().find(|(at, _)| *at == position);
     html! {
         <g class={class} data-testid="cell" data-about="entry"

@@ -34,9 +34,7 @@ const KEY_EVENT_MARKER_DIAMETER: f64 = 18.0;
 pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let marks = cx.state.history.timeline.marks().iter();
     let visible = marks.filter(|line| view.is_drawn(line.at) && !cx.state.reveals_bug(&line.what));
-    visible
-        .filter_map(|line| render_mark(cx, view, line))
-        .collect()
+    visible.filter_map(|line| render_mark(cx, view, line)).collect()
 }
 
 /// Renders numbered markers for the key events in a run of the user's servers. The events that
@@ -45,21 +43,12 @@ pub(super) fn render_key_event_markers(cx: ViewContext<'_>, view: &View<'_>) -> 
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
-        let y = moment
-            .server
-            .map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
+        let y = moment.server.map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
         // Shift the marker left so that it does not overlap the right edge or the next marker.
         let x = view.x(moment.at);
-        let x = if x > 0.0 {
-            x
-        } else {
-            x.min(-KEY_EVENT_MARKER_DIAMETER / 2.0)
-        };
-        let x = if (later.1 - y).abs() < 1.0 {
-            x.min(later.0 - KEY_EVENT_MARKER_DIAMETER)
-        } else {
-            x
-        };
+        let x = if x > 0.0 { x } else { x.min(-KEY_EVENT_MARKER_DIAMETER / 2.0) };
+        let x =
+            if (later.1 - y).abs() < 1.0 { x.min(later.0 - KEY_EVENT_MARKER_DIAMETER) } else { x };
         later = (x, y);
         let place = format!("translate({} {})", px(x), px(y));
         let class = classes!("ln-moment", moment.is_proof.then_some("is-proof"));
@@ -124,10 +113,7 @@ impl PureComponent for MarkIcon {
     fn render(&self, cx: Ui<'_>) -> Html {
         let place = format!("translate({} {})", px(self.at.0), px(self.at.1));
         let class = classes!("ln-mark", self.is_action.then_some("is-yours"));
-        let who = self
-            .store
-            .map(|store| store.to_string())
-            .unwrap_or_default();
+        let who = self.store.map(|store| store.to_string()).unwrap_or_default();
         html! {
             <g {class} transform={place} data-testid="timeline-mark">
                 <title>{ format!("{who} {}", cx.format(&self.text)) }</title>
@@ -143,14 +129,8 @@ fn fact_icon(body: &FactBody) -> &'static str {
     match body {
         FactBody::Raft(RaftFact::SnapshotRestored { .. }) => "snapshot",
         FactBody::Crashed(_) => "power",
-        FactBody::RegionChanged {
-            by: RegionChange::CommitMerge,
-            ..
-        } => "merge",
-        FactBody::RegionChanged {
-            by: RegionChange::Split,
-            ..
-        } => "split",
+        FactBody::RegionChanged { by: RegionChange::CommitMerge, .. } => "merge",
+        FactBody::RegionChanged { by: RegionChange::Split, .. } => "split",
         _ => "client",
     }
 }

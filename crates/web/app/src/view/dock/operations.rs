@@ -112,13 +112,8 @@ fn describe_result(cx: ViewContext<'_>, op: &OperationFrame) -> Option<(String, 
             }
             CommandResult::CompareAndSet { found, .. } => {
                 let nothing = || cx.t("operation-nothing-there");
-                let value = found
-                    .as_ref()
-                    .map_or_else(nothing, |value| display_bytes(value));
-                (
-                    cx.tr("operation-not-swapped", [("value", value.into())]),
-                    false,
-                )
+                let value = found.as_ref().map_or_else(nothing, |value| display_bytes(value));
+                (cx.tr("operation-not-swapped", [("value", value.into())]), false)
             }
             CommandResult::Get { value: None } => (cx.t("operation-nothing-there"), false),
             CommandResult::Get { value: Some(value) } => (display_bytes(value), true),

@@ -90,10 +90,7 @@ impl PureComponent for Field {
 
 /// Renders the value that a field had before it changed, to be followed by its new value.
 pub fn render_old_value(old: Option<Html>) -> Html {
-    old.map_or_else(
-        Html::default,
-        |old| html! { <><del>{ old }</del>{ " → " }</> },
-    )
+    old.map_or_else(Html::default, |old| html! { <><del>{ old }</del>{ " → " }</> })
 }
 
 /// Marks each of `fields` that has a different value in `before`.

@@ -20,9 +20,7 @@ const RENDERED_ROWS: usize = 48;
 #[must_use]
 pub fn visible_range(count: usize, scroll: f64) -> Range<usize> {
     let above = (scroll / ROW_HEIGHT) as usize;
-    let first = above
-        .saturating_sub(8)
-        .min(count.saturating_sub(RENDERED_ROWS));
+    let first = above.saturating_sub(8).min(count.saturating_sub(RENDERED_ROWS));
     first..(first + RENDERED_ROWS).min(count)
 }
 

@@ -77,14 +77,12 @@ fn render_entry(
                 ("region", split.new_region.to_string().into()),
             ],
         ),
-        Some(Proposal::PrepareMerge(merge)) => cx.tr(
-            "entry-prepare-merge",
-            [("region", merge.target.id.to_string().into())],
-        ),
-        Some(Proposal::CommitMerge(merge)) => cx.tr(
-            "entry-commit-merge",
-            [("region", merge.source.id.to_string().into())],
-        ),
+        Some(Proposal::PrepareMerge(merge)) => {
+            cx.tr("entry-prepare-merge", [("region", merge.target.id.to_string().into())])
+        }
+        Some(Proposal::CommitMerge(merge)) => {
+            cx.tr("entry-commit-merge", [("region", merge.source.id.to_string().into())])
+        }
         Some(Proposal::RollbackMerge { .. }) => cx.t("entry-rollback-merge"),
         None => cx.t(variants::entry_kind_key(entry.kind)),
     };
@@ -119,9 +117,7 @@ fn render_entry(
 fn format_operands(command: &Command) -> String {
     let text = variants::command_text(command);
     let verb = command_name(command).len() + 1;
-    text.get(verb..)
-        .map(str::to_owned)
-        .unwrap_or_else(|| display_bytes(command.key()))
+    text.get(verb..).map(str::to_owned).unwrap_or_else(|| display_bytes(command.key()))
 }
 
 /// Renders a check mark if the entry at `index` is committed. Otherwise, a leader shows how many
@@ -139,11 +135,7 @@ fn render_replication_status(
         return html! { <span class="warn-t">{ "–" }</span> };
     }
     let voters = cx.state.voters_seen_by(store);
-    let votes = |id| {
-        peer.region
-            .peer(id)
-            .is_some_and(|one| voters.contains(&one.store))
-    };
+    let votes = |id| peer.region.peer(id).is_some_and(|one| voters.contains(&one.store));
     // The leader counts its own persisted log, but has no progress entry for itself.
     let is_other = |known: &&ProgressView| known.peer != peer.peer && votes(known.peer);
     let others = peer.progress.iter().filter(is_other);

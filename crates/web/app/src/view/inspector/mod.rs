@@ -127,10 +127,7 @@ impl PureComponent for Tabs {
 
 fn render_selected_tab(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let inspector = &cx.state.inspector;
-    let view = inspector
-        .view
-        .as_deref()
-        .filter(|view| view.store == store.id);
+    let view = inspector.view.as_deref().filter(|view| view.store == store.id);
     let content = match (inspector.tab, view) {
         (Tab::Store, view) => store::render_store_tab(cx, store, view),
         (Tab::Storage, view) => storage::render_storage_tab(cx, store, view),

@@ -151,25 +151,16 @@ fn position_field(key: &'static str, at: LogPosition) -> Field {
 
 /// The peer's snapshot state.
 fn snapshot_field(cx: ViewContext<'_>, state: SnapshotState) -> Field {
-    let (name, key) = (
-        variants::snapshot_state_name(state),
-        variants::snapshot_state_key(state),
-    );
+    let (name, key) = (variants::snapshot_state_name(state), variants::snapshot_state_key(state));
     let (done, of) = match state {
         SnapshotState::Idle | SnapshotState::Generating => (0, 0),
-        SnapshotState::Sending {
-            chunks, receivers, ..
-        } => (u64::from(receivers), u64::from(chunks)),
+        SnapshotState::Sending { chunks, receivers, .. } => {
+            (u64::from(receivers), u64::from(chunks))
+        }
         SnapshotState::Receiving { got, of, .. } => (u64::from(got), u64::from(of)),
         SnapshotState::Applying { moved, of, .. } => (moved, of),
     };
-    let text = cx.tr(
-        key,
-        [
-            ("done", done.to_string().into()),
-            ("of", of.to_string().into()),
-        ],
-    );
+    let text = cx.tr(key, [("done", done.to_string().into()), ("of", of.to_string().into())]);
     Field::with_html("field-snapshot", &name, html! { { text } })
 }
 
@@ -178,11 +169,8 @@ fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &
         return Html::default();
     }
     // A leader also counts its own log, up to the last entry on its disk.
-    let own = ProgressView {
-        peer: peer.peer,
-        matched: peer.persisted,
-        next: peer.last.index.next(),
-    };
+    let own =
+        ProgressView { peer: peer.peer, matched: peer.persisted, next: peer.last.index.next() };
     let others = peer.progress.iter().filter(|known| known.peer != peer.peer);
     let mut all: Vec<&ProgressView> = others.chain([&own]).collect();
     types::sort::by_key(&mut all, |known| known.peer);
@@ -192,11 +180,9 @@ fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &
         let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
         let (class, text) = match own {
             true => ("pst self", cx.t("progress-self")),
-            false => follower_status(
-                cx,
-                known_follower_lag(peer.last.index, known.matched),
-                silence_us,
-            ),
+            false => {
+                follower_status(cx, known_follower_lag(peer.last.index, known.matched), silence_us)
+            }
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
@@ -236,17 +222,13 @@ fn follower_status(
     match (silence_us, lag) {
         (Some(us), _) => {
             let seconds = format!("{}.{}", us / 1_000_000, us / 100_000 % 10);
-            (
-                "pst lost",
-                cx.tr("progress-silent", [("seconds", seconds.into())]),
-            )
+            ("pst lost", cx.tr("progress-silent", [("seconds", seconds.into())]))
         }
         (None, None) => ("pst", cx.t("progress-unknown")),
         (None, Some(0)) => ("pst ok", cx.t("progress-level")),
-        (None, Some(lacks)) => (
-            "pst warn",
-            cx.tr("progress-behind", [("count", lacks.to_string().into())]),
-        ),
+        (None, Some(lacks)) => {
+            ("pst warn", cx.tr("progress-behind", [("count", lacks.to_string().into())]))
+        }
     }
 }
 
@@ -255,12 +237,9 @@ fn render_votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Htm
     let (heading_key, term, yes_key, no_key) = match peer.role {
         Role::Candidate => ("heading-votes", term, "vote-granted", "vote-refused"),
         // A pre-candidate asks for votes in the next term.
-        Role::PreCandidate => (
-            "heading-pre-votes",
-            term.next(),
-            "vote-would-grant",
-            "vote-would-refuse",
-        ),
+        Role::PreCandidate => {
+            ("heading-pre-votes", term.next(), "vote-would-grant", "vote-would-refuse")
+        }
         Role::Follower | Role::Leader => return Html::default(),
     };
     let row = |voter: StoreId| {

@@ -36,12 +36,7 @@ pub fn render_storage_tab(
     store: &StoreFrame,
     view: Option<&StoreView>,
 ) -> Html {
-    let rows = cx
-        .state
-        .inspector
-        .rows
-        .as_ref()
-        .filter(|rows| rows.store == store.id);
+    let rows = cx.state.inspector.rows.as_ref().filter(|rows| rows.store == store.id);
     let Some(rows) = rows else {
         return render_loading_skeleton();
     };
@@ -56,10 +51,7 @@ pub fn render_storage_tab(
     let mut top = vec![
         Field::plain("field-applied", &applied),
         Field::plain("field-on-disk", &flushed),
-        Field {
-            id: "last",
-            ..Field::plain("field-last-on-disk", &store.durable)
-        },
+        Field { id: "last", ..Field::plain("field-last-on-disk", &store.durable) },
         Field::plain("field-rows", &rows.rows.len()),
     ];
     // Hide the indexes if the store has no peer. Also hide the applied index while the store is
@@ -103,9 +95,9 @@ fn render_changes(cx: ViewContext<'_>, changes: &RowChanges<'_>) -> Html {
     ]) {
         for (nth, change) in rows.iter().enumerate().take(MAX_LISTED_CHANGES + 1) {
             let content = match nth {
-                MAX_LISTED_CHANGES => cx
-                    .tr("rows-more", [("count", (rows.len() - nth).into())])
-                    .into(),
+                MAX_LISTED_CHANGES => {
+                    cx.tr("rows-more", [("count", (rows.len() - nth).into())]).into()
+                }
                 _ => render_change(*change),
             };
             items.push(html! {
@@ -134,17 +126,8 @@ fn render_change((old, new): RowChange<'_>) -> Html {
     match old.filter(|_| new.is_some()) {
         None => lines.push(line("", None, &format_fields(fields))),
         Some(old) => {
-            for (old, new) in old
-                .fields
-                .iter()
-                .zip(fields)
-                .filter(|(old, new)| old != new)
-            {
-                lines.push(line(
-                    &format!("{} ", new.name),
-                    Some(old),
-                    &format_value(new),
-                ));
+            for (old, new) in old.fields.iter().zip(fields).filter(|(old, new)| old != new) {
+                lines.push(line(&format!("{} ", new.name), Some(old), &format_value(new)));
             }
         }
     }
@@ -251,13 +234,10 @@ fn is_tombstone(fields: &[RowField]) -> bool {
 
 /// The last index of a row that represents consecutive log entries.
 fn last_index(fields: &[RowField]) -> Option<u64> {
-    fields
-        .iter()
-        .find(|field| field.name == "last_index")
-        .and_then(|field| match &field.value {
-            FieldValue::Number(number) => Some(*number),
-            FieldValue::Text(_) => None,
-        })
+    fields.iter().find(|field| field.name == "last_index").and_then(|field| match &field.value {
+        FieldValue::Number(number) => Some(*number),
+        FieldValue::Text(_) => None,
+    })
 }
 
 fn format_fields(fields: &[RowField]) -> String {
@@ -265,12 +245,7 @@ fn format_fields(fields: &[RowField]) -> String {
     // For a range of entries, omit the indexes, which the row's description already shows.
     let is_extra = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
     let run = fields.iter().any(|field| field.name == "first_index");
-    fields
-        .iter()
-        .filter(|field| !run || is_extra(field))
-        .map(value)
-        .collect::<Vec<_>>()
-        .join(" · ")
+    fields.iter().filter(|field| !run || is_extra(field)).map(value).collect::<Vec<_>>().join(" · ")
 }
 
 fn format_value(field: &RowField) -> String {

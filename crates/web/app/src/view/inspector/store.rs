@@ -61,10 +61,7 @@ fn format_region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
     let leads = regions.iter().filter(|(_, leads)| *leads).count();
     cx.tr(
         "regions-led",
-        [
-            ("regions", regions.len().to_string().into()),
-            ("leads", leads.to_string().into()),
-        ],
+        [("regions", regions.len().to_string().into()), ("leads", leads.to_string().into())],
     )
 }
 

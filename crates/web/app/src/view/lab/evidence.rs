@@ -52,12 +52,7 @@ fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
                 <span>{ translate(cx, old) + " → " }{ translated_element(cx, "b", new) }</span>
             }
         }
-        Span::Field {
-            name,
-            old,
-            value,
-            is_persisted,
-        } => html! {
+        Span::Field { name, old, value, is_persisted } => html! {
             <code class={is_persisted.then_some("own-saved")}>
                 { format!("{name} ") }
                 if let Some(old) = old { { old.clone() }{ text_element("span", " → ".to_owned()) } }

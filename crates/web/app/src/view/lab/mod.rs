@@ -78,12 +78,7 @@ fn render_each<T>(items: &[T], draw: &dyn Fn(&T) -> Html) -> Html {
 
 fn command_button(cx: ViewContext<'_>, class: &'static str, button: &Button) -> Html {
     let names = (class, button.id.to_string().into(), &*button.icon);
-    labeled_button(
-        cx,
-        names,
-        translate(cx, &button.label),
-        button.command.into(),
-    )
+    labeled_button(cx, names, translate(cx, &button.label), button.command.into())
 }
 
 fn file_button(cx: ViewContext<'_>, key: &str) -> Html {

@@ -17,11 +17,7 @@ use crate::{
 /// Common build errors: the message on Windows, the message elsewhere, and the locale key of the
 /// help text.
 const BUILD_ERRORS: [(&str, &str, &str); 4] = [
-    (
-        "'go' is not recognized",
-        "go: command not found",
-        "help-no-go",
-    ),
+    ("'go' is not recognized", "go: command not found", "help-no-go"),
     (OLD_GO_ERROR, OLD_GO_ERROR, "help-old-go"),
     (
         r"raft\raft.go:214:5: undefined: rf.resetTimer",
@@ -49,11 +45,7 @@ pub(super) fn render_start_page(cx: ViewContext<'_>) -> Html {
 }
 
 fn render_setup_steps(cx: ViewContext<'_>) -> Html {
-    let copy = if cx.state.lab.has_copied {
-        "start-copied"
-    } else {
-        "start-copy"
-    };
+    let copy = if cx.state.lab.has_copied { "start-copied" } else { "start-copy" };
     let is_bad = cx.state.lab.has_file_error().then_some("is-bad");
     let step = |number: u32, title: &str, content: Html| {
         html! {
@@ -63,14 +55,8 @@ fn render_setup_steps(cx: ViewContext<'_>) -> Html {
             </li>
         }
     };
-    let save = button(
-        cx,
-        "btn primary",
-        "own-kit",
-        "download",
-        "start-download",
-        Command::DownloadKit,
-    );
+    let save =
+        button(cx, "btn primary", "own-kit", "download", "start-download", Command::DownloadKit);
     let hint = |key: &&str| html! { <p>{ render_code_spans(&cx.t(key)) }</p> };
     let run = html! {
         <>
@@ -134,11 +120,7 @@ fn render_example(cx: ViewContext<'_>) -> Html {
     let moment = |(nth, moment): (usize, ExampleStep)| {
         // Highlight the faulty line, which wrongly clears the vote.
         let is_marked = moment.line != EXAMPLE_STEPS[0].line;
-        let line = SourceLine {
-            number: moment.line,
-            text: moment.code.to_owned(),
-            is_marked,
-        };
+        let line = SourceLine { number: moment.line, text: moment.code.to_owned(), is_marked };
         let code = Quote {
             location: Some(format!("raft.go:{}", moment.line)),
             label: moment.function.into(),

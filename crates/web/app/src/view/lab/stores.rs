@@ -139,10 +139,7 @@ pub(super) fn render_disk_panel(cx: ViewContext<'_>, disk: &Disk) -> Html {
             </>
         }
     };
-    let count = cx.tr(
-        "stores-rows-count",
-        [("count", Arg::Count(disk.count.into()))],
-    );
+    let count = cx.tr("stores-rows-count", [("count", Arg::Count(disk.count.into()))]);
     html! {
         <section class="own-disk" data-testid="own-disk" data-store={disk.store.to_string()}>
             { translated_element(cx, "h2", &disk.title) }

@@ -146,10 +146,7 @@ fn render_show_more_button(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
 
 fn render_failing_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
     let schedule = |number: &u32| {
-        let names = [
-            ("number", Arg::Number((*number).into())),
-            ("test", test.name.clone().into()),
-        ];
+        let names = [("number", Arg::Number((*number).into())), ("test", test.name.clone().into())];
         let label = cx.tr("schedule-label", names);
         html! {
             <button type="button" data-testid="own-schedule" title={label.clone()}

@@ -136,14 +136,9 @@ fn render_recovery_banner(cx: ViewContext<'_>) -> Option<Html> {
     };
     let button = match (outage.is_empty(), reports.is_empty()) {
         (true, true) => return None,
-        (true, false) => button(
-            cx,
-            "btn sm",
-            "recovery-close",
-            "",
-            "close",
-            PageMsg::DismissRecovery,
-        ),
+        (true, false) => {
+            button(cx, "btn sm", "recovery-close", "", "close", PageMsg::DismissRecovery)
+        }
         (false, _) => command_buttons::button(cx, commands::RECOVER.command()),
     };
     Some(html! {

@@ -42,11 +42,7 @@ pub fn render_blocking_screen(cx: ViewContext<'_>) -> Html {
             let text = cx.format(&variants::describe_open_error(error));
             let files = [
                 button("save-disks", "banner-save", ClusterMsg::SaveDisks),
-                button(
-                    "save-recording",
-                    "menu-download-recording",
-                    ClusterMsg::SaveRecording,
-                ),
+                button("save-recording", "menu-download-recording", ClusterMsg::SaveRecording),
             ];
             let buttons = match error {
                 OpenError::Newer { .. } => vec![reload()],

@@ -24,38 +24,18 @@ const PROPERTY_ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
     (
         "link-latency",
         "hourglass",
-        [
-            LinkChange::Latency(50),
-            LinkChange::Latency(200),
-            LinkChange::Latency(1_000),
-        ],
+        [LinkChange::Latency(50), LinkChange::Latency(200), LinkChange::Latency(1_000)],
     ),
-    (
-        "link-loss",
-        "x",
-        [
-            LinkChange::Loss(100),
-            LinkChange::Loss(300),
-            LinkChange::Loss(600),
-        ],
-    ),
+    ("link-loss", "x", [LinkChange::Loss(100), LinkChange::Loss(300), LinkChange::Loss(600)]),
     (
         "link-reorder",
         "balance",
-        [
-            LinkChange::Reorder(100),
-            LinkChange::Reorder(300),
-            LinkChange::Reorder(600),
-        ],
+        [LinkChange::Reorder(100), LinkChange::Reorder(300), LinkChange::Reorder(600)],
     ),
     (
         "link-bandwidth",
         "full",
-        [
-            LinkChange::Bandwidth(100),
-            LinkChange::Bandwidth(10),
-            LinkChange::Bandwidth(1),
-        ],
+        [LinkChange::Bandwidth(100), LinkChange::Bandwidth(10), LinkChange::Bandwidth(1)],
     ),
 ];
 
@@ -96,17 +76,10 @@ fn related_link_scopes(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
         Links::One(a, b) | Links::Both(a, b) => {
             let (a, b) = (a.min(b), a.max(b));
             let single = [Links::Both(a, b), Links::One(a, b), Links::One(b, a)];
-            single
-                .into_iter()
-                .chain([Links::Of(a), Links::Of(b)])
-                .collect()
+            single.into_iter().chain([Links::Of(a), Links::Of(b)]).collect()
         }
         Links::Of(store) => {
-            let others = cx
-                .state
-                .stores()
-                .into_iter()
-                .filter(|other| *other != store);
+            let others = cx.state.stores().into_iter().filter(|other| *other != store);
             let single = others.map(|other| Links::Both(store, other));
             std::iter::once(links).chain(single).collect()
         }
@@ -171,11 +144,7 @@ pub fn describe_overrides(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
     }
     for (key, own, default) in [
         ("link-lost", plan.loss_permille, default.loss_permille),
-        (
-            "link-disordered",
-            plan.reorder_permille,
-            default.reorder_permille,
-        ),
+        ("link-disordered", plan.reorder_permille, default.reorder_permille),
     ] {
         if own != default {
             text.push(cx.tr(key, [("share", format_percent(own).into())]));

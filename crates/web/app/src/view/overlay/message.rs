@@ -67,17 +67,11 @@ pub fn render_menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
 fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
     let now = cx.state.frame.as_ref().map(|frame| frame.now);
     let at = progress(message, now.unwrap_or_default());
-    let way = cx
-        .state
-        .geometry()
-        .link_ends(message.from, message.to, LANE_OFFSET);
+    let way = cx.state.geometry().link_ends(message.from, message.to, LANE_OFFSET);
     let point = way.map(|(from, to)| from.lerp(to, at)).unwrap_or_default();
     let stage = measure::area_by_id("stage");
     let edge = stage.map(|stage| stage.corner).unwrap_or_default();
-    (
-        edge.x + point.x + MENU_OFFSET,
-        edge.y + point.y + MENU_OFFSET,
-    )
+    (edge.x + point.x + MENU_OFFSET, edge.y + point.y + MENU_OFFSET)
 }
 
 fn render_message_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
@@ -87,10 +81,7 @@ fn render_message_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
         MessageDetail::Entries(first, last) if first == last => at("message-entry", first),
         MessageDetail::Entries(first, last) => cx.tr(
             "message-entries",
-            [
-                ("first", first.to_string().into()),
-                ("last", last.to_string().into()),
-            ],
+            [("first", first.to_string().into()), ("last", last.to_string().into())],
         ),
         MessageDetail::Vote(true) => cx.t("message-yes"),
         MessageDetail::Vote(false) => cx.t("message-no"),
@@ -105,10 +96,7 @@ fn render_message_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
 /// Renders the buttons that delay the message.
 fn render_delay_buttons(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let choice = |ms: u64| {
-        let click = cx.on(Msg::Message(MessageMsg::Handle(
-            picked,
-            Handling::Delay(ms),
-        )));
+        let click = cx.on(Msg::Message(MessageMsg::Handle(picked, Handling::Delay(ms))));
         html! {
             <button type="button" data-testid={format!("menu-delay-{ms}")} onclick={click}>
                 { format!("{} s", decimals(ms as f64 / 1e3, 3)) }

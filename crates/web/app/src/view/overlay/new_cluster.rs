@@ -119,10 +119,7 @@ fn render_presets(cx: ViewContext<'_>) -> Html {
     let now = cx.state.setting_field_text(PRESET_SETTING);
     let preset = |preset: Preset| {
         let name = preset.name();
-        let msg = Msg::Cluster(ClusterMsg::EditSetting(
-            PRESET_SETTING.to_owned(),
-            name.to_owned(),
-        ));
+        let msg = Msg::Cluster(ClusterMsg::EditSetting(PRESET_SETTING.to_owned(), name.to_owned()));
         html! {
             <label class={classes!((now == name).then_some("on"))}>
                 <input type="radio" name={PRESET_SETTING} data-testid={format!("preset-{name}")}

@@ -46,17 +46,9 @@ fn group_summary(group: &str, settings: Settings) -> Message {
     };
     let count = |count: u64| Arg::Count(count);
     match group {
-        "network" => range(
-            "group-network-holds",
-            settings.latency_ms_min,
-            settings.latency_ms_max,
-        )
-        .with("loss", count(settings.loss_permille)),
-        "disks" => range(
-            "group-disks-holds",
-            settings.disk_ms_min,
-            settings.disk_ms_max,
-        ),
+        "network" => range("group-network-holds", settings.latency_ms_min, settings.latency_ms_max)
+            .with("loss", count(settings.loss_permille)),
+        "disks" => range("group-disks-holds", settings.disk_ms_min, settings.disk_ms_max),
         "elections" => {
             let least = settings.election_ticks * settings.tick_ms;
             range("group-elections-holds", least, 2 * least)
@@ -71,10 +63,8 @@ fn group_summary(group: &str, settings: Settings) -> Message {
             Message::new("group-regions-everywhere")
         }
         "regions" => Message::new("group-regions-holds").with("replicas", count(settings.replicas)),
-        "clients" => Message::new("group-clients-holds").with(
-            "seconds",
-            decimals(settings.client_timeout_ms as f64 / 1e3, 3),
-        ),
+        "clients" => Message::new("group-clients-holds")
+            .with("seconds", decimals(settings.client_timeout_ms as f64 / 1e3, 3)),
         _ => Message::new("group-run-holds").with("seed", group_digits(settings.seed)),
     }
 }

@@ -31,9 +31,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let commands = offers
         .filter(|offer| !offer.shortcut.is_empty())
         .map(|offer| line((offer.shortcut, cx.t(offer.label))));
-    let others = NON_COMMAND_KEYS
-        .into_iter()
-        .map(|(key, text)| line((key, cx.t(text))));
+    let others = NON_COMMAND_KEYS.into_iter().map(|(key, text)| line((key, cx.t(text))));
     let letters = cx.state.appearance.letters;
     let content = html! {
         <div class="dg-body">

@@ -39,10 +39,8 @@ fn render_custom_event(cx: ViewContext<'_>) -> Html {
     let stores = stores.map(|store| (store.get().to_string(), store.to_string()));
     let stores = std::iter::once((String::new(), cx.t("until-any"))).chain(stores);
     let store = until.store.map(|store| store.get().to_string());
-    let choose_store = move |text: String| Until {
-        store: text.parse().ok().map(StoreId::new),
-        ..until
-    };
+    let choose_store =
+        move |text: String| Until { store: text.parse().ok().map(StoreId::new), ..until };
     let names = events.map(|(key, _)| (key.to_owned(), cx.t(key)));
     let choose_event = move |text: String| {
         let event = events.iter().find(|(key, _)| *key == text);
@@ -81,20 +79,11 @@ fn render_event_argument(cx: ViewContext<'_>, label: &str, until: Until) -> Html
             (kind.name().to_owned(), name)
         });
         let choose = move |text: String| {
-            let chosen = MessageKind::ALL
-                .into_iter()
-                .find(|kind| kind.name() == text);
+            let chosen = MessageKind::ALL.into_iter().find(|kind| kind.name() == text);
             let event = event(chosen.unwrap_or(kind));
             Until { event, ..until }
         };
-        render_select(
-            cx,
-            "until-message",
-            label,
-            kind.name().to_owned(),
-            names,
-            choose,
-        )
+        render_select(cx, "until-message", label, kind.name().to_owned(), names, choose)
     };
     let number = |number: u64, event: fn(u64) -> UntilEvent| {
         let choose = move |text: String| {

@@ -95,11 +95,9 @@ fn render_role_shape(store: Option<&StoreFrame>) -> Html {
             html! { <rect x="-29" y="-29" width="58" height="58" rx="7" class="c-ring" /> },
             "8",
         ),
-        Role::Leader | Role::Candidate | Role::PreCandidate | Role::Follower => (
-            "role-follower",
-            html! { <circle r="31" class="c-ring" /> },
-            "8",
-        ),
+        Role::Leader | Role::Candidate | Role::PreCandidate | Role::Follower => {
+            ("role-follower", html! { <circle r="31" class="c-ring" /> }, "8")
+        }
     };
     html! {
         <g class={classes!(classes, role)}>
@@ -164,10 +162,7 @@ fn render_votes(store: Option<&StoreFrame>, voters: &[StoreId]) -> Html {
 #[must_use]
 pub fn is_partitioned(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
     let side = |store: StoreId| {
-        cx.state
-            .active_partition()
-            .iter()
-            .position(|group| group.contains(&store))
+        cx.state.active_partition().iter().position(|group| group.contains(&store))
     };
     cx.state.active_partition().len() > 1 && side(a) != side(b)
 }

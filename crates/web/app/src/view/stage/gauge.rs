@@ -52,10 +52,7 @@ pub fn render_gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let voter = |id: StoreId| {
         // A member's store may be gone, or may not exist yet.
         let store = cx.state.store(id);
-        (
-            id,
-            store.is_some_and(|store| cx.state.has_all_committed_entries(store)),
-        )
+        (id, store.is_some_and(|store| cx.state.has_all_committed_entries(store)))
     };
     cx.memo(Gauge {
         at,
@@ -91,12 +88,7 @@ impl PureComponent for Gauge {
                 </g>
             }
         };
-        let place = format!(
-            "translate({} {}) scale({})",
-            px(at.x),
-            px(at.y),
-            decimals(size, 2)
-        );
+        let place = format!("translate({} {}) scale({})", px(at.x), px(at.y), decimals(size, 2));
         html! {
             <g class="quorum" data-testid="gauge" data-commit={commit.to_string()}
                 style={format!("--gs:{}", decimals(size, 2))}

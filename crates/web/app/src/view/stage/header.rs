@@ -74,10 +74,7 @@ fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
         Some(_) => ("stage-writes", "stage-writes-more"),
         None => ("stage-waits", "stage-waits-more"),
     };
-    let args = [
-        ("quorum", cx.state.quorum().into()),
-        ("voters", cx.state.voter_count().into()),
-    ];
+    let args = [("quorum", cx.state.quorum().into()), ("voters", cx.state.voter_count().into())];
     html! {
         <div class="head-title is-caption">
             <div><b>{ cx.t(title) }</b><span>{ cx.tr(more, args) }</span></div>
@@ -89,9 +86,7 @@ fn render_text_gauge(cx: ViewContext<'_>) -> Html {
     let commit = cx.state.commit_index();
     let voters = cx.state.voting_stores();
     let voters = voters.iter().filter_map(|store| cx.state.store(*store));
-    let holders = voters
-        .filter(|store| cx.state.has_all_committed_entries(store))
-        .count();
+    let holders = voters.filter(|store| cx.state.has_all_committed_entries(store)).count();
     if cx.state.active_partition().len() > 1 {
         return Html::default();
     }
@@ -171,11 +166,7 @@ pub fn render_island_labels(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 fn render_island_label(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
     let quorum = cx.state.has_quorum(&island.stores);
     let names = join_store_names(island.stores.iter().copied());
-    let numbers: Vec<String> = island
-        .stores
-        .iter()
-        .map(|store| store.get().to_string())
-        .collect();
+    let numbers: Vec<String> = island.stores.iter().map(|store| store.get().to_string()).collect();
     let title = match char::from_u32('A' as u32 + at as u32) {
         Some(letter) if !cx.state.is_stage_small() => {
             cx.tr("island-name", [("letter", letter.to_string().into())])
@@ -204,10 +195,8 @@ pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
         return cx.t(key("fate-quorum-short", "fate-no-quorum-short"));
     }
     if let Some([(old, of_old), (new, of_new)]) = cx.state.running_joint_voter_counts(stores) {
-        let votes = [
-            ("old", format!("{old}/{of_old}").into()),
-            ("new", format!("{new}/{of_new}").into()),
-        ];
+        let votes =
+            [("old", format!("{old}/{of_old}").into()), ("new", format!("{new}/{of_new}").into())];
         return cx.tr(key("fate-joint", "fate-no-joint"), votes);
     }
     let votes = cx.state.count_running_voters(stores);
@@ -235,9 +224,7 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
     cx.memo(Legend {
         preset: cx.state.settings().preset,
         counts: cx.state.should_show_details().then_some(counts),
-        others: frame
-            .filter(|frame| frame.regions.len() > 1)
-            .map(|_| others),
+        others: frame.filter(|frame| frame.regions.len() > 1).map(|_| others),
         has_learners: stores.iter().any(is_learner),
         has_crashed: stores.iter().any(|store| is_down(&store.life)),
     })
@@ -248,21 +235,9 @@ const LEGEND_ITEMS: [(&str, &str, &[MessageKind]); 5] = {
     use MessageKind as Kind;
     [
         ("l-append", "append", &[Kind::Append, Kind::AppendResponse]),
-        (
-            "l-heartbeat",
-            "heartbeat",
-            &[Kind::Heartbeat, Kind::HeartbeatResponse],
-        ),
-        (
-            "l-vote is-pre",
-            "vote",
-            &[Kind::PreVote, Kind::PreVoteResponse],
-        ),
-        (
-            "l-vote",
-            "vote",
-            &[Kind::RequestVote, Kind::RequestVoteResponse],
-        ),
+        ("l-heartbeat", "heartbeat", &[Kind::Heartbeat, Kind::HeartbeatResponse]),
+        ("l-vote is-pre", "vote", &[Kind::PreVote, Kind::PreVoteResponse]),
+        ("l-vote", "vote", &[Kind::RequestVote, Kind::RequestVoteResponse]),
         ("l-snapshot", "snapshot", &[Kind::Snapshot]),
     ]
 };

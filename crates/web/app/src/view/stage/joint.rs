@@ -33,10 +33,7 @@ pub fn render_voter_set_bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html 
     let ring = ring.order();
     let band = |class: &'static str, voters: &[StoreId], width: f64| {
         let part = |(nth, store): (usize, &StoreId)| {
-            let at = geometry
-                .place(*store)
-                .filter(|_| voters.contains(store))?
-                .at;
+            let at = geometry.place(*store).filter(|_| voters.contains(store))?.at;
             let next = ring[(nth + 1) % ring.len()];
             let to = geometry.place(next).filter(|_| voters.contains(&next));
             let to = to.filter(|_| geometry.islands.is_empty() && ring.len() > 1);
@@ -73,10 +70,7 @@ pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
         Tool::Select | Tool::Partition => store_state::joint(cx.state.store(store)?)?.clone(),
     };
     let is_in = [joint.old, joint.new].map(|voters| voters.contains(&store));
-    let names = VOTER_SET_KEYS
-        .into_iter()
-        .zip(is_in)
-        .filter(|(_, is_in)| *is_in);
+    let names = VOTER_SET_KEYS.into_iter().zip(is_in).filter(|(_, is_in)| *is_in);
     let names: Vec<String> = names.map(|(name, _)| cx.t(name)).collect();
     (!names.is_empty()).then(|| names.join(" + "))
 }
@@ -111,12 +105,7 @@ pub fn render_title(cx: ViewContext<'_>) -> Option<Html> {
     let need = |set: &VoterSet| (set.voters.len() / 2 + 1).to_string().into();
     let of = |set: &VoterSet| join_store_names(set.voters.iter().map(|(store, _)| *store)).into();
     let [old, new] = &progress.sets;
-    let more = [
-        ("needold", need(old)),
-        ("old", of(old)),
-        ("neednew", need(new)),
-        ("new", of(new)),
-    ];
+    let more = [("needold", need(old)), ("old", of(old)), ("neednew", need(new)), ("new", of(new))];
     Some(html! {
         <div class="head-title is-caption">
             <div>

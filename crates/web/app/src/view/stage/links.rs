@@ -106,10 +106,7 @@ fn render_override_labels(
         })
     };
     let back = back.filter(|_| !is_same);
-    [label(a, b, there), label(b, a, back)]
-        .into_iter()
-        .flatten()
-        .collect()
+    [label(a, b, there), label(b, a, back)].into_iter().flatten().collect()
 }
 
 #[derive(PartialEq)]
@@ -163,14 +160,7 @@ impl Link {
         let can_change = cx.state.stage.partition.tool == Tool::Select
             && cx.state.watched.is_none()
             && cx.state.setup.options.allows(Permission::Messages);
-        Some(Self {
-            stores: (a, b),
-            ends,
-            class,
-            lost,
-            is_cut: cut,
-            can_change,
-        })
+        Some(Self { stores: (a, b), ends, class, lost, is_cut: cut, can_change })
     }
 }
 

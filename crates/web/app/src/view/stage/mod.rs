@@ -139,17 +139,11 @@ pub fn describe_stage(cx: ViewContext<'_>) -> String {
     let down = all.filter(|store| !is_alive(&store.life)).count();
     let leader = describe_leader(cx);
     let cut = if state.active_partition().len() > 1 {
-        cx.tr(
-            "stage-cut",
-            [("groups", state.active_partition().len().into())],
-        )
+        cx.tr("stage-cut", [("groups", state.active_partition().len().into())])
     } else {
         String::new()
     };
-    let summary = cx.tr(
-        "stage-summary",
-        [("stores", stores.into()), ("down", down.into())],
-    );
+    let summary = cx.tr("stage-summary", [("stores", stores.into()), ("down", down.into())]);
     format!("{summary} {leader} {cut}").trim_end().to_owned()
 }
 

@@ -33,11 +33,7 @@ pub fn render_side_shading(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     };
     let far: Vec<StoreId> = cx.state.stage.partition.far_side.iter().copied().collect();
     let corner = |at: &Point| format!("{},{}", px(at.x), px(at.y));
-    let corners: Vec<String> = geometry
-        .side_polygon(line, &far)
-        .iter()
-        .map(corner)
-        .collect();
+    let corners: Vec<String> = geometry.side_polygon(line, &far).iter().map(corner).collect();
     html! { <polygon class="far-side" points={corners.join(" ")} /> }
 }
 
@@ -76,10 +72,7 @@ fn render_side_summary(cx: ViewContext<'_>, stores: &[StoreId], style: Option<St
         Some(leader) => cx.tr(
             "fate-keeps-leader",
             [
-                (
-                    "votes",
-                    cx.state.count_running_voters(stores).to_string().into(),
-                ),
+                ("votes", cx.state.count_running_voters(stores).to_string().into()),
                 ("voters", cx.state.voter_count().to_string().into()),
                 ("store", leader.to_string().into()),
             ],
@@ -119,11 +112,7 @@ fn render_side_labels(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionL
 fn count_cut_links(cx: ViewContext<'_>) -> usize {
     let is_far = |store: &StoreId| cx.state.stage.partition.far_side.contains(store);
     let (far, near): (Vec<_>, Vec<_>) = cx.state.stores().into_iter().partition(is_far);
-    let whole = |a: StoreId| {
-        near.iter()
-            .filter(move |b| !is_partitioned(cx, a, **b))
-            .count()
-    };
+    let whole = |a: StoreId| near.iter().filter(move |b| !is_partitioned(cx, a, **b)).count();
     far.into_iter().map(whole).sum()
 }
 

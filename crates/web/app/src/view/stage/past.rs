@@ -24,11 +24,7 @@ pub fn render_time_travel_bar(cx: ViewContext<'_>) -> Html {
     }
     let ago = past.live.now.since(frame.now);
     let is_reload = cx.state.shows_state_before_reload();
-    let note = if is_reload {
-        "past-reload-note"
-    } else {
-        "past-note"
-    };
+    let note = if is_reload { "past-reload-note" } else { "past-note" };
     // A narrow bar only has space for the time offset.
     let (title, live) = match (past.is_recording(), cx.state.window.small) {
         (true, true) if ago == 0 => ("timeline-end", "close"),

@@ -63,9 +63,7 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
         is_in_memory: matches!(state.storage.disks, Some(protocol::DiskKind::Memory { .. })),
         writes: writes.get(&id).into_iter().flatten().copied().collect(),
         max_writes: writes.values().flatten().copied().fold(8, u32::max),
-        chips: store
-            .filter(|_| has_chips)
-            .map(|store| ruler::render_region_chips(cx, store)),
+        chips: store.filter(|_| has_chips).map(|store| ruler::render_region_chips(cx, store)),
         lab_notes: (is_watched || store.is_none())
             .then(|| lab::render_store_notes(cx, id))
             .flatten(),
@@ -340,10 +338,7 @@ const fn crash_trigger_key(moment: CrashMoment) -> &'static str {
 
 /// A note about a slow or fast clock, or `None` if it runs at normal speed.
 fn clock_note(cx: Ui<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
-    let ClockRate {
-        numer: ahead,
-        denom: of,
-    } = store.clock_rate;
+    let ClockRate { numer: ahead, denom: of } = store.clock_rate;
     let key = match ahead.cmp(&of) {
         Ordering::Less => "store-card-slow-clock",
         Ordering::Equal => return None,
