@@ -361,7 +361,7 @@ impl Group {
                 replica.vote = None;
             }
             RaftFact::RoleChanged { role, leader, term, .. } => {
-                self.on_role_change(store, *role, *leader, *term)?
+                self.on_role_change(store, *role, *leader, *term)?;
             }
             RaftFact::VoteDecided {
                 candidate,
@@ -388,10 +388,10 @@ impl Group {
                 self.on_transfer_fact(store, fact);
             }
             RaftFact::Committed { to, prefix_hash, evidence } => {
-                self.on_commit(store, *to, *prefix_hash, evidence)?
+                self.on_commit(store, *to, *prefix_hash, evidence)?;
             }
             RaftFact::Progressed { peer, matched, next, .. } => {
-                progress::on_progress(replica, *peer, *matched, *next)?
+                progress::on_progress(replica, *peer, *matched, *next)?;
             }
             RaftFact::ConfChanged { conf_state } => self.on_conf_change(store, conf_state)?,
             RaftFact::Appended { .. }

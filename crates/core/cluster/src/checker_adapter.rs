@@ -109,7 +109,7 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
     for op in &write.ops {
         match op {
             RowOp::Put(Row { key: RowKey::Data { cf, key }, .. }) => {
-                change.put.push((*cf, key.clone()))
+                change.put.push((*cf, key.clone()));
             }
             RowOp::Delete(RowKey::Data { cf, key }) => {
                 let deleted = (*cf, key.clone());

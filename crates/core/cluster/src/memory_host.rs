@@ -227,7 +227,7 @@ impl<N: Node> MemoryHost<N> {
                 // All reports have been delivered, so the pending I/O cannot complete. Report it as
                 // late instead of waiting.
                 Next::Held(pending) => {
-                    pending.into_iter().for_each(|item| report_late(conductor, item))
+                    pending.into_iter().for_each(|item| report_late(conductor, item));
                 }
                 Next::Idle { .. } => return false,
             }

@@ -356,7 +356,7 @@ impl<'a, N: Node> Replayer<'a, N> {
             ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
             ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
             ExternalInput::Loaded { store, cycle, image } => {
-                self.load_disk(*store, *cycle, image.as_ref())?
+                self.load_disk(*store, *cycle, image.as_ref())?;
             }
             ExternalInput::LoadLate(store) => self.conductor.on_load_late(*store),
             ExternalInput::LoadFailed(store, stop) => {

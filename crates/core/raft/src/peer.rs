@@ -332,7 +332,7 @@ impl<O: Instrumentation> Peer<O> {
                 self.commit_by_vote_rejection(from, granted, commit);
             }
             MessageBody::Append { prev, entries, commit } => {
-                self.handle_append(from, prev, entries, commit)
+                self.handle_append(from, prev, entries, commit);
             }
             MessageBody::AppendResponse { result } => self.handle_append_response(from, result),
             MessageBody::Heartbeat { commit, round } => {

@@ -197,7 +197,7 @@ impl World {
                 self.server_mut(group, *server).saved = disk.last.map(|(index, _)| index);
             }
             Line::Applied { server, message: Applied::Command { index, .. }, .. } => {
-                self.server_mut(group, *server).advance_applied_index(Some(*index))
+                self.server_mut(group, *server).advance_applied_index(Some(*index));
             }
             Line::Request(request) if Kind::from_method(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
@@ -215,7 +215,7 @@ impl World {
     fn apply_persisted_state(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
             Saved::Region { is_removed: true, .. } => {
-                *self.server_mut(group, id) = Server::default()
+                *self.server_mut(group, id) = Server::default();
             }
             Saved::Region { version, conf, keys: (from, to), .. } => {
                 let region = self.groups.entry(group).or_default();

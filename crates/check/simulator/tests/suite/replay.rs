@@ -158,7 +158,7 @@ fn replay_reports_first_divergence() {
     let (seq, store) = (answer.seq, answer.store);
     match replay(&recording) {
         Err(Divergence::Output { event, store: found, .. }) => {
-            assert_eq!((event.seq, found), (seq, store))
+            assert_eq!((event.seq, found), (seq, store));
         }
         other => panic!("{other:?}"),
     }

@@ -61,7 +61,7 @@ impl Conductor {
             }
             Action::Link { from, to, plan } => self.set_link(from, to, plan),
             Action::Message { id, duplicate, action } => {
-                self.apply_message_action((id, duplicate), action)
+                self.apply_message_action((id, duplicate), action);
             }
             Action::Admin { store, request } => self.send_admin_request(store, request),
             Action::Wipe { store, identity } => {
@@ -137,7 +137,7 @@ impl Conductor {
                 self.check_link_override(*from, *to, plan.as_ref())?;
             }
             Action::Message { id, duplicate, action } => {
-                self.check_message_action((*id, *duplicate), *action)?
+                self.check_message_action((*id, *duplicate), *action)?;
             }
             Action::Admin { store, request } => {
                 self.check_admin_command(*store, &request.command)?;

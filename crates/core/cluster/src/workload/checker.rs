@@ -64,10 +64,10 @@ impl HistoryChecker {
     pub fn observe(&mut self, event: &HistoryEvent) {
         match event {
             HistoryEvent::Invoked { client, operation, command, .. } => {
-                self.on_invoke(*client, *operation, command)
+                self.on_invoke(*client, *operation, command);
             }
             HistoryEvent::Returned { client, operation, state, .. } => {
-                self.on_return((*client, *operation), state)
+                self.on_return((*client, *operation), state);
             }
         }
     }

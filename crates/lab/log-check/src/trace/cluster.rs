@@ -194,7 +194,7 @@ impl Cluster {
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
             Line::UnsavedSnapshot { server, index, saved, function } => {
-                self.on_unsaved_snapshot(server, (index, saved), function)
+                self.on_unsaved_snapshot(server, (index, saved), function);
             }
             Line::StaleMatch {
                 server, incarnation, term, follower, request_term, index, ..

@@ -165,7 +165,7 @@ mod tests {
                 match msg_for_key(&press, &state) {
                     Some(msg) => dispatch(&mut state, msg),
                     None => {
-                        assert_eq!(now, [""; 0], "Escape should be handled while a layer is open")
+                        assert_eq!(now, [""; 0], "Escape should be handled while a layer is open");
                     }
                 }
             }

@@ -193,7 +193,7 @@ impl Live {
             ToConductor::Credit => self.frames.credit = true,
             ToConductor::Visible(visible) => self.set_visible(visible),
             ToConductor::Script { lines, sequel, line_numbers, at } => {
-                self.begin_script(lines, sequel, &line_numbers, at)
+                self.begin_script(lines, sequel, &line_numbers, at);
             }
             ToConductor::Show(region) => {
                 self.conductor.select_region(region);
@@ -206,7 +206,7 @@ impl Live {
                 self.send_to_store(store, &ToStore::Panic);
             }
             ToConductor::Open { .. } => {
-                send_notice(Notice::Refused { reason: "a cluster is already open".to_owned() })
+                send_notice(Notice::Refused { reason: "a cluster is already open".to_owned() });
             }
             ToConductor::Reset { .. } | ToConductor::Hook(Hook::PanicConductor) => {
                 unreachable!("the caller handles this message")

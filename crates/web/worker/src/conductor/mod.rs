@@ -164,7 +164,7 @@ impl ConductorWorker {
             }
             (_, ToConductor::Credit) | (Phase::TakenOver, _) => {}
             (Phase::Waiting | Phase::Failed(_), _) => {
-                send_notice(Notice::Refused { reason: "no cluster is open".to_owned() })
+                send_notice(Notice::Refused { reason: "no cluster is open".to_owned() });
             }
         }
     }

@@ -62,10 +62,10 @@ impl Operator {
     pub(super) fn track_offline_stores(&mut self, action: &Action) {
         match action {
             Action::Operator { request: OperatorRequest::TakeOffline { store } } => {
-                self.offline.push(*store)
+                self.offline.push(*store);
             }
             Action::Operator { request: OperatorRequest::BringOnline { store } } => {
-                self.offline.retain(|other| other != store)
+                self.offline.retain(|other| other != store);
             }
             _ => {}
         }

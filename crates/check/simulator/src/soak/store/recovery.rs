@@ -142,7 +142,7 @@ impl Recoveries {
                     latest.1.push(reply.id);
                 }
                 HostEvent::Down => {
-                    self.unsent.extend(self.latest.remove(store).unwrap_or_default().1)
+                    self.unsent.extend(self.latest.remove(store).unwrap_or_default().1);
                 }
                 HostEvent::Fact(fact) => match &fact.body {
                     FactBody::Proposed { request, at } => {
