@@ -71,7 +71,7 @@ interface RaftPlaygroundEvents {
   ready: CustomEvent<RaftPlaygroundMoment>;
   state: CustomEvent<RaftPlaygroundState & RaftPlaygroundMoment>;
   goal: CustomEvent<{ reached: boolean } & RaftPlaygroundMoment>;
-  answer: CustomEvent<{ step: number; answer: number; right: boolean } & RaftPlaygroundMoment>;
+  answer: CustomEvent<{ step: number; answer: number; correct: boolean } & RaftPlaygroundMoment>;
   step: CustomEvent<{ step: number; steps: number } & RaftPlaygroundMoment>;
 }
 

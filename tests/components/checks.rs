@@ -29,9 +29,9 @@ async fn write_without_quorum(page: &mut Page, leader: StoreId) {
 async fn violation_panel_shows_invariant_store_and_event() {
     let mut page = Page::with_leader("scheduler=off&stores=4").await;
     let leader = page.wait_for_leader().await;
-    inject_bug(&mut page, leader, "half_commits").await;
+    inject_bug(&mut page, leader, "commit_quorum_too_small").await;
     let badge = format!("{} {}", store_selector(leader), by("bug-mark"));
-    assert_eq!(page.data_attr(&badge, "rule"), "half_commits");
+    assert_eq!(page.data_attr(&badge, "rule"), "commit_quorum_too_small");
     write_without_quorum(&mut page, leader).await;
     let violation = page.run_until(|frame| frame.checks.broken).await;
     for (field, expected) in [
@@ -54,7 +54,7 @@ async fn violation_panel_shows_invariant_store_and_event() {
 async fn removed_bug_causes_no_violation_on_write_without_quorum() {
     let mut page = Page::with_leader("scheduler=off&stores=4").await;
     let leader = page.wait_for_leader().await;
-    inject_bug(&mut page, leader, "half_commits").await;
+    inject_bug(&mut page, leader, "commit_quorum_too_small").await;
     inject_bug(&mut page, leader, "").await;
     write_without_quorum(&mut page, leader).await;
     page.run_ms(5_000).await;

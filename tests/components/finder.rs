@@ -43,12 +43,12 @@ async fn user_finds_cause_by_error_message_and_injects_bug() {
     let cause = by("finder-cause") + "[data-cause='snapshot-keeps-log']";
     page.click(&cause).await;
     page.click(&by("finder-show")).await;
-    let bug = "snapshot_keeps_the_old_log";
+    let bug = "snapshot_keeps_stale_log";
     assert_eq!(page.data_attr(&by("guide"), "bug"), bug);
     let name = Some(bug.to_owned());
     assert_eq!(page.take_actions(), [Action::Rule { store, name }]);
 
-    let isolate_step = by("guide-step") + "[data-step='cut-off']";
+    let isolate_step = by("guide-step") + "[data-step='isolate']";
     page.click(&isolate_step).await;
     assert!(page.frame().cut.contains(&vec![store]));
     page.take_actions();

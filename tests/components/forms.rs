@@ -7,7 +7,7 @@ use crate::page::{Page, by, store_selector};
 
 #[wasm_bindgen_test]
 async fn bug_dropdown_follows_selected_store() {
-    const BUG: &str = "votes_for_everybody";
+    const BUG: &str = "multiple_votes_per_term";
     let mut page = Page::with_leader("stores=3").await;
     let [first, second] = [1, 2].map(StoreId::new);
     let inject = |name: Option<String>| Action::Rule { store: first, name };

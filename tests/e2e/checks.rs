@@ -19,9 +19,9 @@ use crate::reload::wait_until_actions_saved;
 /// An injected bug must be reported within this time.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Injects the `half_commits` bug, and waits until it is active on the store.
-async fn inject_half_commits_bug(page: &Page, store: StoreId) -> Result<()> {
-    let name = Some("half_commits".to_owned());
+/// Injects the `commit_quorum_too_small` bug, and waits until it is active on the store.
+async fn inject_commit_quorum_bug(page: &Page, store: StoreId) -> Result<()> {
+    let name = Some("commit_quorum_too_small".to_owned());
     page.act(Action::Rule { store, name }).await?;
     page.wait_for_frame("the store has the bug", |frame| {
         let found = frame.stores.iter().find(|other| other.id == store)?;
@@ -38,7 +38,7 @@ async fn violation_pauses_conductor_until_user_resumes() -> Result<()> {
         // Once the bug is active, any write can cause the violation and pause the cluster.
         page.put("before", "1").await?;
         page.wait_for_convergence().await?;
-        inject_half_commits_bug(&page, leader).await?;
+        inject_commit_quorum_bug(&page, leader).await?;
         let mut others: Vec<StoreId> = (1..=4).map(StoreId::new).collect();
         others.retain(|store| *store != leader);
         page.partition(&[vec![leader, others[0]], others[1..].to_vec()]).await?;
@@ -160,7 +160,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         let page = fixture.live_page("").await?;
         let leader = page.wait_for_leader().await?;
         page.put("key", "1").await?;
-        inject_half_commits_bug(&page, leader.id).await?;
+        inject_commit_quorum_bug(&page, leader.id).await?;
         page.crash(leader.id).await?;
         page.wait_for_state(leader.id, &ProcessStatus::Crashed).await?;
         page.wait_for_leader().await?;

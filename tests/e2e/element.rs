@@ -306,7 +306,7 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
 async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
     run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
-            <raft-playground lesson=\"three-of-five\" show=\"stage client controls\">\
+            <raft-playground lesson=\"majority-quorum\" show=\"stage client controls\">\
             </raft-playground><raft-playground scenario=\"region-split\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;

@@ -84,7 +84,7 @@ async fn explanations_of_vote_and_disabled_command_cite_crash() -> Result<()> {
 async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
     run_parallel(|fixture| async move {
         // Start paused, so that the user's own cluster has not elected a leader yet.
-        let page = fixture.page("&bug=vote_given_before_it_is_durable&paused=1").await?;
+        let page = fixture.page("&bug=vote_before_persist&paused=1").await?;
         page.click(&by("bug-compare")).await?;
         wait_for_text(&page, "compare-difference", "First difference at 2.").await?;
         page.click(&by("compare-close")).await?;

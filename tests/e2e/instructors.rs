@@ -23,10 +23,10 @@ const PAGE_UP: &str = "\u{e00e}";
 const ENGLISH_ONLY_LESSON: &str = r#"
 [lesson]
 title = "Mine"
-idea = "A cluster starts."
+summary = "A cluster starts."
 minutes = 1
-paper = "5.2"
-alone = "Crash a store."
+reading = "5.2"
+follow_up = "Crash a store."
 
 [[steps]]
 text = "Only in English."

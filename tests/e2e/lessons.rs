@@ -41,7 +41,7 @@ async fn fast_forward_to_step(page: &Page, step: usize) -> Result<String> {
 #[tokio::test]
 async fn completing_lesson_offers_next_one() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=three-of-five").await?;
+        let page = fixture.page("&lesson=majority-quorum").await?;
         ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
         // Perform the first write manually, as a user would.
         page.click(&by("dock-client")).await?;
@@ -67,7 +67,7 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
 #[tokio::test]
 async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=four-disks&step=3").await?;
+        let page = fixture.page("&lesson=commit-rule&step=3").await?;
         wait_for_lesson_step(&page, 2).await?;
         // The timeline's right edge is the current time, so the crash must start well left of it.
         let script = "const lanes = document.getElementById('lanes');
@@ -87,10 +87,10 @@ async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
 #[ignore = "slow: more lessons"]
 async fn every_lesson_in_the_list_opens() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=who-leads&step=2").await?;
+        let page = fixture.page("&lesson=leader-election&step=2").await?;
         wait_for_lesson_step(&page, 1).await?;
         page.click(&by("lessons-open")).await?;
-        page.find(&by("lesson-who-leads")).await?;
+        page.find(&by("lesson-leader-election")).await?;
         let links = "return Array.from(document.querySelectorAll('.ls-list li a[data-testid]'), \
             (link) => link.dataset.testid.slice('lesson-'.length))";
         let lessons: Vec<String> = page.eval(links, &[]).await?;

@@ -51,7 +51,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
 #[tokio::test]
 async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&lesson=three-of-five").await?;
+        let page = fixture.page("&lesson=majority-quorum").await?;
         wait_for_lesson_step(&page, 0).await?;
         page.click(&by("lesson-do")).await?;
         wait_for_lesson_step(&page, 1).await?;

@@ -65,7 +65,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
 async fn custom_lesson_file_opens_as_lesson() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
-        let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
+        let lesson = include_str!("../../www/scenarios/lessons/majority-quorum.toml");
         open_scenario(&page, &lesson.replace("Three of five", "Mine: three of five")).await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
         until("the lesson is open", TIMEOUT * 3, || async {
@@ -88,7 +88,7 @@ async fn read_position_and_seed(page: &Page) -> Result<(u64, u64)> {
 #[tokio::test]
 async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&bug=snapshot_keeps_the_old_log").await?;
+        let page = fixture.page("&bug=snapshot_keeps_stale_log").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let (before, first) = read_position_and_seed(&page).await?;
@@ -114,7 +114,7 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
 #[tokio::test]
 async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&bug=half_commits").await?;
+        let page = fixture.page("&bug=commit_quorum_too_small").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let marked = by("store").with("mark", "is-broken");

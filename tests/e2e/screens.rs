@@ -322,8 +322,8 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
 const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
     ("scene", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
-    ("compare", "&theme=light&bug=half_commits"),
-    ("guide", "&theme=light&symptom=snapshot_keeps_the_old_log"),
+    ("compare", "&theme=light&bug=commit_quorum_too_small"),
+    ("guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
     ("log", "&theme=light&embed=1&scenario=figure-8&show=stage+log"),
     ("client", "&theme=light&embed=1&show=stage+client"),
 ];

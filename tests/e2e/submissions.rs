@@ -159,7 +159,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
 
         check_copy_table_and_open_run(&page).await?;
 
-        page.session.driver.goto(fixture.page_url("&lesson=who-leads")).await?;
+        page.session.driver.goto(fixture.page_url("&lesson=leader-election")).await?;
         page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
         page.click(&by("submissions")).await?;
@@ -263,7 +263,8 @@ fn distinct_submission_line(index: u64) -> Result<String> {
 }
 
 /// Commands that make a store panic, which terminates the worker that checks the run.
-const PANICKING_COMMANDS: &str = "'run 100 ms', 'inject missing_term_is_fatal into S2', 'crash S2',
+const PANICKING_COMMANDS: &str =
+    "'run 100 ms', 'inject panic_on_missing_entry into S2', 'crash S2',
     'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
 
 /// Returns the CSV line for a student who runs the commands in `lines`.

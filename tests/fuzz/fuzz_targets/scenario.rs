@@ -21,7 +21,7 @@ fuzz_target!(|text: &str| {
     };
     let mut run = Run::new(settings, RULE_REGISTRIES);
     let steps = scenario.steps.iter();
-    let steps = steps.flat_map(|step| step.setup.iter().chain(&step.todo));
+    let steps = steps.flat_map(|step| step.setup.iter().chain(&step.solution));
     let lines = scenario.before.iter().chain(&scenario.after).chain(steps);
     for line in lines.take(MAX_LINES) {
         let _ = match line {

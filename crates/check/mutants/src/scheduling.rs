@@ -21,8 +21,8 @@ macro_rules! bugs {
 }
 
 bugs! {
-    any_heartbeat_is_believed: check_heartbeat = |_| HeartbeatVerdict::Fresh;
-    any_difference_is_worth_a_move: check_replica_move = |check| {
+    stale_region_heartbeat_accepted: check_heartbeat = |_| HeartbeatVerdict::Fresh;
+    balance_without_tolerance: check_replica_move = |check| {
         if check.source > check.target {
             MoveVerdict::Worth
         } else {

@@ -29,38 +29,38 @@ macro_rules! bugs {
 }
 
 bugs! {
-    keys_not_checked_again { enforce_apply_time_check: |_| Ok(()) }
-    every_operation_is_new { check_session: |_| SessionVerdict::New }
-    operations_forgotten { should_record_result: |_| false }
+    key_range_not_checked_on_apply { enforce_apply_time_check: |_| Ok(()) }
+    duplicates_not_detected { check_session: |_| SessionVerdict::New }
+    session_results_not_recorded { should_record_result: |_| false }
     snapshot_without_sessions { should_copy_sessions: |by| by != CopyReason::Snapshot }
     snapshot_without_data { should_install_snapshot_data: |_| false }
     split_without_sessions { should_copy_sessions: |by| by != CopyReason::Split }
     applies_out_of_order { next_apply_offset: |nth, count| (nth ^ 1).min(count - 1) }
-    answers_by_index_alone { decide_reply: match_by_index_only }
-    answers_whoever_is_first { decide_reply: reply_to_oldest_waiter }
-    results_not_told { decide_reply: drop_result_replies }
-    losses_not_told { decide_reply: drop_stale_command_replies }
-    leaves_without_a_word { unknown_result_reply: |_| None }
-    leader_not_named { leader_hint: |_| None }
+    proposal_matched_by_index_only { decide_reply: match_by_index_only }
+    result_sent_to_oldest_proposal { decide_reply: reply_to_oldest_waiter }
+    results_not_sent { decide_reply: drop_result_replies }
+    stale_command_not_reported { decide_reply: drop_stale_command_replies }
+    proposals_dropped_on_destroy { unknown_result_reply: |_| None }
+    leader_hint_missing { leader_hint: |_| None }
     follower_read_skips_apply_wait { is_read_index_applied: |_, _| true }
     vote_requests_not_sent { should_send_message: |kind| kind != MessageKind::RequestVote }
-    changes_counted_twice {
+    conf_ver_incremented_twice {
         needs_proposal: |_| true,
         is_conf_change_current: |_, _| true,
         should_increment_conf_ver: |_| true,
     }
-    changes_replayed {
+    conf_change_reapplied {
         should_write_applied_index: |by| by != Flush::Barrier,
         is_conf_change_current: |_, _| true,
         should_increment_conf_ver: |_| true,
     }
-    only_leaders_change { should_apply_conf_change: |leads| leads }
-    leaves_the_other_alone {
+    conf_change_applied_only_on_leader { should_apply_conf_change: |leads| leads }
+    leader_removed_without_transfer {
         must_transfer_leader_first: |_, _| false,
         tombstone_commit_position: |_| None,
     }
-    splits_at_the_start { can_split_at: |check| check.end.is_empty() || check.key < check.end }
-    peers_in_the_order_of_a_map {
+    split_at_start_key { can_split_at: |check| check.end.is_empty() || check.key < check.end }
+    split_peer_order_inconsistent {
         peers_of_new_region: |own, peers, ids| {
             let by = usize::try_from(own.get()).unwrap_or_default();
             let mut ids = ids.to_vec();
@@ -74,28 +74,28 @@ bugs! {
     merge_without_epoch_check { is_merge_target_current: |_, _| true }
     merge_rolled_back_without_proof { should_roll_back_merge: |check| !check.is_leader }
     merge_without_sessions { should_copy_sessions: |by| by != CopyReason::Merge }
-    range_not_claimed { should_update_range_map: |is_first| !is_first }
-    clears_every_key {
+    region_range_not_registered { should_update_range_map: |is_first| !is_first }
+    uninitialized_peer_clears_range {
         data_to_clear: |is_initialized| {
             if is_initialized { ClearScope::OwnPairs } else { ClearScope::WholeRange }
         },
     }
-    apply_state_outlives_its_peer { is_deleted_with_peer: |row| row != PeerRow::ApplyState }
-    compaction_not_carried_out { can_compact_log: |_| false }
-    length_not_checked { is_log_too_large: |_, _| false }
-    no_limit_is_a_limit { is_log_too_large: |bytes, limit| bytes >= limit }
-    data_without_its_index { should_write_applied_index: |by| by != Flush::Data }
-    old_tail_stays { first_index_to_delete: |_, last| last.next() }
-    last_term_stays { last_position_after_append: |old, new| LogPosition { term: old.term, ..new } }
-    log_emptied_at_start { last_index_on_restart: |truncated, _| truncated }
-    applies_once_more {
+    apply_state_not_deleted { is_deleted_with_peer: |row| row != PeerRow::ApplyState }
+    log_not_compacted { can_compact_log: |_| false }
+    log_size_not_checked { is_log_too_large: |_, _| false }
+    unlimited_log_compacted { is_log_too_large: |bytes, limit| bytes >= limit }
+    applied_index_not_persisted { should_write_applied_index: |by| by != Flush::Data }
+    stale_entries_not_deleted { first_index_to_delete: |_, last| last.next() }
+    last_term_not_updated { last_position_after_append: |old, new| LogPosition { term: old.term, ..new } }
+    log_lost_on_restart { last_index_on_restart: |truncated, _| truncated }
+    entry_reapplied_on_restart {
         applied_index_on_restart: |truncated, applied| applied.prev().max(truncated),
     }
-    indexes_behind_its_log { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
-    subtracts_below_its_base { raft: &crashes::PREV_OFFSET_UNDERFLOW }
-    missing_term_is_fatal { raft: &crashes::MISSING_TERM_IS_FATAL }
-    members_not_read { raft: &crashes::MEMBERSHIP_NOT_LOADED }
-    next_below_its_base { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
+    compacted_entry_accessed { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
+    prev_index_underflow { raft: &crashes::PREV_OFFSET_UNDERFLOW }
+    panic_on_missing_entry { raft: &crashes::MISSING_TERM_IS_FATAL }
+    membership_not_loaded { raft: &crashes::MEMBERSHIP_NOT_LOADED }
+    next_index_underflow { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
 }
 
 /// Proposals are matched by index but not by term, so a client can receive the result of the entry

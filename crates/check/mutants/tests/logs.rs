@@ -146,29 +146,29 @@ fn correct_logs_have_no_violations_on_many_seeds() {
 
 /// The injected bugs that are detectable from a log within a few seeds.
 const DETECTABLE_BUGS: [&str; 18] = [
-    "vote_cleared_in_the_same_term",
-    "votes_for_everybody",
+    "vote_cleared_in_same_term",
+    "multiple_votes_per_term",
     "logs_not_compared",
     "longer_log_wins",
-    "old_votes_count",
-    "deposed_leader_sends",
-    "half_is_a_majority",
-    "more_yes_than_no_wins",
-    "prev_not_checked",
-    "conflicts_kept",
-    "truncates_always",
-    "acknowledges_its_last_index",
-    "commits_to_its_last_index",
-    "half_commits",
-    "old_terms_are_counted",
-    "heartbeat_tells_the_raw_commit",
-    "entries_accepted_before_they_are_durable",
-    "entries_skipped_when_handed_over",
+    "stale_votes_counted",
+    "append_after_step_down",
+    "election_quorum_too_small",
+    "election_by_plurality",
+    "prev_log_term_not_checked",
+    "conflicting_entries_kept",
+    "log_always_truncated",
+    "follower_acks_last_index",
+    "follower_commits_last_index",
+    "commit_quorum_too_small",
+    "old_term_entries_committed",
+    "heartbeat_commit_not_clamped",
+    "ack_before_persist",
+    "committed_entries_skipped",
 ];
 /// Maximum number of seeds to try per bug.
 const MAX_SEEDS_PER_BUG: u64 = 60;
 /// The name of a bug that is rarely visible in a log, and a seed whose log is known to show it.
-const RARE_BUG_SEED: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
+const RARE_BUG_SEED: (&str, u64) = ("ack_before_persist", 39);
 
 /// Returns the invariants that the log checker may report first for this bug.
 fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {

@@ -30,16 +30,16 @@ const BUG_SEARCH_MESSAGES: u64 = 4_000;
 
 /// The first seed that triggers each rare bug. Other bugs are triggered within the first few seeds.
 const RARE_BUG_SEEDS: [(&str, u64); 10] = [
-    ("snapshot_keeps_the_old_log", 32),
-    ("old_votes_count", 31),
-    ("transfer_never_ends", 20),
-    ("snapshot_always_taken", 17),
-    ("lost_news_not_repaired", 15),
-    ("late_write_marks_newer_entries", 11),
-    ("every_request_resets_the_timer", 8),
-    ("heartbeat_tells_the_raw_commit", 8),
-    ("campaigns_with_a_change_unapplied", 7),
-    ("one_half_of_a_joint_group_elects", 6),
+    ("snapshot_keeps_stale_log", 32),
+    ("stale_votes_counted", 31),
+    ("transfer_never_aborted", 20),
+    ("stale_snapshot_installed", 17),
+    ("commit_index_not_resent", 15),
+    ("stale_write_completion_accepted", 11),
+    ("any_request_resets_election_timer", 8),
+    ("heartbeat_commit_not_clamped", 8),
+    ("election_with_unapplied_conf_change", 7),
+    ("election_without_joint_quorum", 6),
 ];
 
 fn first_seed_to_try(bug: &InjectedBug) -> u64 {
@@ -71,7 +71,7 @@ fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
             rules: bug.rules,
             messages: BUG_SEARCH_MESSAGES,
             strict: false,
-            has_wide_drift: bug.name == "lease_without_a_margin",
+            has_wide_drift: bug.name == "lease_ignores_clock_drift",
             ..Trial::new(seed, bug.preset)
         };
         if let Err(failure) = trial::run(&trial) {

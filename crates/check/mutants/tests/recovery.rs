@@ -57,7 +57,7 @@ fn recovered_cluster() -> Sim {
 #[test]
 fn invariant_violation_after_recovery_is_reported() {
     let mut sim = recovered_cluster();
-    inject(&mut sim, "half_commits");
+    inject(&mut sim, "commit_quorum_too_small");
     submit(&mut sim, Command::put("k", "new"));
     let leader = sim.conductor_mut().frame().regions[0].leader.expect("no leader");
     let store = StoreId::new(9 - leader.get());
@@ -72,7 +72,7 @@ fn history_violation_after_recovery_is_reported() {
     for has_bug in [false, true] {
         let mut sim = recovered_cluster();
         if has_bug {
-            inject(&mut sim, "applies_once_more");
+            inject(&mut sim, "entry_reapplied_on_restart");
         }
         let (key, value) = ("k".into(), "+more".into());
         submit(&mut sim, Command::Append { key, value });

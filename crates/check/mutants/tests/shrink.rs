@@ -133,7 +133,7 @@ fn assert_shrinks_tenfold(is_default: impl Fn(usize, &InjectedBug) -> bool) {
 
 #[test]
 fn long_failures_shrink_tenfold() {
-    const QUICK_BUGS: [&str; 2] = ["vote_cleared_in_the_same_term", "next_starts_at_zero"];
+    const QUICK_BUGS: [&str; 2] = ["vote_cleared_in_same_term", "next_index_starts_at_zero"];
     assert_shrinks_tenfold(|_, bug| QUICK_BUGS.contains(&bug.name));
 }
 

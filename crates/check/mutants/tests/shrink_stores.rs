@@ -24,15 +24,15 @@ const MIN_EVENTS: u64 = 2_000;
 
 /// The name of each bug, its soak profile, and the first seed to try.
 const FAILING_RUNS: [(&str, Profile, u64); 9] = [
-    ("applies_once_more", Profile::Store, 3),
+    ("entry_reapplied_on_restart", Profile::Store, 3),
     ("logs_not_compared", Profile::Store, 2),
-    ("keys_not_checked_again", Profile::MultiRaft, 33),
-    ("peers_in_the_order_of_a_map", Profile::MultiRaft, 110),
+    ("key_range_not_checked_on_apply", Profile::MultiRaft, 33),
+    ("split_peer_order_inconsistent", Profile::MultiRaft, 110),
     ("vote_requests_not_sent", Profile::Store, 1),
     ("vote_requests_not_sent", Profile::MultiRaft, 0),
-    ("every_operation_is_new", Profile::MultiRaft, 1),
+    ("duplicates_not_detected", Profile::MultiRaft, 1),
     ("snapshot_without_data", Profile::MultiRaft, 1),
-    ("any_heartbeat_is_believed", Profile::MultiRaft, 347),
+    ("stale_region_heartbeat_accepted", Profile::MultiRaft, 347),
 ];
 
 /// Number of entries at the start of [`FAILING_RUNS`] that the default test shrinks. These are the

@@ -32,13 +32,13 @@ type Case = fn(&mut TestEnv) -> bool;
 /// Test cases as `(bug name, log size limit, scenario)`. Each scenario fails only when its bug is
 /// injected. A store compacts its log at the limit, which is in bytes. Zero means no limit.
 const BUG_SCENARIOS: [(&str, Option<u64>, Case); 6] = [
-    ("leader_not_named", None, |cluster| {
+    ("leader_hint_missing", None, |cluster| {
         let leader = cluster.wait_for_leader();
         cluster.run_ms(200);
         let answer = cluster.call(1 + leader % 3, put("a", "1")).result;
         matches!(answer, Err(ReplyError::NotLeader { leader, .. }) if leader.is_some())
     }),
-    ("leaves_without_a_word", None, |cluster| {
+    ("proposals_dropped_on_destroy", None, |cluster| {
         let old = cluster.wait_for_leader_of(R1);
         cluster.isolated.insert(StoreId::new(old));
         let request = cluster.submit(old, put("a", "1"));
@@ -48,7 +48,7 @@ const BUG_SCENARIOS: [(&str, Option<u64>, Case); 6] = [
         cluster.run_ms(1_000);
         cluster.replies_to(request).len() == 1
     }),
-    ("splits_at_the_start", None, |cluster| {
+    ("split_at_start_key", None, |cluster| {
         cluster.split_region("m", &[11, 12, 13]);
         let new_region = RegionId::new(3);
         let again = AdminCommand::Split {
@@ -72,8 +72,8 @@ const BUG_SCENARIOS: [(&str, Option<u64>, Case); 6] = [
         }
         cluster.read(R2, "x").as_deref() == Some("once")
     }),
-    ("no_limit_is_a_limit", Some(0), |cluster| !write_and_detect_compaction(cluster)),
-    ("length_not_checked", Some(500), write_and_detect_compaction),
+    ("unlimited_log_compacted", Some(0), |cluster| !write_and_detect_compaction(cluster)),
+    ("log_size_not_checked", Some(500), write_and_detect_compaction),
 ];
 
 /// Performs 50 writes and returns whether store 1 compacted its log in the meantime.

@@ -35,14 +35,14 @@ fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
 
 #[test]
 fn printed_command_reproduces_failure_with_trace() {
-    assert_failure_is_reproducible("raft", "0..3", "reads_without_a_lease");
-    assert_failure_is_reproducible("store", "0..1", "applies_once_more");
-    assert_failure_is_reproducible("multiraft", "1..2", "every_operation_is_new");
+    assert_failure_is_reproducible("raft", "0..3", "read_without_lease");
+    assert_failure_is_reproducible("store", "0..1", "entry_reapplied_on_restart");
+    assert_failure_is_reproducible("multiraft", "1..2", "duplicates_not_detected");
 }
 
 #[test]
 fn shrunk_run_violates_the_same_invariant() {
-    let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
+    let seed = "cargo xtask soak --seeds 0..1 --profile store --rule entry_reapplied_on_restart";
     let output = run_shell(&format!("{seed} --shrink"));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     let mut lines = text.lines().skip_while(|line| !line.contains("shrunk from"));

@@ -167,21 +167,23 @@ impl Anomaly {
     /// Returns the name of an injected bug in the `mutants` crate that causes this violation.
     pub(crate) const fn mutant_name(self) -> Option<&'static str> {
         match self {
-            Self::TwoLeaders { .. } | Self::LeadsOnOthersVotes { .. } => Some("old_votes_count"),
+            Self::TwoLeaders { .. } | Self::LeadsOnOthersVotes { .. } => {
+                Some("stale_votes_counted")
+            }
             Self::VotedTwice { .. } | Self::VoteForgotten { .. } => {
-                Some("vote_cleared_in_the_same_term")
+                Some("vote_cleared_in_same_term")
             }
             Self::LeaderChangedLog { .. } | Self::CommittedReplaced { .. } => {
-                Some("deposed_leader_sends")
+                Some("append_after_step_down")
             }
             Self::VotedForOlderLog { .. } | Self::LeaderLacksCommitted { .. } => {
                 Some("longer_log_wins")
             }
-            Self::TermBeginsTwice { .. } => Some("conflicts_kept"),
+            Self::TermBeginsTwice { .. } => Some("conflicting_entries_kept"),
             Self::CommittedTwice { .. } | Self::CommitBeyondLog { .. } => {
-                Some("heartbeat_tells_the_raw_commit")
+                Some("heartbeat_commit_not_clamped")
             }
-            Self::DataDiffer { .. } => Some("applies_once_more"),
+            Self::DataDiffer { .. } => Some("entry_reapplied_on_restart"),
             _ => None,
         }
     }

@@ -1,7 +1,7 @@
 //! A tool for scenario authors: runs scenarios, prints the state after each step and reports
 //! errors.
 //!
-//! `cargo run -p scenario --example try -- www/scenarios/lessons/three-of-five.toml`
+//! `cargo run -p scenario --example try -- www/scenarios/lessons/majority-quorum.toml`
 
 // Unlike the library, examples may access the environment.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]

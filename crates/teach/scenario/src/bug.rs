@@ -224,8 +224,8 @@ impl BugRun {
     ) -> Self {
         // Spare stores without a replica are only needed if a step changes the membership.
         let changes_membership = |step: &Step| {
-            use Step::{Add, Remove, RemoveLeader, RemoveTwo, RemoveUnheard};
-            matches!(step, Add | Remove | RemoveLeader | RemoveTwo | RemoveUnheard)
+            use Step::{Add, Remove, RemoveAndIsolateLeader, RemoveLeader, RemoveTwo};
+            matches!(step, Add | Remove | RemoveLeader | RemoveTwo | RemoveAndIsolateLeader)
         };
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings = Settings {
@@ -300,7 +300,7 @@ impl BugRun {
             Step::CrashLeader => {
                 leader_id.map(|store| Action::Crash { store }).into_iter().collect()
             }
-            Step::CutOff => vec![isolate(store, &frame)],
+            Step::Isolate => vec![isolate(store, &frame)],
             Step::Heal => vec![Action::Heal],
             Step::Write => (1..=3).map(|index| put(index, None)).collect(),
             Step::WriteHere => (1..=6).map(|index| put(index, Some(store))).collect(),
@@ -319,7 +319,7 @@ impl BugRun {
                 let command = AdminCommand::TransferLeader { to: peer.id };
                 admin(leader_id.unwrap_or(store), command)
             }),
-            Step::RemoveUnheard => return self.remove_and_isolate_leader(&frame),
+            Step::RemoveAndIsolateLeader => return self.remove_and_isolate_leader(&frame),
             Step::Remove => operator(OperatorRequest::RemovePeer { region, store }),
             Step::RemoveLeader => leader_id.map_or_else(Vec::new, |store| {
                 operator(OperatorRequest::RemovePeer { region, store })

@@ -142,7 +142,7 @@ fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
         }
         let place = Section::Step(index);
         let setup = step.setup.iter().map(Part::Line);
-        let todo = step.todo.iter().map(Part::Line);
+        let todo = step.solution.iter().map(Part::Line);
         let parts = setup.chain([Part::NotYet(&step.until)]).chain(todo);
         let parts = parts.chain([Part::Until(&step.until), Part::Expect(&step.expect)]);
         let last = segments.last_mut().expect("segments is not empty");

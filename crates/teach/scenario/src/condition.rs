@@ -65,7 +65,7 @@ enum Predicate {
     /// The network is partitioned into these groups.
     Partition(Vec<Vec<StoreId>>),
     /// There are no partitions or blocked links.
-    Whole,
+    Connected,
     /// These stores are down.
     Down(Vec<StoreId>),
     /// These stores are running.
@@ -195,10 +195,10 @@ fn parse_predicate(text: &str) -> Result<Predicate, String> {
             let (from, to) = parse_link(inner)?;
             Predicate::Sends(from, to)
         }
-        "broken" => Predicate::Broken(parse_invariants(inner)?),
+        "violated" => Predicate::Broken(parse_invariants(inner)?),
         "joint" => Predicate::Joint(parse_region(inner)?),
         "split-vote" => Predicate::SplitVote,
-        "whole" => Predicate::Whole,
+        "connected" => Predicate::Connected,
         "same-logs" => Predicate::SameLogs,
         _ => return parse_comparison(name, inner, rest),
     };
@@ -346,7 +346,7 @@ impl Predicate {
             | Self::SplitVote
             | Self::Write(..)
             | Self::Read(..)
-            | Self::Whole
+            | Self::Connected
             | Self::SameLogs
             | Self::Regions(_)
             | Self::Joint(_)
@@ -400,7 +400,7 @@ impl Predicate {
                 })
             }
             Self::Partition(groups) => sort_partition_groups(frame.cut.clone()) == *groups,
-            Self::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
+            Self::Connected => frame.cut.is_empty() && frame.blocked.is_empty(),
             Self::Down(stores) => all_stores(stores, is_down),
             Self::Up(stores) => all_stores(stores, is_running),
             Self::Stopped(stores) => all_stores(stores, is_stopped),

@@ -234,7 +234,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
         }
         Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
         Action::Recover { region } => format!("recover {region}"),
-        Action::ForgetRoutes => "forget-routes".to_owned(),
+        Action::ForgetRoutes => "clear-route-cache".to_owned(),
         _ => return None,
     })
 }

@@ -83,7 +83,7 @@ pub struct LessonStep {
     /// A script that performs the reader's task, used when the reader skips the step or asks for a
     /// demonstration.
     #[serde(default)]
-    pub todo: Vec<Line>,
+    pub solution: Vec<Line>,
     /// Playback speed, in permille of real time. Defaults to 50.
     pub speed: Option<u32>,
     /// The step ends when all of these conditions hold, whether as a result of the reader's actions
@@ -308,7 +308,7 @@ impl Scenario {
             }
             let until = step.until.iter().cloned();
             let until: Vec<Line> = until.map(|condition| Line::Wait(vec![condition])).collect();
-            let lines = step.setup.iter().chain(&step.todo).chain(&until);
+            let lines = step.setup.iter().chain(&step.solution).chain(&until);
             check_stores_exist(Some(index), lines.chain(&step.expect), count)?;
         }
         Ok(())
@@ -356,13 +356,13 @@ impl Scenario {
 
 impl LessonStep {
     fn validation_error(&self) -> Option<&'static str> {
-        let right = self.answers.iter().filter(|answer| answer.right).count();
-        if !self.answers.is_empty() && right != 1 {
+        let correct = self.answers.iter().filter(|answer| answer.correct).count();
+        if !self.answers.is_empty() && correct != 1 {
             Some("exactly one answer must be correct")
-        } else if !self.answers.is_empty() && !self.todo.is_empty() {
-            Some("a question cannot have `todo`; move it to the next step")
-        } else if !self.todo.is_empty() && self.until.is_empty() {
-            Some("`todo` needs `until`")
+        } else if !self.answers.is_empty() && !self.solution.is_empty() {
+            Some("a question cannot have `solution`; move it to the next step")
+        } else if !self.solution.is_empty() && self.until.is_empty() {
+            Some("`solution` needs `until`")
         } else {
             None
         }

@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn rejects_or_operator_without_operand() {
-        for text in ["leads(S1) or", "or leads(S1)", "whole or or whole"] {
+        for text in ["leads(S1) or", "or leads(S1)", "connected or or connected"] {
             assert!(Goal::read(text).is_err(), "{text}");
         }
     }

@@ -59,7 +59,7 @@ pub(crate) const STORE_VERBS: [StoreVerb; 14] = [
     ("clear", |store| Action::FillDisk { store, full: false }),
     ("slow-clock", |store| clock_drift_action(store, ClockRate::HALF)),
     ("fast-clock", |store| clock_drift_action(store, ClockRate::DOUBLE)),
-    ("true-clock", |store| clock_drift_action(store, ClockRate::NORMAL)),
+    ("reset-clock", |store| clock_drift_action(store, ClockRate::NORMAL)),
 ];
 
 const fn crash_at_action(store: StoreId, moment: Option<CrashMoment>) -> Action {
@@ -225,7 +225,7 @@ fn parse_verb(text: &str) -> Result<Option<Verb>, String> {
         "release" => messages(MessageAction::Release)?,
         "block" => parse_links(rest).map(|ways| only(Action::Block { ways }))?,
         "unblock" if rest.is_empty() => only(Action::Block { ways: Vec::new() }),
-        "forget-routes" if rest.is_empty() => only(Action::ForgetRoutes),
+        "clear-route-cache" if rest.is_empty() => only(Action::ForgetRoutes),
         "workload" => only(Action::Workload(parse_workload(rest)?)),
         "link" => parse_link_plan(rest)?,
         "clog" | "unclog" => {

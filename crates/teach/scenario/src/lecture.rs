@@ -157,7 +157,7 @@ mod tests {
             ("chapters = [\n'election',\n'figure-9']", "line 3: \"figure-9\" is neither"),
             ("\nchapters = []", "line 2: a playlist must have 1 to"),
             ("chapters = [\n'/a.toml']", "line 2: use the full URL"),
-            ("chapters = ['election']\ngoal = 'whole'", "line 2: unknown field `goal`"),
+            ("chapters = ['election']\ngoal = 'connected'", "line 2: unknown field `goal`"),
         ] {
             let error_message = expect_parse_error(Some(FILE_URL), Some(text));
             assert!(

@@ -308,7 +308,7 @@ impl LessonPlayer {
     }
 
     fn perform_step(&mut self, out: &mut Vec<Reaction>) {
-        self.todo = self.current_step().todo.iter().cloned().collect();
+        self.todo = self.current_step().solution.iter().cloned().collect();
         self.done = (self.step, Vec::new());
         self.set_mode(Mode::Doing, out);
         self.set_speed(Some(self.step_speed()), out);
@@ -502,7 +502,7 @@ impl LessonPlayer {
 /// waits for the step's end conditions. Linearizability conditions are omitted, because the
 /// linearizability checker runs asynchronously and reports its result later.
 fn script_for_skipping(step: &LessonStep) -> Vec<String> {
-    let todo = step.todo.iter().map(Line::text);
+    let todo = step.solution.iter().map(Line::text);
     let until = step.until.iter().filter(|cond| !cond.is_linearizability_check());
     let until = until.map(|condition| condition.text.as_str());
     let until = until.collect::<Vec<_>>().join("; ");

@@ -1,7 +1,8 @@
 //! Tests the symptom finder's demos: on a cluster with the same configuration as in the web UI,
 //! each demo's steps show an effect with the injected bug and none without it.
 //!
-//! To run a single demo: `DEMO=half_commits cargo test -p scenario --test bugs -- --nocapture`.
+//! To run a single demo: `DEMO=commit_quorum_too_small cargo test -p scenario --test bugs --
+//! --nocapture`.
 
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
@@ -188,7 +189,7 @@ fn missing_effects(demo: &Demo) -> Vec<String> {
 }
 
 /// Bugs whose effect (a wrong region epoch or disk row) is visible only in the inspector.
-const INSPECTOR_ONLY_BUGS: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
+const INSPECTOR_ONLY_BUGS: [&str; 2] = ["conf_change_reapplied", "apply_state_not_deleted"];
 
 #[test]
 fn last_demo_frame_shows_described_effect() {

@@ -222,7 +222,7 @@ fn every_lesson_plays_to_completion() {
 
 #[test]
 fn scripted_actions_stay_listed_until_next_step_ends() {
-    let mut page = Page::open("three-of-five", 3);
+    let mut page = Page::open("majority-quorum", 3);
     page.wait_for_step(3);
     page.press(Press::DoIt);
     page.wait_for_step(4);
@@ -263,7 +263,7 @@ fn manual_action_completes_step() {
 
 #[test]
 fn stuck_step_times_out_and_can_be_retried() {
-    let mut page = Page::open("three-of-five", 0);
+    let mut page = Page::open("majority-quorum", 0);
     page.wait_for_step(0);
     let store = StoreId::new(1);
     page.act(1, Action::Crash { store });
@@ -277,7 +277,7 @@ fn stuck_step_times_out_and_can_be_retried() {
 
 #[test]
 fn step_times_out_promptly_after_wrong_actions() {
-    let mut page = Page::open("three-of-five", 3);
+    let mut page = Page::open("majority-quorum", 3);
     page.wait_for_step(3);
     let acted_ms = page.real_ms;
     // The step requires crashing S3 first.
@@ -295,7 +295,7 @@ fn step_times_out_promptly_after_wrong_actions() {
 
 #[test]
 fn reader_action_during_setup_restarts_setup_script() {
-    let mut page = Page::open("three-of-five", 4);
+    let mut page = Page::open("majority-quorum", 4);
     assert_eq!(page.view().state, StepState::Preparing);
     let store = StoreId::new(1);
     page.act(1, Action::Crash { store });
@@ -334,7 +334,7 @@ fn skip_runs_step_even_after_reader_action() {
 
 #[test]
 fn step_restarts_after_external_cluster_reset() {
-    let mut page = Page::open("three-of-five", 3);
+    let mut page = Page::open("majority-quorum", 3);
     page.wait_for_step(3);
     page.run = Run::new(Settings::default(), RULE_REGISTRIES);
     page.notify_opened();
@@ -344,7 +344,7 @@ fn step_restarts_after_external_cluster_reset() {
 
 #[test]
 fn failing_script_is_reported_and_can_be_retried() {
-    let (file, text) = read_lesson("three-of-five");
+    let (file, text) = read_lesson("majority-quorum");
     let never = text.replacen("\"leads(S1)\"", "\"leads(S2)\"", 1);
     assert_ne!(text, never);
     let mut page = Page::open_from_source((file, never), 0);
@@ -358,7 +358,7 @@ fn failing_script_is_reported_and_can_be_retried() {
 
 #[test]
 fn answer_stays_visible_for_two_steps_after_question() {
-    let mut page = Page::open("three-of-five", 2);
+    let mut page = Page::open("majority-quorum", 2);
     page.wait_for_step(2);
     page.press(Press::Answer(1));
     for step in 2..6 {

@@ -96,7 +96,7 @@ fn bug_after_stale_read_is_detected_and_replayed() {
     assert_eq!((checks.broken, checks.history.verdict), (None, HistoryVerdict::Linearizable));
 
     let script = "inject follower_read_skips_apply_wait into S3, follower-get x via S3, \
-        broken(R14), broken(R16)";
+        violated(R14), violated(R16)";
     execute(&mut run, script);
 
     let recording = run.recording().expect("failed to record");

@@ -215,9 +215,9 @@ before = ["campaign S1", "leads(S1)"{before}]
 settings = {{ stores = 3, election_ticks = 1000 }}
 [lesson]
 title = {{ en = "", zh = "" }}
-idea = {{ en = "", zh = "" }}
-paper = {{ en = "", zh = "" }}
-alone = {{ en = "", zh = "" }}
+summary = {{ en = "", zh = "" }}
+reading = {{ en = "", zh = "" }}
+follow_up = {{ en = "", zh = "" }}
 minutes = 5
 [[steps]]
 text = {{ en = "", zh = "" }}
@@ -232,11 +232,15 @@ text = {{ en = "", zh = "" }}
 
 #[test]
 fn validation_errors_include_location() {
-    let put = r#"todo = ["put k = v"]"#;
+    let put = r#"solution = ["put k = v"]"#;
     for (before, step, expected) in [
-        ("", r#"todo = ["put k = v"]"#, None),
+        ("", r#"solution = ["put k = v"]"#, None),
         (r#", "heal""#, put, Some(r#"before: "heal" changes nothing"#)),
-        ("", r#"todo = ["crash S3", "put k = v"]"#, Some(r#"step 1: "crash S3" changes nothing"#)),
+        (
+            "",
+            r#"solution = ["crash S3", "put k = v"]"#,
+            Some(r#"step 1: "crash S3" changes nothing"#),
+        ),
         (
             r#", "put k = v", "op(v) = done""#,
             put,
@@ -245,7 +249,7 @@ fn validation_errors_include_location() {
         (r#", "crash S2 S3""#, put, Some(r#"step 1: timed out waiting for ["op(v) = done"]"#)),
         (r#", "restart S2""#, put, Some(r#"before: "restart S2": S2 is already running"#)),
         (
-            r#", "inject entries_accepted_before_they_are_durable into S3""#,
+            r#", "inject ack_before_persist into S3""#,
             put,
             Some("step 1: R12 persist before promise at S3"),
         ),
@@ -288,9 +292,9 @@ fn parse_errors_report_correct_line_number() {
 [lesson]
 minutes = 5
 title = { en = "a", zh = "b" }
-idea = { en = "a", zh = "b" }
-paper = { en = "a", zh = "b" }
-alone = { en = "a", zh = "b" }
+summary = { en = "a", zh = "b" }
+reading = { en = "a", zh = "b" }
+follow_up = { en = "a", zh = "b" }
 "#;
     const STEP: &str = "[[steps]]\ntext.en = \"\"\"\ntwo\nlines\"\"\"\ntext.zh = \"b\"\n";
     let step = |rest: &str| format!("before = []{LESSON}{STEP}{STEP}{rest}");
@@ -304,14 +308,14 @@ alone = { en = "a", zh = "b" }
         ("before = []\n[settings]\nseed = 5\nstroes = 5".to_owned(), 4),
         ("before = []\n\nsettings = { latency_ms_min = 90 }".to_owned(), 3),
         (format!("before = []\n{LESSON}"), 3),
-        (step("todo = [\n  \"crash S1\",\n  \"crash 2\"]"), first + 2),
+        (step("solution = [\n  \"crash S1\",\n  \"crash 2\"]"), first + 2),
         (step("until = [\n  \"up(S1)\",\n  \"up(S7)\"]"), first + 2),
         (step("restart = { stores = 2 }"), first),
         (
-            step("restart = { stores = 3 }\ntodo = [\"crash S4\"]\nuntil = [\"down(S4)\"]"),
+            step("restart = { stores = 3 }\nsolution = [\"crash S4\"]\nuntil = [\"down(S4)\"]"),
             first + 1,
         ),
-        (step("todo = [\"crash S1\"]"), first - 5),
+        (step("solution = [\"crash S1\"]"), first - 5),
         (step("[[steps.answers]]\ntext.en = \"a\"\ntext.zh = 7"), first + 2),
     ] {
         let error = Scenario::read("a test", &text).expect_err(&text).to_string();

@@ -79,7 +79,7 @@ fn lesson_texts_follow_style_rules() {
             check(format!("step {nth}"), &step.text, (45, 80));
             for answer in &step.answers {
                 check(format!("step {nth}, answer"), &answer.text, (20, 40));
-                check(format!("step {nth}, reply"), &answer.reply, (25, 45));
+                check(format!("step {nth}, feedback"), &answer.feedback, (25, 45));
             }
         }
     }
@@ -132,13 +132,13 @@ fn index_lists_every_lesson_once() {
             .expect("indexed lesson should exist");
         let lesson = scenario.lesson.as_ref().expect("not a lesson");
         assert_eq!(
-            (&lesson.title, lesson.minutes, &lesson.paper),
-            (&entry.title, entry.minutes, &entry.paper)
+            (&lesson.title, lesson.minutes, &lesson.reading),
+            (&entry.title, entry.minutes, &entry.reading)
         );
     }
     for path in &index.paths {
         for id in &path.lessons {
-            assert!(ids.contains(id), "{}: there is no {id}", path.who.en);
+            assert!(ids.contains(id), "{}: there is no {id}", path.audience.en);
         }
     }
 }

@@ -431,18 +431,18 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
 
 #[test]
 fn invalid_exercise_reports_cause() {
-    let lesson = include_str!("../../../../www/scenarios/lessons/three-of-five.toml");
+    let lesson = include_str!("../../../../www/scenarios/lessons/majority-quorum.toml");
     for (task, expected) in [
         (task_from_embed("stores=3"), "no goal"),
         (task_from_embed("goal='leads('"), "invalid goal"),
-        (task_from_embed("goal=whole allow=crush"), "crush"),
-        (task_from_embed("goal=whole stors=3"), "stors"),
-        (task_from_embed("goal=whole scenario=week5.toml"), "week5.toml"),
-        (task_from_embed("goal=whole disks=real"), "real disks"),
-        (task_from_embed("goal=whole scenario=minority at=soon"), "soon"),
-        (task_from_file("\nbefore = [\"crush S1\"]", "whole"), "line 2"),
-        (task_from_file("before = [\"down(S1) within 1 s\"]", "whole"), "line 1"),
-        (task_from_file(lesson, "whole"), "lesson"),
+        (task_from_embed("goal=connected allow=crush"), "crush"),
+        (task_from_embed("goal=connected stors=3"), "stors"),
+        (task_from_embed("goal=connected scenario=week5.toml"), "week5.toml"),
+        (task_from_embed("goal=connected disks=real"), "real disks"),
+        (task_from_embed("goal=connected scenario=minority at=soon"), "soon"),
+        (task_from_file("\nbefore = [\"crush S1\"]", "connected"), "line 2"),
+        (task_from_file("before = [\"down(S1) within 1 s\"]", "connected"), "line 1"),
+        (task_from_file(lesson, "connected"), "lesson"),
     ] {
         let error = Exercise::open(&task).expect_err(expected).to_string();
         assert!(error.contains(expected), "{error}");

@@ -61,7 +61,7 @@ pub enum Step {
     /// Crash the current leader.
     CrashLeader,
     /// Block all links between the store and the others.
-    CutOff,
+    Isolate,
     /// Remove every partition and unblock every link.
     Heal,
     /// Write a few keys.
@@ -91,7 +91,7 @@ pub enum Step {
     RemoveTwo,
     /// Remove the peer on the current leader, then isolate that store so that its in-flight
     /// messages are lost.
-    RemoveUnheard,
+    RemoveAndIsolateLeader,
     /// Add a peer on the store.
     Add,
     /// Split the region in half.

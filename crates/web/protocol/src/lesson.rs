@@ -69,16 +69,16 @@ pub struct Lesson {
     /// The display title.
     pub title: Text,
     /// The main idea of the lesson.
-    pub idea: Text,
+    pub summary: Text,
     /// Estimated duration in minutes.
     pub minutes: u64,
     /// Whether the Raft logs are shown when the lesson starts.
     #[serde(default)]
     pub logs: bool,
     /// Further reading.
-    pub paper: Text,
+    pub reading: Text,
     /// A follow-up exercise.
-    pub alone: Text,
+    pub follow_up: Text,
 }
 
 /// All lessons, as `scenarios/index.toml` lists them. A lesson's file is
@@ -113,7 +113,7 @@ pub struct Entry {
     /// Estimated duration in minutes.
     pub minutes: u64,
     /// Further reading.
-    pub paper: Text,
+    pub reading: Text,
 }
 
 /// A learning path: a recommended sequence of lessons for one audience.
@@ -121,7 +121,7 @@ pub struct Entry {
 #[serde(deny_unknown_fields)]
 pub struct Path {
     /// The intended audience.
-    pub who: Text,
+    pub audience: Text,
     /// The ids of the lessons, in order.
     pub lessons: Vec<String>,
 }
@@ -133,10 +133,10 @@ pub struct Answer {
     /// The text of this choice.
     pub text: Text,
     /// Feedback shown when the reader chooses this answer.
-    pub reply: Text,
+    pub feedback: Text,
     /// Whether this answer is correct.
     #[serde(default)]
-    pub right: bool,
+    pub correct: bool,
 }
 
 /// A message from the page to the lesson worker.

@@ -398,7 +398,7 @@ fn crash_harness_detects_injected_bug() {
     let run_with_bug = || {
         let mut run = Run::new(&SCRIPTS[0], None);
         run.cluster.rules =
-            Some((RuleRegistry::new(mutants::store_rules), "peers_in_the_order_of_a_map"));
+            Some((RuleRegistry::new(mutants::store_rules), "split_peer_order_inconsistent"));
         for n in 1..=5 {
             run.cluster.restart(n);
         }

@@ -30,7 +30,7 @@ fn injected_raft_bug_reports_failure_and_trace() {
         &RULES
     };
     let bug = InjectedBug {
-        name: "nothing_commits",
+        name: "commit_index_not_advanced",
         raft: Some(InjectedRaftBug { preset: Preset::TinyKv, rules }),
         rule_registries: RuleRegistries::default(),
     };
@@ -42,7 +42,7 @@ fn injected_raft_bug_reports_failure_and_trace() {
     assert!(!failure.trace.is_empty());
     assert_eq!(
         failure.repro_command(Some(bug.name)),
-        "cargo xtask soak --seeds 1..2 --profile raft --trace --rule nothing_commits"
+        "cargo xtask soak --seeds 1..2 --profile raft --trace --rule commit_index_not_advanced"
     );
 }
 

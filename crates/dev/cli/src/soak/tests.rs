@@ -43,9 +43,9 @@ fn soak_fails_on_violation_or_low_coverage() {
 #[test]
 fn injected_bug_requires_compatible_profile() {
     for (name, supported) in [
-        ("reads_without_a_lease", "store, raft, multiraft, all"),
-        ("keys_not_checked_again", "store, multiraft, all"),
-        ("any_heartbeat_is_believed", "multiraft, all"),
+        ("read_without_lease", "store, raft, multiraft, all"),
+        ("key_range_not_checked_on_apply", "store, multiraft, all"),
+        ("stale_region_heartbeat_accepted", "multiraft, all"),
     ] {
         let bug = build_injected_bug(parse_bug_name(name).expect("bug should be registered"));
         let supported: Vec<&str> = supported.split(", ").collect();

@@ -122,13 +122,13 @@ fn report_links_to_demo_of_matching_bug() {
     };
     let votes_of_others = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#);
-    assert_eq!(votes_of_others, "old_votes_count");
+    assert_eq!(votes_of_others, "stale_votes_counted");
     let second_vote = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"vote":0}"#);
-    assert_eq!(second_vote, "vote_cleared_in_the_same_term");
+    assert_eq!(second_vote, "vote_cleared_in_same_term");
     let replaced = bug(r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#);
-    assert_eq!(replaced, "deposed_leader_sends");
+    assert_eq!(replaced, "append_after_step_down");
 }
 
 #[test]

@@ -73,10 +73,10 @@ impl Runner {
             }
             ["must", ref rest @ ..] => self.execute_must(rest),
             ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
-            ["they", "are", "answered"] => self.wait_for_background_requests(),
+            ["background", "requests", "complete"] => self.wait_for_background_requests(),
             ["unreliable", "network"] => self.make_network_unreliable(),
             ["clients", count, ref faults @ ..] => self.run_workload(parse_number(count)?, faults),
-            ["calm"] => self.clear_faults(),
+            ["stop", "faults"] => self.clear_faults(),
             ["figure", "8", rounds, "rounds", mode] => {
                 self.run_figure_8(parse_number(rounds)?, mode)
             }
@@ -110,7 +110,7 @@ impl Runner {
             ["messages", "<=", max] => check_count_at_most(self.step_counts().messages, max),
             ["entries", "<=", max] => check_count_at_most(self.step_counts().entries, max),
             ["time", "<=", max, "ms"] => check_count_at_most(self.step_counts().ms, max),
-            ["they", "wait"] => self.check_background_requests_pending(),
+            ["background", "requests", "pending"] => self.check_background_requests_pending(),
             ["each", "client", "finds", "its", "writes"] => self.check_clients(),
             ["linearizable"] => match self.frame().checks.history.verdict {
                 HistoryVerdict::Broken(unplaced) => {

@@ -403,7 +403,7 @@ fn inspector_commands_target_latest_selection() {
     let store = S2;
     let action = commands::CRASH.on(S1);
     assert_eq!(dispatch_actions(&mut state, Msg::RunOnSelected(action)), [Action::Crash { store }]);
-    let name = Some("half_commits".to_owned());
+    let name = Some("commit_quorum_too_small".to_owned());
     let rule = Action::Rule { store, name: name.clone() };
     assert_eq!(
         dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name.clone()))),

@@ -363,7 +363,7 @@ mod tests {
             "stores=3&stores=5",
             "speed=1&speed=1",
             "paused=yes",
-            "bug=half_commits",
+            "bug=commit_quorum_too_small",
             "test=TestReElection2A",
         ] {
             let errors = url(text).errors;

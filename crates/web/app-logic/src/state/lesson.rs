@@ -101,11 +101,11 @@ pub(crate) mod tests {
         state.lessons.open = Some(Box::new(LessonView {
             lesson: Lesson {
                 title: text(),
-                idea: text(),
+                summary: text(),
                 minutes: 3,
                 logs: false,
-                paper: text(),
-                alone: text(),
+                reading: text(),
+                follow_up: text(),
             },
             steps: 6,
             step: 3,

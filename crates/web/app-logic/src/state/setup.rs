@@ -163,14 +163,17 @@ impl Setup {
                     setup.simulated = setup.parse(&name, &text, parse_disks, "real, simulated");
                 }
                 "lesson" => {
-                    setup.lesson = setup.parse(&name, &text, parse_lesson_id, "three-of-five, …");
+                    setup.lesson = setup.parse(&name, &text, parse_lesson_id, "majority-quorum, …");
                 }
                 "step" => {
                     let number = |text: &str| text.parse::<usize>().ok()?.checked_sub(1);
                     setup.step = setup.parse(&name, &text, number, "1, 2, …").unwrap_or(0);
                 }
                 "test" => setup.test = Some(truncate(&text, 80)),
-                "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, "half_commits, …"),
+                "bug" => {
+                    setup.bug =
+                        setup.parse(&name, &text, parse_bug_name, "commit_quorum_too_small, …")
+                }
                 "own_raft" if text == "lesson" => {
                     (setup.own_raft, setup.own_raft_lesson) = (true, true);
                 }

@@ -152,7 +152,7 @@ mod tests {
         update::{Event, Msg, PastMsg},
     };
 
-    const BUG_NAME: &str = "snapshot_keeps_the_old_log";
+    const BUG_NAME: &str = "snapshot_keeps_stale_log";
 
     fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
         sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))

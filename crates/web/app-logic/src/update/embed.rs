@@ -359,9 +359,9 @@ impl State {
     /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
     pub(super) fn report_quiz_answer(&self, nth: usize) -> Option<Effect> {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
-        let is_right = view.answers.get(nth)?.right;
+        let is_right = view.answers.get(nth)?.correct;
         let step = view.step + 1;
-        let detail = format!(r#"{{"step":{step},"answer":{},"right":{is_right}}}"#, nth + 1);
+        let detail = format!(r#"{{"step":{step},"answer":{},"correct":{is_right}}}"#, nth + 1);
         Some(Effect::PostToHost(self.format_event("answer", &detail)))
     }
 

@@ -222,8 +222,8 @@ impl State {
         if let Some(guide) = &mut self.dialogs.finder.guide {
             guide.done = guide.done.max(nth + 1);
             guide.written += KEYS_PER_ISOLATED_STEP;
-            let is_unheard = guide.demo.steps[nth] == Step::RemoveUnheard;
-            guide.leaving = leader.filter(|_| is_unheard);
+            let isolates_leader = guide.demo.steps[nth] == Step::RemoveAndIsolateLeader;
+            guide.leaving = leader.filter(|_| isolates_leader);
         }
         self.dispatch_all(all, real_ms)
     }
@@ -303,7 +303,7 @@ impl State {
             Step::Crash => single(commands::CRASH.on(store)),
             Step::Restart => single(commands::START.on(store)),
             Step::CrashLeader => leader().and_then(|leader| single(commands::CRASH.on(leader))),
-            Step::CutOff => single(commands::ISOLATE.on(store)),
+            Step::Isolate => single(commands::ISOLATE.on(store)),
             Step::Heal => single(commands::HEAL.command()),
             Step::Write => Ok(build_put_msgs(KEYS_PER_STEP, guide.written, None)),
             Step::WriteHere => {
@@ -327,7 +327,7 @@ impl State {
                 followers.retain(|store| *store != leader);
                 self.build_leader_admin_msgs(followers, remove_peer_command)
             }),
-            Step::RemoveUnheard => leader().and_then(|leader| {
+            Step::RemoveAndIsolateLeader => leader().and_then(|leader| {
                 let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
                 all.extend(self.build_leader_admin_msgs([leader], remove_peer_command)?);
                 Ok(all)
@@ -465,7 +465,7 @@ mod tests {
         let mut state = page_with_open_cluster();
         dispatch(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(&mut state, "lastIndex 9 < appliedIndex 26", "snapshot-keeps-log");
-        let bug = Some("snapshot_keeps_the_old_log".to_owned());
+        let bug = Some("snapshot_keeps_stale_log".to_owned());
         let shown = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
         let store = StoreId::new(1);
         assert!(shown.contains(&Action::Rule { store, name: bug }));
@@ -562,7 +562,7 @@ mod tests {
     #[test]
     fn disabled_step_has_reason() {
         let mut state = page_with_open_cluster();
-        search(&mut state, "heartbeat_tells_the_raw_commit");
+        search(&mut state, "heartbeat_commit_not_clamped");
         dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let guide = state.dialogs.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);

@@ -254,15 +254,15 @@ mod tests {
             id: id.to_owned(),
             title: text(id),
             minutes: 5,
-            paper: text("figure 8"),
+            reading: text("figure 8"),
         };
         let chapter = |id| Chapter { title: text("a subject"), lessons: vec![entry(id)] };
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.lessons.index = Some(Index {
-            chapters: vec![chapter("partition"), chapter("four-disks")],
+            chapters: vec![chapter("partition"), chapter("commit-rule")],
             paths: Vec::new(),
         });
-        let url = state.setup.lesson_url(Some("four-disks"));
+        let url = state.setup.lesson_url(Some("commit-rule"));
         let open = state.update_lesson(LessonMsg::Open(1));
         assert_eq!(open, [Effect::Navigate(url)]);
         assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);

@@ -92,7 +92,7 @@ mod tests {
     };
 
     fn analysis_result(percent: u8) -> Box<Answer> {
-        let demo = |lang| symptoms::demo("vote_cleared_in_the_same_term", lang);
+        let demo = |lang| symptoms::demo("vote_cleared_in_same_term", lang);
         let proof = Proof {
             what: Message::new("title"),
             invariant: Invariant::OneVotePerTerm,

@@ -379,7 +379,7 @@ const fn step_locale_key(step: Step) -> &'static str {
         Step::Crash => "step-crash",
         Step::Restart => "step-restart",
         Step::CrashLeader => "step-crash-leader",
-        Step::CutOff => "step-cut-off",
+        Step::Isolate => "step-isolate",
         Step::Heal => "step-heal",
         Step::Write => "step-write",
         Step::WriteHere => "step-write-here",
@@ -393,7 +393,7 @@ const fn step_locale_key(step: Step) -> &'static str {
         Step::Remove => "step-remove",
         Step::RemoveLeader => "step-remove-leader",
         Step::RemoveTwo => "step-remove-two",
-        Step::RemoveUnheard => "step-remove-unheard",
+        Step::RemoveAndIsolateLeader => "step-remove-and-isolate-leader",
         Step::Add => "step-add",
         Step::Split => "step-split",
     }

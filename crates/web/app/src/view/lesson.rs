@@ -152,7 +152,7 @@ fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
             if let Some(answer) = chosen {
                 <p role="status" data-testid="lesson-reply"
                     data-reveal={answer.text.en.clone()}>
-                    { render_code_spans(cx.state.text(&answer.reply)) }
+                    { render_code_spans(cx.state.text(&answer.feedback)) }
                 </p>
             }
         </>
@@ -209,8 +209,8 @@ fn render_lesson_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("lesson-alone") }</h3>
-            { render_paragraphs(cx.state.text(&view.lesson.alone)) }
-            <p class="mut">{ render_code_spans(cx.state.text(&view.lesson.paper)) }</p>
+            { render_paragraphs(cx.state.text(&view.lesson.follow_up)) }
+            <p class="mut">{ render_code_spans(cx.state.text(&view.lesson.reading)) }</p>
             if let Some((id, title)) = cx.state.next_lesson() {
                 <a class="btn primary" data-testid="lesson-after"
                     href={cx.state.setup.lesson_url(Some(id))}>
@@ -263,7 +263,7 @@ fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
                     aria-current={is_open.then_some("page")}>
                     <b>
                         { cx.state.text(&lesson.title) }
-                        <small>{ cx.state.text(&lesson.paper) }</small>
+                        <small>{ cx.state.text(&lesson.reading) }</small>
                     </b>
                     <span>{ cx.tr("lesson-minutes",
                         [("minutes", lesson.minutes.to_string().into())]) }</span>
@@ -285,7 +285,7 @@ fn render_learning_path(cx: ViewContext<'_>, path: &Path) -> Html {
     html! {
         <li>
             <a href={cx.state.setup.lesson_url(first.map(String::as_str))}>
-                <b>{ cx.state.text(&path.who) }</b>
+                <b>{ cx.state.text(&path.audience) }</b>
                 <span>{ cx.tr("lessons-count", [("count", path.lessons.len().into())]) }</span>
             </a>
         </li>

@@ -231,7 +231,7 @@ fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
 fn search_lessons(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.dialogs.forms.search.text.trim();
     let hit = |(nth, lesson): (usize, &Entry)| {
-        let (text, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.paper));
+        let (text, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.reading));
         match_score(query, &format!("{text} {paper}")).filter(|_| !query.is_empty())?;
         Some(Hit {
             id: format!("lesson-{}", lesson.id),

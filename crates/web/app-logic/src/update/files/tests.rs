@@ -55,7 +55,7 @@ fn embed_page(more: &str) -> State {
 #[test]
 fn embed_options_override_scenario_file() {
     for (more, goal, allow) in
-        [("", "leads(S2)", "crash"), ("goal=whole&allow=none", "whole", "none")]
+        [("", "leads(S2)", "crash"), ("goal=connected&allow=none", "connected", "none")]
     {
         let mut state = embed_page(more);
         receive(&mut state, FromLesson::File(Box::new(exercise_file())));
@@ -95,7 +95,7 @@ fn input_is_ignored_while_exercise_is_resetting() {
 
 #[test]
 fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
-    let mut rejected = embed_page("goal=whole");
+    let mut rejected = embed_page("goal=connected");
     let opened = receive(&mut rejected, FromLesson::Refused("line 3".to_owned()));
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
     let mut failed = embed_page("");

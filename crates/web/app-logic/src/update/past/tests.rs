@@ -328,7 +328,7 @@ fn playback_does_not_close_comparison() {
     state.demo.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
-        demo: symptoms::demo("half_commits", i18n::Lang::En)
+        demo: symptoms::demo("commit_quorum_too_small", i18n::Lang::En)
             .expect("it has a demonstration")
             .into(),
         has_bug: true,
