@@ -95,7 +95,7 @@
     get address() {
       const base = SCRIPT?.src || location.href;
       const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
-      // A share link either names a scene or contains its run in the fragment.
+      // A share link either names a scenario or contains its run in the fragment.
       const link = this.getAttribute("link");
       const { hash, searchParams } = parseUrl(link ?? "about:blank", document.baseURI) ?? {};
       searchParams?.forEach((value, name) => url.searchParams.set(name, value));

@@ -95,8 +95,8 @@ async fn branches_created_in_two_tabs_get_separate_clusters() -> Result<()> {
         let first_window = driver.window().await?;
         first.find(&by("past-branch")).await?;
         // Open the second tab before the first tab creates its branch.
-        let scene_url = first.url.replace("cluster=c", "cluster=d");
-        let second = open_tab(&first, &scene_url).await?;
+        let scenario_url = first.url.replace("cluster=c", "cluster=d");
+        let second = open_tab(&first, &scenario_url).await?;
         second.find(&by("past-branch")).await?;
         let second_window = driver.window().await?;
         driver.switch_to_window(first_window.clone()).await?;

@@ -236,13 +236,13 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let reopened = hashes().await?;
         ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
         // With the `at` attribute, the embed runs a live cluster from that time in the scenario.
-        // Its state must match the recorded scene at the same time.
-        let scene = "figure-8";
-        replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
+        // Its state must match the recorded scenario at the same time.
+        let scenario = "figure-8";
+        replace(json!({ "scenario": scenario, "at": 0.5, "paused": "", "hooks": 1 })).await?;
         send("state").await?;
         enter_embed_with_hooks(&page).await?;
         let live = page.frame().await?;
-        page.run_replay_job(ReplayJob::Open(OtherRun::Scene(scene.to_owned()))).await??;
+        page.run_replay_job(ReplayJob::Open(OtherRun::BuiltIn(scenario.to_owned()))).await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
         let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
         page.session.driver.enter_default_frame().await?;
@@ -333,7 +333,7 @@ async fn narrow_embed_shows_lesson_and_key_space() -> Result<()> {
         driver.enter_default_frame().await?;
         let scroll = "document.querySelector('[scenario]').scrollIntoView(); return null";
         page.eval::<Value>(scroll, &[]).await?;
-        until("the scene's frame exists", TIMEOUT, || async {
+        until("the scenario's frame exists", TIMEOUT, || async {
             Ok(driver.enter_frame(1).await.ok())
         })
         .await?;

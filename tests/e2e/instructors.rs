@@ -119,7 +119,7 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
     run_parallel(|fixture| async move {
         let site = serve_course_page(&fixture, guide_snippets("html")[0], &[], false).await?;
         let page = open_snippet_url(&fixture, 0, &site).await?;
-        page.find(&by("scene")).await?;
+        page.find(&by("scenario")).await?;
         press(&page, "f").await?;
         wait_for_text(&page, "[data-testid=headline]", "ntry 7").await?;
         page.session.driver.goto(site.url("/course.html")).await?;

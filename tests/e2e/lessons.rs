@@ -1,4 +1,4 @@
-//! Tests of completing a lesson with real clicks, and of playing recorded scenes.
+//! Tests of completing a lesson with real clicks, and of playing recorded scenarios.
 
 use anyhow::{Result, ensure};
 use protocol::Run;
@@ -107,13 +107,13 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
 }
 
 #[tokio::test]
-async fn scene_plays_and_user_cluster_resumes_afterward() -> Result<()> {
+async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
         page.click(&by("cluster-menu")).await?;
-        page.click(&by("scene-election")).await?;
-        page.find(&by("scene")).await?;
+        page.click(&by("scenario-election")).await?;
+        page.find(&by("scenario")).await?;
         let paused_at = page
             .wait_for_frame("the user's cluster pauses", |frame| {
                 (!frame.pace.running).then_some(frame.now)
@@ -122,7 +122,7 @@ async fn scene_plays_and_user_cluster_resumes_afterward() -> Result<()> {
         let clock = "return document.querySelector('[data-testid=clock]').textContent";
         let first: String = page.eval(clock, &[]).await?;
         page.click(&by("transport-play")).await?;
-        until("the scene plays", TIMEOUT, || async {
+        until("the scenario plays", TIMEOUT, || async {
             let now: String = page.eval(clock, &[]).await?;
             Ok((now != first).then_some(()))
         })

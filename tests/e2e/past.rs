@@ -373,10 +373,10 @@ async fn share_link_opens_at_same_event() -> Result<()> {
 }
 
 #[tokio::test]
-async fn scene_opens_at_key_event_and_plays_to_end() -> Result<()> {
+async fn scenario_opens_at_key_event_and_plays_to_end() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3&scene=figure-8").await?;
-        page.find(&by("scene")).await?;
+        let page = fixture.page("&stores=3&scenario=figure-8").await?;
+        page.find(&by("scenario")).await?;
         for (store, role) in [("1", "leader"), ("2", "follower")] {
             let store = by("store").with("store", store);
             page.wait_for_data(&store, "role", role).await?;

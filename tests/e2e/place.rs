@@ -1,4 +1,5 @@
-//! Tests that a reload restores the user's view: the paused state, lesson step, scene or exercise.
+//! Tests that a reload restores the user's view: the paused state, lesson step, scenario or
+//! exercise.
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
@@ -49,7 +50,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
 }
 
 #[tokio::test]
-async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
+async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&lesson=majority-quorum").await?;
         wait_for_lesson_step(&page, 0).await?;
@@ -61,8 +62,8 @@ async fn lesson_step_and_scene_position_survive_reload() -> Result<()> {
         let page = Page::new(page.session.clone(), &fixture.page_url("&disks=simulated"));
         page.open().await?;
         page.click(&by("cluster-menu")).await?;
-        page.click(&by("scene-figure-8")).await?;
-        page.find(&by("scene")).await?;
+        page.click(&by("scenario-figure-8")).await?;
+        page.find(&by("scenario")).await?;
         page.click(&by("past-back")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let before: Vec<Value> = page.datasets(&by("past")).await?;

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
-use protocol::SCENES;
+use protocol::BUILT_IN_SCENARIOS;
 use serde_json::{Value, json};
 use tests::harness::{Kind, Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{
@@ -320,7 +320,7 @@ pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<(
 
 /// Pages that show a prerecorded run or an embed, as `(test ID to wait for, query parameters)`.
 const REPLAY_AND_EMBED_PAGES: [(&str, &str); 6] = [
-    ("scene", "&theme=light&scenario=figure-8"),
+    ("scenario", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=commit_quorum_too_small"),
     ("guide", "&theme=light&symptom=snapshot_keeps_stale_log"),
@@ -516,7 +516,7 @@ async fn chinese_text_fits_projector_and_zoomed_windows() -> Result<()> {
     check_all_states_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[4]]).await
 }
 
-/// Scenarios that produce the longest labels, which none of the built-in scenes show.
+/// Scenarios that produce the longest labels, which none of the built-in scenarios show.
 const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     ("joint-pending", include_str!("../fixtures/joint-pending.toml")),
     ("snapshot-chunks", include_str!("../fixtures/snapshot-chunks.toml")),
@@ -543,29 +543,29 @@ async fn wait_for_position_after(page: &Page, after: u64) -> Result<u64> {
     .await
 }
 
-/// Checks that the text of the open scene fits at three playback positions: where the scene opens,
-/// halfway from there to the end, and at the end. Then closes the scene.
-async fn check_scene_fits(
+/// Checks that the text of the open scenario fits at three playback positions: where the scenario
+/// opens, halfway from there to the end, and at the end. Then closes the scenario.
+async fn check_scenario_fits(
     page: &Page,
-    scene: &str,
+    scenario: &str,
     sizes: &[(u32, u32)],
     issues: &mut BTreeSet<String>,
 ) -> Result<()> {
     let mut now = wait_for_position_after(page, 0).await?;
-    check_text_fits(page, scene, sizes, issues).await?;
+    check_text_fits(page, scenario, sizes, issues).await?;
     for fraction in [0.5, 1.0] {
         let _: Value = page.eval_async(SEEK_FORWARD, &[json!(fraction)]).await?;
         now = wait_for_position_after(page, now).await?;
-        check_text_fits(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
+        check_text_fits(page, &format!("{scenario} at {now} µs"), sizes, issues).await?;
     }
     page.click(&by("past-live")).await?;
-    until("the scene is closed", TIMEOUT, || async {
+    until("the scenario is closed", TIMEOUT, || async {
         Ok((!page.is_visible(&by("past")).await?).then_some(()))
     })
     .await
 }
 
-async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
+async fn check_all_scenarios_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
@@ -573,22 +573,22 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
         resize_window(&page, WINDOW_SIZES[0]).await?;
         let _: Value = page.eval(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
-        for scene in SCENES {
+        for scenario in BUILT_IN_SCENARIOS {
             page.click(&by("cluster-menu")).await?;
-            page.click(&by(&format!("scene-{scene}"))).await?;
-            check_scene_fits(&page, scene, sizes, &mut issues).await?;
+            page.click(&by(&format!("scenario-{scenario}"))).await?;
+            check_scenario_fits(&page, scenario, sizes, &mut issues).await?;
         }
-        for (scene, file) in LONG_LABEL_SCENARIOS {
+        for (scenario, file) in LONG_LABEL_SCENARIOS {
             open_scenario(&page, file).await?;
             wait_for_position_after(&page, 0).await?;
             page.click(&by("dock-client")).await?;
-            check_text_fits(&page, &format!("{scene}, client"), sizes, &mut issues).await?;
+            check_text_fits(&page, &format!("{scenario}, client"), sizes, &mut issues).await?;
             page.click(&by("dock-timeline")).await?;
             // The leader has been checked. Now inspect S3, which is the store that receives a
             // snapshot.
             page.click(&by("store").with("store", "3")).await?;
             page.wait_for_data(&by("inspector"), "store", "3").await?;
-            check_scene_fits(&page, scene, sizes, &mut issues).await?;
+            check_scenario_fits(&page, scenario, sizes, &mut issues).await?;
         }
         assert_no_issues(issues)
     })
@@ -596,25 +596,25 @@ async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) 
 }
 
 #[tokio::test]
-async fn scenes_fit_laptop_window_in_english() -> Result<()> {
-    check_all_scenes_fit("en", &[WINDOW_SIZES[0]]).await
+async fn scenarios_fit_laptop_window_in_english() -> Result<()> {
+    check_all_scenarios_fit("en", &[WINDOW_SIZES[0]]).await
 }
 
 #[tokio::test]
-async fn scenes_fit_laptop_window_in_chinese() -> Result<()> {
-    check_all_scenes_fit("zh", &[WINDOW_SIZES[0]]).await
-}
-
-#[tokio::test]
-#[ignore = "slow: more window sizes"]
-async fn scenes_fit_small_windows_in_english() -> Result<()> {
-    check_all_scenes_fit("en", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
+async fn scenarios_fit_laptop_window_in_chinese() -> Result<()> {
+    check_all_scenarios_fit("zh", &[WINDOW_SIZES[0]]).await
 }
 
 #[tokio::test]
 #[ignore = "slow: more window sizes"]
-async fn scenes_fit_small_windows_in_chinese() -> Result<()> {
-    check_all_scenes_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
+async fn scenarios_fit_small_windows_in_english() -> Result<()> {
+    check_all_scenarios_fit("en", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
+}
+
+#[tokio::test]
+#[ignore = "slow: more window sizes"]
+async fn scenarios_fit_small_windows_in_chinese() -> Result<()> {
+    check_all_scenarios_fit("zh", &[WINDOW_SIZES[2], WINDOW_SIZES[5]]).await
 }
 
 /// Script that returns `[class, is painted]` for each visible role bar and tick label of the

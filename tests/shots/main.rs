@@ -31,13 +31,13 @@ fn output_dir() -> Result<PathBuf> {
 }
 
 /// A page to capture, with its window size and theme.
-struct Scene {
+struct Camera {
     page: Page,
     suffix: String,
     size: (u32, u32),
 }
 
-impl Scene {
+impl Camera {
     async fn resize_viewport(&self) -> Result<()> {
         let (width, height) = self.size;
         let metrics = json!({
@@ -96,21 +96,21 @@ async fn generate_traffic(page: &Page) -> Result<()> {
     bail!("no frame had messages in flight after 10 attempts")
 }
 
-async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
-    let page = &scene.page;
+async fn capture_basic_screens(camera: &Camera) -> Result<()> {
+    let page = &camera.page;
     open_with_sample_data(page).await?;
     generate_traffic(page).await?;
-    scene.capture("main").await?;
+    camera.capture("main").await?;
     generate_traffic(page).await?;
     page.pause().await?;
-    scene.capture("paused").await?;
+    camera.capture("paused").await?;
     page.play().await?;
     let old = page.wait_for_leader().await?;
     page.crash(old.id).await?;
     page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
     page.wait_for_leader().await?;
     page.put("after", "a crash").await?;
-    scene.capture("crashed").await?;
+    camera.capture("crashed").await?;
     page.start_store(old.id).await?;
     page.wait_for_convergence().await?;
     let leader = page.wait_for_leader().await?.id;
@@ -130,7 +130,7 @@ async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     });
     page.put_via("beyond", "the partition", new.await?).await?;
     generate_traffic(page).await?;
-    scene.capture("partition").await?;
+    camera.capture("partition").await?;
     page.act(Action::Heal).await.map(drop)
 }
 
@@ -153,8 +153,8 @@ async fn pause_at_pre_vote(page: &Page) -> Result<()> {
 }
 
 /// Captures the new cluster form, and two partitioned stores whose pre-votes fail.
-async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
-    let page = &scene.page;
+async fn capture_etcd_screens(camera: &Camera) -> Result<()> {
+    let page = &camera.page;
     page.open().await?;
     let leader = page.wait_for_leader().await?.id;
     page.put("apple", "red").await?;
@@ -162,7 +162,7 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("menu-new-cluster")).await?;
     page.find(&by("presets")).await?;
-    scene.capture("new-cluster").await?;
+    camera.capture("new-cluster").await?;
     page.click(&by("dialog-close")).await?;
     let all: Vec<_> = (1..=5).map(StoreId::new).collect();
     let followers = all.into_iter().filter(|store| *store != leader);
@@ -178,14 +178,14 @@ async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
         (frame.stores.iter().filter(|store| is_pre_candidate(store)).count() == 2).then_some(())
     })
     .await?;
-    if scene.size.0 >= 720 {
+    if camera.size.0 >= 720 {
         let store = by("store").with("store", &isolated[0].get().to_string());
         page.click(&store).await?;
         page.click(&by("tab-raft")).await?;
     }
     page.control_playback(Run::Speed(100)).await?;
     pause_at_pre_vote(page).await?;
-    scene.capture("pre-candidates").await
+    camera.capture("pre-candidates").await
 }
 
 #[tokio::test]
@@ -203,9 +203,9 @@ async fn capture_etcd_preset() -> Result<()> {
                         "/?hooks=1&cluster=shots-etcd-{suffix}&theme={theme}&lang={lang}&{settings}"
                     );
                     let page = Page::new(session.clone(), &fixture.server.url(&query));
-                    let scene = Scene { page, suffix, size };
-                    scene.resize_viewport().await?;
-                    capture_etcd_scenes(&scene).await?;
+                    let camera = Camera { page, suffix, size };
+                    camera.resize_viewport().await?;
+                    capture_etcd_screens(&camera).await?;
                 }
             }
         }
@@ -215,7 +215,7 @@ async fn capture_etcd_preset() -> Result<()> {
 }
 
 #[tokio::test]
-async fn capture_basic_scenes_in_all_variants() -> Result<()> {
+async fn capture_basic_screens_in_all_variants() -> Result<()> {
     run_exclusive(|fixture| async move {
         ensure!(fixture.kind == Kind::Chromium, "screenshots require Chromium");
         let session = fixture.browser(&Options::default()).await?;
@@ -229,14 +229,14 @@ async fn capture_basic_scenes_in_all_variants() -> Result<()> {
                     );
                     let page = Page::new(session.clone(), &fixture.server.url(&query));
                     let lang_suffix = if lang == "en" { "" } else { "-zh" };
-                    let scene = Scene { page, suffix: format!("{name}{lang_suffix}"), size };
-                    scene.resize_viewport().await?;
+                    let camera = Camera { page, suffix: format!("{name}{lang_suffix}"), size };
+                    camera.resize_viewport().await?;
                     if lang == "en" {
-                        capture_basic_scenes(&scene).await?;
+                        capture_basic_screens(&camera).await?;
                     } else {
-                        open_with_sample_data(&scene.page).await?;
-                        generate_traffic(&scene.page).await?;
-                        scene.capture("main").await?;
+                        open_with_sample_data(&camera.page).await?;
+                        generate_traffic(&camera.page).await?;
+                        camera.capture("main").await?;
                     }
                 }
             }
@@ -247,8 +247,8 @@ async fn capture_basic_scenes_in_all_variants() -> Result<()> {
 }
 
 /// Captures a multi-region cluster: the key space, the menus, the split form and the inspector.
-async fn capture_region_scenes(scene: &Scene) -> Result<()> {
-    let page = &scene.page;
+async fn capture_region_screens(camera: &Camera) -> Result<()> {
+    let page = &camera.page;
     page.open().await?;
     let has_leader = |frame: &Frame| {
         let mut stores = frame.stores.iter();
@@ -281,33 +281,33 @@ async fn capture_region_scenes(scene: &Scene) -> Result<()> {
     })
     .await?;
     generate_traffic(page).await?;
-    scene.capture("regions").await?;
+    camera.capture("regions").await?;
     page.click(&by("region-menu")).await?;
-    scene.capture("regions-menu").await?;
+    camera.capture("regions-menu").await?;
     page.click(&by("menu-split")).await?;
     page.fill(&by("split-key"), "z").await?;
-    scene.capture("regions-split").await?;
+    camera.capture("regions-split").await?;
     page.click(&by("dialog-close")).await?;
     let store = page.find(&by("store").with("store", "5")).await?;
     let driver = &page.session.driver;
     driver.action_chain().move_to_element_center(&store).context_click().perform().await?;
     page.find(&by("menu-add-peer")).await?;
-    scene.capture("regions-store-menu").await?;
+    camera.capture("regions-store-menu").await?;
     page.click(&by("menu-inspect")).await?;
-    scene.capture("regions-storage").await?;
-    if scene.size.0 < 720 {
+    camera.capture("regions-storage").await?;
+    if camera.size.0 < 720 {
         return Ok(());
     }
     page.click(&by("scheduler-menu")).await?;
-    scene.capture("regions-scheduler-menu").await?;
+    camera.capture("regions-scheduler-menu").await?;
     page.click(&by("scheduler-menu")).await?;
-    capture_inspector_tabs(scene).await?;
-    capture_partition_scenes(scene).await
+    capture_inspector_tabs(camera).await?;
+    capture_partition_screens(camera).await
 }
 
 /// Captures every tab of the inspector for the leader.
-async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
-    let page = &scene.page;
+async fn capture_inspector_tabs(camera: &Camera) -> Result<()> {
+    let page = &camera.page;
     let leader = page.wait_for_frame("the region has a leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
         let mut leaders = members().filter(|store| store.role == Role::Leader);
@@ -323,15 +323,15 @@ async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
             Ok(page.eval::<bool>(is_loaded, &[]).await?.then_some(()))
         })
         .await?;
-        scene.capture(&format!("inspector-{tab}")).await?;
+        camera.capture(&format!("inspector-{tab}")).await?;
     }
     Ok(())
 }
 
 /// Captures the user dragging a partition line, and network links that are blocked in one
 /// direction.
-async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
-    let page = &scene.page;
+async fn capture_partition_screens(camera: &Camera) -> Result<()> {
+    let page = &camera.page;
     page.click(&by("do-partition")).await?;
     let driver = &page.session.driver;
     driver
@@ -342,14 +342,14 @@ async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
         .move_to(800, 380)
         .perform()
         .await?;
-    scene.capture("cutting").await?;
+    camera.capture("cutting").await?;
     driver.action_chain().send_keys("\u{e00c}").release().perform().await?;
     let ways = [1, 3, 4, 5].map(|to| (StoreId::new(2), StoreId::new(to)));
     let ways = ways.to_vec();
     page.act(Action::Block { ways }).await?;
     page.wait_for_frame("the links are blocked", |frame| (!frame.blocked.is_empty()).then_some(()))
         .await?;
-    scene.capture("one-way").await?;
+    camera.capture("one-way").await?;
     page.act(Action::Heal).await.map(drop)
 }
 
@@ -364,18 +364,18 @@ async fn capture_embed() -> Result<()> {
                 let query =
                     format!("/?hooks=1&embed=1&stores=3&theme={theme}&lang={lang}{ONE_REGION}");
                 let page = Page::new(session.clone(), &fixture.server.url(&query));
-                let scene = Scene { page, suffix, size };
-                scene.resize_viewport().await?;
-                let page = &scene.page;
+                let camera = Camera { page, suffix, size };
+                camera.resize_viewport().await?;
+                let page = &camera.page;
                 page.open().await?;
                 let leader = page.wait_for_leader().await?.id;
                 page.put("apple", "red").await?;
                 generate_traffic(page).await?;
-                scene.capture("embed").await?;
+                camera.capture("embed").await?;
                 page.crash(leader).await?;
                 page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
                 page.wait_for_leader().await?;
-                scene.capture("embed-crashed").await?;
+                camera.capture("embed-crashed").await?;
                 page.start_store(leader).await?;
                 page.wait_for_convergence().await?;
             }
@@ -396,9 +396,9 @@ async fn capture_multiple_regions() -> Result<()> {
                 let cluster = format!("cluster=shots-regions-{suffix}&replicas=3");
                 let query = format!("/?hooks=1&{cluster}&theme={theme}&lang={lang}");
                 let page = Page::new(session.clone(), &fixture.server.url(&query));
-                let scene = Scene { page, suffix, size };
-                scene.resize_viewport().await?;
-                capture_region_scenes(&scene).await?;
+                let camera = Camera { page, suffix, size };
+                camera.resize_viewport().await?;
+                capture_region_screens(&camera).await?;
             }
         }
         Ok(())

@@ -80,7 +80,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "screens::axe_finds",
     "screens::chinese_text_fits",
     "screens::english_text_fits",
-    "screens::scenes_fit",
+    "screens::scenarios_fit",
     "time::drawn_messages_match",
     "trunk_serve::",
     "commands::",

@@ -15,7 +15,7 @@ use types::{
 
 use crate::{Condition, Goal, Line};
 
-/// A scripted run: a scene, an exercise or a lesson.
+/// A scripted run. With a goal it is an exercise, and with steps it is a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
@@ -38,7 +38,7 @@ pub struct Scenario {
     /// reader watches.
     #[serde(default)]
     pub after: Vec<Line>,
-    /// Lesson metadata, or `None` for a scene.
+    /// Lesson metadata, or `None` if this is not a lesson.
     pub lesson: Option<Lesson>,
     /// The steps of the lesson, in order.
     #[serde(default)]
@@ -48,7 +48,7 @@ pub struct Scenario {
     pub line_numbers: Vec<u32>,
 }
 
-/// A scene's scripts with their source spans.
+/// A scenario's scripts with their source spans.
 #[derive(Deserialize)]
 struct SpannedScripts {
     #[serde(default)]

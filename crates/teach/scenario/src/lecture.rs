@@ -2,7 +2,7 @@
 
 use protocol::{
     lesson::{FromLesson, Text},
-    scene::{ScenarioFile, Scene},
+    scenario::{ScenarioFile, ScenarioScript},
 };
 use serde::Deserialize;
 use toml::Spanned;
@@ -17,11 +17,12 @@ const MAX_CHAPTERS: usize = 40;
 /// Display name for a file without a URL.
 const DEFAULT_FILE_NAME: &str = "the file";
 
-/// An ordered list of scenes for a lecture.
+/// An ordered list of scenarios for a lecture.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Playlist {
-    /// Built-in scene IDs or scenario URLs. Relative URLs are resolved against the playlist's URL.
+    /// Built-in scenario IDs or scenario URLs. Relative URLs are resolved against the playlist's
+    /// URL.
     chapters: Spanned<Vec<Spanned<String>>>,
 }
 
@@ -59,15 +60,15 @@ pub fn parse_scenario_or_playlist(
         text: text.to_owned(),
         title,
         allowed: scenario.allow.as_deref().and_then(Permission::parse_list),
-        scene: scenario.lesson.is_none().then(|| to_scene(&scenario)),
+        script: scenario.lesson.is_none().then(|| to_script(&scenario)),
         caption: scenario.caption,
         goal: scenario.goal,
     })))
 }
 
-fn to_scene(scenario: &Scenario) -> Scene {
+fn to_script(scenario: &Scenario) -> ScenarioScript {
     let settings = scenario.settings(&Changes::new());
-    Scene {
+    ScenarioScript {
         settings: settings.expect("settings were validated during parsing"),
         lines: scenario.before.iter().map(Line::text).collect(),
         sequel: scenario.after.iter().map(Line::text).collect(),
@@ -95,16 +96,16 @@ fn parse_playlist(address: Option<&str>, name: &str, text: &str) -> Result<Vec<S
     chapters.get_ref().iter().map(read).collect()
 }
 
-/// Resolves a chapter to a scene ID or a URL, given the playlist's URL.
+/// Resolves a chapter to a scenario ID or a URL, given the playlist's URL.
 fn resolve_chapter(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
     let is_file = split_url(chapter).1.ends_with(".toml");
-    if protocol::SCENES.contains(&chapter) || (is_file && chapter.contains("://")) {
+    if protocol::BUILT_IN_SCENARIOS.contains(&chapter) || (is_file && chapter.contains("://")) {
         return Ok(chapter.to_owned());
     }
     match playlist {
         _ if !is_file => Err(format!(
             "{chapter:?} is neither a .toml file nor one of {}",
-            protocol::SCENES.join(", ")
+            protocol::BUILT_IN_SCENARIOS.join(", ")
         )),
         Some(playlist) if !chapter.starts_with('/') => {
             Ok(format!("{}{chapter}", split_url(playlist).0))
@@ -137,9 +138,9 @@ mod tests {
         assert_eq!(file.caption.expect("missing caption").en, "让 S2 当选");
         let allowed = vec![Permission::Crash, Permission::Restart];
         assert_eq!(file.allowed, Some(allowed));
-        let scene = file.scene.expect("expected a scene");
-        assert_eq!(scene.lines, ["campaign S1", "leads(S1)"]);
-        assert_eq!(scene.line_numbers, [6, 6, 7]);
+        let script = file.script.expect("expected a scenario");
+        assert_eq!(script.lines, ["campaign S1", "leads(S1)"]);
+        assert_eq!(script.line_numbers, [6, 6, 7]);
     }
 
     #[test]

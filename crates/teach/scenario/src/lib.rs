@@ -1,4 +1,4 @@
-//! Scripted runs of a cluster: scenes, lessons, exercises, course tests and bug demonstrations.
+//! Scripted runs of a cluster: scenarios, lessons, exercises, course tests and bug demonstrations.
 //!
 //! The entry point is [`Scenario::read`], which parses a file from `www/scenarios/`. See
 //! `docs/reference/scenarios.md` for the format.
@@ -37,8 +37,8 @@ pub use requests::Requests;
 pub use run::{Run, RunError, run};
 pub use script::{Script, ScriptStep};
 
-/// The built-in scenes as pairs of ID and file contents, in menu order.
-pub const SCENES: [(&str, &str); 10] = [
+/// The built-in scenarios as pairs of ID and file contents, in menu order.
+pub const BUILT_IN_SCENARIOS: [(&str, &str); 10] = [
     ("election", include_str!("../../../../www/scenarios/election.toml")),
     ("split-vote", include_str!("../../../../www/scenarios/split-vote.toml")),
     ("minority", include_str!("../../../../www/scenarios/minority.toml")),
@@ -52,14 +52,14 @@ pub const SCENES: [(&str, &str); 10] = [
 ];
 
 impl Scenario {
-    /// Returns the built-in scene with this ID, if there is one.
+    /// Returns the built-in scenario with this ID, if there is one.
     ///
     /// # Panics
     ///
-    /// Panics if the scene's file is invalid. A test parses all built-in scenes.
+    /// Panics if the scenario's file is invalid. A test parses all built-in scenarios.
     #[must_use]
     pub fn built_in(id: &str) -> Option<Self> {
-        let (_, text) = SCENES.iter().find(|(name, _)| *name == id)?;
-        Some(Self::read(id, text).expect("invalid built-in scene"))
+        let (_, text) = BUILT_IN_SCENARIOS.iter().find(|(name, _)| *name == id)?;
+        Some(Self::read(id, text).expect("invalid built-in scenario"))
     }
 }

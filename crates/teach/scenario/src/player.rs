@@ -130,8 +130,9 @@ impl LessonPlayer {
         }
         let scenario = Scenario::read(file, text)?;
         let lesson = scenario.lesson.clone();
-        let lesson =
-            lesson.ok_or_else(|| ReadError::at(file, text, 0, "this is a scene, not a lesson"))?;
+        let lesson = lesson.ok_or_else(|| {
+            ReadError::at(file, text, 0, "this is not a lesson; add `lesson` and `steps`")
+        })?;
         let mut player = Self {
             file: (file.to_owned(), text.to_owned()),
             is_script_from_start: false,

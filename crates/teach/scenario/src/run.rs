@@ -61,9 +61,9 @@ pub enum RunError {
     },
 }
 
-/// Runs a scene, or the `before` script of a lesson. Returns the full recording and the position at
-/// the end of `before`. `rule_registries` provides the injectable bugs, and `report` is called with
-/// the virtual time as the run progresses.
+/// Runs a scenario, or the `before` script of a lesson. Returns the full recording and the position
+/// at the end of `before`. `rule_registries` provides the injectable bugs, and `report` is called
+/// with the virtual time as the run progresses.
 ///
 /// # Errors
 ///

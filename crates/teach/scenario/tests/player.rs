@@ -370,10 +370,10 @@ fn answer_stays_visible_for_two_steps_after_question() {
 }
 
 #[test]
-fn open_rejects_scenes_and_missing_files() {
-    assert!(Scenario::read("a scene", "before = []").is_ok());
+fn open_rejects_scenarios_and_missing_files() {
+    assert!(Scenario::read("a scenario", "before = []").is_ok());
     let error =
-        LessonPlayer::open("a scene", "before = []", 0).expect_err("a scene is not a lesson");
+        LessonPlayer::open("a scenario", "before = []", 0).expect_err("a scenario is not a lesson");
     assert!(error.to_string().contains("not a lesson"), "{error}");
     for answer in ["", "<!doctype html><title>Not found</title>"] {
         let error = LessonPlayer::open("lessons/three-of-six.toml", answer, 0);

@@ -16,8 +16,10 @@ use cluster::{
     Server,
     replay::{Goal, Playback},
 };
-use protocol::scene::Scene;
-use scenario::{Changes, Run, SCENES, Scenario, Script, ScriptStep, Section, check, run};
+use protocol::scenario::ScenarioScript;
+use scenario::{
+    BUILT_IN_SCENARIOS, Changes, Run, Scenario, Script, ScriptStep, Section, check, run,
+};
 use types::{
     frame::{Frame, StoreFrame},
     raft::LogIndex,
@@ -114,7 +116,7 @@ fn every_scenario_passes_validation() {
                     let result = if lines.is_empty() { "passes" } else { "fails" };
                     let minutes = scenario.lesson.as_ref().map(|lesson| lesson.minutes);
                     let length =
-                        minutes.map_or("scene".to_owned(), |length| format!("{length} min"));
+                        minutes.map_or("scenario".to_owned(), |length| format!("{length} min"));
                     let row = format!("{id:24}{result:8}{length}");
                     rows.lock().expect("mutex poisoned").insert(row);
                     failed.lock().expect("mutex poisoned").extend(lines);
@@ -130,8 +132,8 @@ fn every_scenario_passes_validation() {
 }
 
 #[test]
-fn every_scene_can_be_replayed() {
-    for (id, text) in SCENES {
+fn every_scenario_can_be_replayed() {
+    for (id, text) in BUILT_IN_SCENARIOS {
         let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
         let (recording, moment) =
             run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
@@ -148,7 +150,7 @@ fn every_scene_can_be_replayed() {
 }
 
 #[test]
-fn scene_opens_at_end_of_before_script() {
+fn scenario_opens_at_end_of_before_script() {
     let own = [
         (
             "crash",
@@ -162,8 +164,8 @@ after = ["put k = 2", "run 1 s"]"#,
         ),
     ];
     let mut different = Vec::new();
-    for (id, text) in SCENES.into_iter().chain(own) {
-        let scenario = Scenario::read(id, text).expect("invalid scene");
+    for (id, text) in BUILT_IN_SCENARIOS.into_iter().chain(own) {
+        let scenario = Scenario::read(id, text).expect("invalid scenario");
         let settings = scenario.settings(&Changes::new()).expect("invalid settings");
         let mut before = Run::new(settings, RULE_REGISTRIES);
         for line in &scenario.before {
@@ -183,10 +185,10 @@ after = ["put k = 2", "run 1 s"]"#,
     assert_eq!(different, [""; 0]);
 }
 
-/// Checks the claims in the scene's captions, which script conditions cannot express.
+/// Checks the claims in the scenario's captions, which script conditions cannot express.
 #[test]
-fn batching_scene_grows_batches_not_disk_writes() {
-    let scenario = Scenario::built_in("batching").expect("missing scene");
+fn batching_scenario_grows_batches_not_disk_writes() {
+    let scenario = Scenario::built_in("batching").expect("missing scenario");
     let settings = scenario.settings(&Changes::new());
     let mut run = Run::new(settings.expect("invalid settings"), RULE_REGISTRIES);
     let [slow, fast] = [&scenario.before, &scenario.after].map(|script| {
@@ -203,8 +205,8 @@ fn batching_scene_grows_batches_not_disk_writes() {
 }
 
 #[test]
-fn scene_ids_match_list_in_protocol_crate() {
-    assert_eq!(SCENES.map(|(id, _)| id), protocol::SCENES);
+fn scenario_ids_match_list_in_protocol_crate() {
+    assert_eq!(BUILT_IN_SCENARIOS.map(|(id, _)| id), protocol::BUILT_IN_SCENARIOS);
 }
 
 /// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.
@@ -340,15 +342,16 @@ fn runtime_errors_include_line_number() {
 }
 
 #[test]
-fn scene_parser_and_toml_parser_produce_same_run() {
-    for (id, text) in SCENES {
-        let scenario = Scenario::read(id, text).expect("invalid scene");
-        let scene = Scene::parse(text).unwrap_or_else(|| panic!("failed to parse scene {id}"));
-        assert_eq!(Ok(scene.settings), scenario.settings(&Changes::new()));
-        let parts = [Script::read(scene.lines), Script::read_continuation(scene.sequel)];
+fn page_script_and_simulator_produce_same_run() {
+    for (id, text) in BUILT_IN_SCENARIOS {
+        let scenario = Scenario::read(id, text).expect("invalid scenario");
+        let setup =
+            ScenarioScript::parse(text).unwrap_or_else(|| panic!("failed to parse scenario {id}"));
+        assert_eq!(Ok(setup.settings), scenario.settings(&Changes::new()));
+        let parts = [Script::read(setup.lines), Script::read_continuation(setup.sequel)];
         let mut parts = parts.map(|part| part.expect("invalid script")).into_iter();
         let mut script = parts.next().expect("missing script");
-        let mut run = Run::new(scene.settings, RULE_REGISTRIES);
+        let mut run = Run::new(setup.settings, RULE_REGISTRIES);
         loop {
             match script.next(&run.frame()).unwrap_or_else(|error| panic!("{id}: {error}")) {
                 ScriptStep::End => match parts.next() {

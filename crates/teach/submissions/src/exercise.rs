@@ -41,7 +41,7 @@ pub enum ExerciseError {
     NeedsFile(String),
     #[error("{name} = {value:?} is invalid")]
     Attribute { name: String, value: String },
-    #[error("lesson links cannot be checked; use a scene or an exercise")]
+    #[error("lesson links cannot be checked; use a scenario without `steps`")]
     Lesson,
     #[error("runs with real disks are not reproducible; remove disks=\"real\"")]
     RealDisks,
@@ -157,7 +157,7 @@ impl Embed {
             match name.as_str() {
                 "goal" => embed.goal = Some(value),
                 "allow" => embed.allow = Some(value),
-                "scenario" | "scene" => embed.scenario = Some(value),
+                "scenario" => embed.scenario = Some(value),
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
@@ -185,7 +185,7 @@ impl Embed {
     }
 
     fn resolve_start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
-        let mut settings = protocol::scene::default_settings();
+        let mut settings = protocol::scenario::default_settings();
         for (name, value) in &self.settings {
             let spec = SettingSpec::by_name(name)?;
             spec.set(&mut settings, spec.parse(value)?)?;
@@ -200,7 +200,7 @@ impl Embed {
         match self.recording.as_ref().or(self.scenario.as_ref()) {
             None => Ok(Start::New(Box::new(settings.validate()?))),
             Some(name) => Scenario::built_in(name)
-                .map(|scene| Start::Scenario(Box::new(scene)))
+                .map(|scenario| Start::Scenario(Box::new(scenario)))
                 .ok_or_else(|| ExerciseError::NeedsFile(name.clone())),
         }
     }

@@ -152,8 +152,8 @@ pub struct Cause {
     pub bug: String,
     /// The id of a related lesson. May be empty.
     pub lesson: String,
-    /// The id of a related scene. May be empty.
-    pub scene: String,
+    /// The id of a related scenario. May be empty.
+    pub scenario: String,
 }
 
 /// A line of code.

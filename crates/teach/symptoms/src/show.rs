@@ -65,7 +65,7 @@ impl Link {
             bug: demo.as_ref().map_or(cause.get("bug"), |demo| &demo.bug).to_owned(),
             demo,
             lesson: cause.get("lesson").to_owned(),
-            scene: cause.get("scene").to_owned(),
+            scenario: cause.get("scenario").to_owned(),
         }
     }
 }

@@ -11,7 +11,7 @@ use serde::{
 };
 use types::action::Action;
 
-use crate::{RequestId, course::CourseTest, scene::ScenarioFile};
+use crate::{RequestId, course::CourseTest, scenario::ScenarioFile};
 
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
 /// `text.zh = "…"`, it is used for both.
@@ -202,7 +202,7 @@ pub enum FromLesson {
     Refused(String),
     /// The scenario parsed in response to [`ToLesson::Read`].
     File(Box<ScenarioFile>),
-    /// The playlist chapters from a [`ToLesson::Read`], as scene IDs and file URLs.
+    /// The playlist chapters from a [`ToLesson::Read`], as scenario IDs and file URLs.
     Playlist(Vec<String>),
     /// The list of all lessons.
     Index(Index),

@@ -7,7 +7,7 @@
 pub mod course;
 pub mod lesson;
 pub mod link;
-pub mod scene;
+pub mod scenario;
 pub mod submissions;
 pub mod watched;
 
@@ -173,7 +173,8 @@ pub enum ToConductor {
         lines: Vec<String>,
         /// The lines that follow the key moment.
         sequel: Vec<String>,
-        /// Source line numbers for errors. See [`Scene::line_numbers`](scene::Scene::line_numbers).
+        /// Source line numbers for errors. See
+        /// [`ScenarioScript::line_numbers`](scenario::ScenarioScript::line_numbers).
         line_numbers: Vec<u32>,
         /// When to pause, or `None` to pause at the end of `lines`. The rest of the script runs as
         /// virtual time advances, until a user action cancels it.
@@ -181,8 +182,8 @@ pub enum ToConductor {
     },
 }
 
-/// IDs of the built-in scenes, in display order.
-pub const SCENES: [&str; 10] = [
+/// IDs of the built-in scenarios, in display order.
+pub const BUILT_IN_SCENARIOS: [&str; 10] = [
     "election",
     "split-vote",
     "minority",
@@ -195,13 +196,13 @@ pub const SCENES: [&str; 10] = [
     "batching",
 ];
 
-/// A run to show instead of the live cluster, such as a recording, a scene or a bug demo.
+/// A run to show instead of the live cluster, such as a recording, a scenario or a bug demo.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OtherRun {
     /// A recording from a file ([`Query::Recording`]) or from a link.
     Recording(Vec<u8>),
-    /// One of [`SCENES`].
-    Scene(String),
+    /// One of [`BUILT_IN_SCENARIOS`].
+    BuiltIn(String),
     /// The content of a scenario file.
     Scenario(String),
     /// The demonstration of an injected bug, or the same run with the correct rules.
@@ -334,8 +335,8 @@ pub struct ReplayMoment {
 pub struct ReplayResult {
     /// For [`ReplayJob::Replay`]: the state hashes at the replayed moment.
     pub hashes: Option<Hashes>,
-    /// The resulting frame, or `None` if the job produces none. [`OtherRun::Scene`] and
-    /// [`OtherRun::Scenario`] return the scene's key moment.
+    /// The resulting frame, or `None` if the job produces none. [`OtherRun::BuiltIn`] and
+    /// [`OtherRun::Scenario`] return the scenario's key moment.
     pub frame: Option<Box<Frame>>,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
     pub violation: Option<Box<Violation>>,

@@ -159,7 +159,7 @@ async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResu
     Ok(ReplayResult { cluster: Some(Box::new(cluster)), ..ReplayResult::default() })
 }
 
-/// Results from running a scene, a bug demo or a course test.
+/// Results from running a scenario, a bug demo or a course test.
 #[derive(Default)]
 struct Findings {
     /// The bug demo that was opened.
@@ -168,7 +168,7 @@ struct Findings {
     violation: Option<Box<Violation>>,
     /// The result of a course test.
     test: Option<Box<CourseRun>>,
-    /// The position of the scene's key moment, where playback pauses.
+    /// The position of the scenario's key moment, where playback pauses.
     moment: Option<Goal>,
 }
 
@@ -196,9 +196,8 @@ fn update_recording(
 fn record_run(run: &OtherRun, found: &mut Findings) -> Result<Recording, ReplayError> {
     let scenario = match run {
         OtherRun::Scenario(text) => Scenario::read("the file", text).map_err(prepare_error)?,
-        OtherRun::Scene(id) => {
-            Scenario::built_in(id).ok_or_else(|| prepare_error(format!("unknown scene {id:?}")))?
-        }
+        OtherRun::BuiltIn(id) => Scenario::built_in(id)
+            .ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?,
         OtherRun::Recording(bytes) => return Recording::decode_any(bytes).map_err(unreadable),
         OtherRun::Bug { demo, has_bug } => return record_demo(demo, *has_bug, found),
         OtherRun::Test { test, has_bug } => {
@@ -297,7 +296,8 @@ fn run_job(
     Ok(result)
 }
 
-/// Returns the frames and user actions of the whole run. For a scene, also seeks to its key moment.
+/// Returns the frames and user actions of the whole run. For a scenario, also seeks to its key
+/// moment.
 fn build_overview(
     playback: &mut Playback<Server>,
     found: Findings,

@@ -206,7 +206,7 @@ mod tests {
         let unused: Vec<_> = message_keys(EN)
             .into_iter()
             .filter(|key| {
-                !["settings-", "bug-", "scene-", "blocked-"]
+                !["settings-", "bug-", "scenario-", "blocked-"]
                     .iter()
                     .any(|prefix| key.starts_with(prefix))
             })
@@ -216,11 +216,12 @@ mod tests {
     }
 
     #[test]
-    fn every_scene_has_name_and_texts() {
-        let scenes = protocol::SCENES.into_iter();
-        let expected = scenes
-            .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scene-{id}{end}")));
-        let known = message_keys(EN).into_iter().filter(|key| key.starts_with("scene-"));
+    fn every_scenario_has_name_and_texts() {
+        let scenarios = protocol::BUILT_IN_SCENARIOS.into_iter();
+        let expected = scenarios.flat_map(|id| {
+            ["", "-text", "-next", "-after"].map(|end| format!("scenario-{id}{end}"))
+        });
+        let known = message_keys(EN).into_iter().filter(|key| key.starts_with("scenario-"));
         assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
     }
 

@@ -64,8 +64,8 @@ impl State {
     pub fn reset_prompt_key(&self) -> &'static str {
         if self.setup.lesson.is_some() {
             "confirm-reset-step"
-        } else if self.host.scene.is_some() || self.setup.continues_recording() {
-            "confirm-reset-scene"
+        } else if self.host.script.is_some() || self.setup.continues_recording() {
+            "confirm-reset-scenario"
         } else {
             "confirm-reset"
         }
@@ -131,10 +131,10 @@ mod tests {
     }
 
     #[test]
-    fn reset_prompt_mentions_scene_in_exercise() {
+    fn reset_prompt_mentions_scenario_in_exercise() {
         let mut state = open_page(frame(1_000));
         assert_eq!(state.reset_prompt_key(), "confirm-reset");
-        state.host.scene = protocol::scene::Scene::parse("\"campaign S1\"");
-        assert_eq!(state.reset_prompt_key(), "confirm-reset-scene");
+        state.host.script = protocol::scenario::ScenarioScript::parse("\"campaign S1\"");
+        assert_eq!(state.reset_prompt_key(), "confirm-reset-scenario");
     }
 }

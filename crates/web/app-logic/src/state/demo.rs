@@ -1,4 +1,4 @@
-//! Prepared runs: scenes, and demos of injected bugs.
+//! Prepared runs: scenarios, and demos of injected bugs.
 
 use symptoms::Demo;
 use types::id::StoreId;
@@ -16,8 +16,8 @@ pub struct ShownDemo {
     pub comparison: Option<Box<Comparison>>,
     /// The stores whose state differs from the other run in a comparison.
     pub(crate) different_stores: Vec<StoreId>,
-    /// The id of the scene that is shown instead of the live run.
-    pub scene: Option<&'static str>,
+    /// The id of the scenario that is shown instead of the live run.
+    pub scenario: Option<&'static str>,
 }
 
 /// An injected bug that a run demonstrates.

@@ -1,6 +1,6 @@
 //! URL parameters that control an embed's content and initial state.
 
-use protocol::SCENES;
+use protocol::BUILT_IN_SCENARIOS;
 use types::{
     id::RegionId,
     permission::{self, Permission},
@@ -12,7 +12,7 @@ use super::{
     appearance::Theme,
     files::is_custom_file,
     host::RateLimiter,
-    past::ScenePart,
+    past::ScenarioPart,
     setup::{Setup, SetupError, closest_parameter},
 };
 use crate::i18n::format::truncate;
@@ -82,21 +82,22 @@ const MAX_TEXT_CHARS: usize = 300;
 /// Embed options parsed from the URL.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Options {
-    /// The id of the built-in scene to start from.
+    /// The id of the built-in scenario to start from.
     pub scenario: Option<&'static str>,
-    /// The URL of a custom scenario file, used instead of a built-in scene.
+    /// The URL of a custom scenario file, used instead of a built-in scenario.
     pub file: Option<String>,
     /// The URL of a playlist. Not supported in embeds.
     pub playlist: Option<String>,
-    /// The time at which to open the scene. `None` uses the scene's default.
+    /// The time at which to open the scenario. `None` uses the scenario's default.
     pub at: Option<VirtualTime>,
     /// The URL of a recording to open. Cleared after the download, except in embeds.
     pub recording: Option<String>,
     /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
-    /// The title. `None` uses the scene's title or the page name.
+    /// The title. `None` uses the scenario's title or the page name.
     pub title: Option<String>,
-    /// The caption below the title. `None` uses the scene's caption, and an empty string hides it.
+    /// The caption below the title. `None` uses the scenario's caption, and an empty string hides
+    /// it.
     pub caption: Option<String>,
     /// Whether virtual time is paused at first.
     pub is_paused: bool,
@@ -141,9 +142,9 @@ impl Setup {
         match name {
             "scenario" if is_custom_file(text) => self.options.file = Some(text.to_owned()),
             "playlist" => self.options.playlist = Some(text.to_owned()),
-            // `scene` is the former name of this parameter, which older links still use.
-            "scenario" | "scene" => {
-                let parse = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
+            "scenario" => {
+                let parse =
+                    |text: &str| BUILT_IN_SCENARIOS.into_iter().find(|scenario| *scenario == text);
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
                     joint, snapshot, region-split, batching, NAME.toml";
                 self.options.scenario = self.parse(name, text, parse, choices);
@@ -265,10 +266,10 @@ pub struct Host {
     pub(crate) limiter: RateLimiter,
     /// Whether the embed is out of view, or its tab is hidden.
     pub(crate) is_hidden: bool,
-    /// The scene named in the URL, or `None` until its file has loaded.
-    pub(crate) scene: Option<protocol::scene::Scene>,
-    /// Whether the live cluster is before, at or after the key moment of `scene`.
-    pub(crate) part: Option<ScenePart>,
+    /// The scenario named in the URL, or `None` until its file has loaded.
+    pub(crate) script: Option<protocol::scenario::ScenarioScript>,
+    /// Whether the live cluster is before, at or after the key moment of `script`.
+    pub(crate) part: Option<ScenarioPart>,
     /// The run mode to restore when the embed is visible again, or `None` to stay paused.
     pub(crate) resumes: Option<protocol::Run>,
     /// The event at which virtual time pauses next.
@@ -386,12 +387,10 @@ mod tests {
 
     #[test]
     fn scenario_is_live_only_in_embed() {
-        for name in ["scenario", "scene"] {
-            let page = parse(&[(name, "figure-8")]);
-            assert!(page.run.is_some() && page.options.scenario.is_none());
-            let embed = parse(&[(name, "figure-8"), ("embed", "1"), ("at", "0.5")]);
-            assert!(embed.run.is_none() && embed.options.scenario == Some("figure-8"));
-        }
+        let page = parse(&[("scenario", "figure-8")]);
+        assert!(page.run.is_some() && page.options.scenario.is_none());
+        let embed = parse(&[("scenario", "figure-8"), ("embed", "1"), ("at", "0.5")]);
+        assert!(embed.run.is_none() && embed.options.scenario == Some("figure-8"));
         assert_eq!(parse(&[("scenario", "figure-9")]).errors.len(), 1);
     }
 }

@@ -1,8 +1,8 @@
-//! Custom scene, exercise and playlist files.
+//! Custom scenario, exercise and playlist files.
 
 use std::rc::Rc;
 
-use protocol::scene::ScenarioFile;
+use protocol::scenario::ScenarioFile;
 
 use super::{
     State,
@@ -32,16 +32,16 @@ pub struct Files {
     pub chapter: usize,
 }
 
-/// A scene of a playlist.
+/// A scenario of a playlist.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Chapter {
-    /// The id of a built-in scene, or the URL of a file.
+    /// The id of a built-in scenario, or the URL of a file.
     pub name: String,
-    /// The parsed scenario file. `None` for a built-in scene, or until the file has loaded.
+    /// The parsed scenario file. `None` for a built-in scenario, or until the file has loaded.
     pub file: Option<Rc<ScenarioFile>>,
 }
 
-/// Whether a parameter value refers to a custom file rather than a built-in scene or lesson.
+/// Whether a parameter value refers to a custom file rather than a built-in scenario or lesson.
 #[must_use]
 pub fn is_custom_file(text: &str) -> bool {
     text == LOCAL_FILE_URL || text.contains(".toml")
@@ -99,9 +99,9 @@ impl State {
         }
     }
 
-    /// Whether the most recently opened run is a built-in or custom scene.
-    pub(crate) const fn has_scene(&self) -> bool {
-        self.demo.scene.is_some() || self.files.shown.is_some()
+    /// Whether the most recently opened run is a built-in or custom scenario.
+    pub(crate) const fn has_scenario(&self) -> bool {
+        self.demo.scenario.is_some() || self.files.shown.is_some()
     }
 
     /// Whether the exercise's goal is reached and the present is shown, so that a share link is a

@@ -129,7 +129,7 @@ mod tests {
     use crate::i18n::{english, injected_bugs};
 
     #[test]
-    fn causes_refer_to_existing_lessons_scenes_and_bugs() {
+    fn causes_refer_to_existing_lessons_scenarios_and_bugs() {
         let library = Library::read().expect("valid data");
         let lessons = include_str!("../../../../../www/scenarios/index.toml");
         let english = english();
@@ -138,10 +138,13 @@ mod tests {
             library.answer(&Question { course, ..Question::default() }).found
         });
         for cause in catalogs.iter().flatten().flat_map(|found| &found.causes) {
-            let Cause { lesson, scene, bug, .. } = cause;
+            let Cause { lesson, scenario, bug, .. } = cause;
             let has_lesson = lessons.contains(&format!("id = \"{lesson}\""));
             assert!(lesson.is_empty() || has_lesson, "{lesson}");
-            assert!(scene.is_empty() || protocol::SCENES.contains(&scene.as_str()), "{scene}");
+            assert!(
+                scenario.is_empty() || protocol::BUILT_IN_SCENARIOS.contains(&scenario.as_str()),
+                "{scenario}"
+            );
             let is_described =
                 cause.demo.is_some() || !injected_bugs::symptom(&english, bug).is_empty();
             assert!(bug.is_empty() || is_described, "{bug}");

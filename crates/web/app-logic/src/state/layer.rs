@@ -115,7 +115,7 @@ mod tests {
         for name in names {
             let msg = match *name {
                 "past" => Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
-                "run" => Msg::Past(PastMsg::Open(OtherRun::Scene("election".to_owned()))),
+                "run" => Msg::Past(PastMsg::Open(OtherRun::BuiltIn("election".to_owned()))),
                 "presentation" => Msg::Presenter(Present::Enter),
                 "card" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),

@@ -10,11 +10,11 @@ use super::{Purpose, State, feed::Feed, ring::Ring, timeline::Timeline};
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
 const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
 
-/// Where a point in time lies relative to a scene's key moment, which is the time at which the
-/// scene opens by default.
+/// Where a point in time lies relative to a scenario's key moment, which is the time at which the
+/// scenario opens by default.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ScenePart {
-    /// Before the scene's key moment.
+pub enum ScenarioPart {
+    /// Before the scenario's key moment.
     Before,
     /// The key moment.
     Subject,
@@ -27,7 +27,7 @@ pub enum ScenePart {
 pub struct Past {
     /// The start time of a recording or a prepared run.
     pub(crate) begin: VirtualTime,
-    /// The key moment of a scene.
+    /// The key moment of a scenario.
     pub(crate) subject: Option<VirtualTime>,
     /// The real time of the last playback step in milliseconds, or `None` while paused.
     pub(crate) played_ms: Option<f64>,
@@ -83,39 +83,39 @@ impl State {
         self.past.as_ref().is_some_and(Past::is_recording)
     }
 
-    /// Whether a heading is displayed for the current recording. Scenes, injected bugs and course
-    /// tests have one.
+    /// Whether a heading is displayed for the current recording. Scenarios, injected bugs and
+    /// course tests have one.
     #[must_use]
     pub fn has_run_heading(&self) -> bool {
-        let is_named = self.has_scene() || self.demo.shown_bug.is_some();
+        let is_named = self.has_scenario() || self.demo.shown_bug.is_some();
         let has_step = !self.window.small && self.current_test_step().is_some();
         self.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
     }
 
-    /// Whether the displayed time is before, at or after the scene's key moment. Returns `None` if
-    /// no scene is open.
+    /// Whether the displayed time is before, at or after the scenario's key moment. Returns `None`
+    /// if no scenario is open.
     #[must_use]
-    pub fn scene_part(&self) -> Option<ScenePart> {
+    pub fn scenario_part(&self) -> Option<ScenarioPart> {
         if self.host.part.is_some() && !self.shows_recording() {
             return self.host.part;
         }
         let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
-        let subject = past.subject.filter(|_| self.has_scene())?;
+        let subject = past.subject.filter(|_| self.has_scenario())?;
         Some(match frame.now.cmp(&subject) {
-            Ordering::Less => ScenePart::Before,
-            Ordering::Equal => ScenePart::Subject,
-            Ordering::Greater => ScenePart::After,
+            Ordering::Less => ScenarioPart::Before,
+            Ordering::Equal => ScenarioPart::Subject,
+            Ordering::Greater => ScenarioPart::After,
         })
     }
 
-    /// The id of the displayed scene, and the displayed time formatted in seconds. The time is
-    /// `None` at the scene's key moment, where it opens by default.
+    /// The id of the displayed scenario, and the displayed time formatted in seconds. The time is
+    /// `None` at the scenario's key moment, where it opens by default.
     #[must_use]
-    pub fn scene_and_time(&self) -> Option<(&'static str, Option<String>)> {
-        let (scene, part) = (self.demo.scene?, self.scene_part()?);
+    pub fn scenario_and_time(&self) -> Option<(&'static str, Option<String>)> {
+        let (scenario, part) = (self.demo.scenario?, self.scenario_part()?);
         let now = self.frame.as_ref()?.now.get();
         let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
-        Some((scene, (part != ScenePart::Subject).then(at)))
+        Some((scenario, (part != ScenarioPart::Subject).then(at)))
     }
 
     /// The settings for a new cluster that continues from the displayed state. Prepared runs often
@@ -133,25 +133,25 @@ impl State {
         Some(settings)
     }
 
-    /// Whether the shown scene is one that compares the logs of the stores.
+    /// Whether the shown scenario is one that compares the logs of the stores.
     #[must_use]
-    pub fn is_log_scene(&self) -> bool {
-        let compares_logs = |scene| ["longest-log", "figure-7", "figure-8"].contains(&scene);
-        self.shows_recording() && self.demo.scene.is_some_and(compares_logs)
+    pub fn is_log_scenario(&self) -> bool {
+        let compares_logs = |scenario| ["longest-log", "figure-7", "figure-8"].contains(&scenario);
+        self.shows_recording() && self.demo.scenario.is_some_and(compares_logs)
     }
 
-    /// Whether the shown scene is about the workload graphs below the timeline.
-    pub(crate) fn is_workload_scene(&self) -> bool {
-        self.shows_recording() && self.demo.scene == Some("batching")
+    /// Whether the shown scenario is about the workload graphs below the timeline.
+    pub(crate) fn is_workload_scenario(&self) -> bool {
+        self.shows_recording() && self.demo.scenario == Some("batching")
     }
 
     /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
-    /// scene or lesson needs the logs or the graphs.
+    /// scenario or lesson needs the logs or the graphs.
     #[must_use]
     pub fn is_dock_collapsed(&self) -> bool {
         let lesson = self.lessons.open.as_ref();
-        let needs_logs = self.is_log_scene() || lesson.is_some_and(|view| view.lesson.logs);
-        let is_low = self.window.low && !needs_logs && !self.is_workload_scene();
+        let needs_logs = self.is_log_scenario() || lesson.is_some_and(|view| view.lesson.logs);
+        let is_low = self.window.low && !needs_logs && !self.is_workload_scenario();
         self.dock.folded.unwrap_or(is_low)
     }
 

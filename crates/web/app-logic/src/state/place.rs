@@ -49,11 +49,11 @@ pub(crate) struct ShownMoment {
     pub(crate) recording: Option<ShownRecording>,
 }
 
-/// Identifies the displayed recording, such as a scene or a run opened from a share link.
+/// Identifies the displayed recording, such as a scenario or a run opened from a share link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ShownRecording {
-    /// The id of a built-in scene. Other runs are reopened only if the URL names them.
-    pub(crate) scene: Option<String>,
+    /// The id of a built-in scenario. Other runs are reopened only if the URL names them.
+    pub(crate) scenario: Option<String>,
     /// The hash of the run at its last frame, which identifies the recording.
     pub(crate) run_hash: u64,
     /// The playback speed that the user chose, in thousandths of real time.
@@ -147,7 +147,7 @@ impl State {
             now: frame.now,
             region: frame.region.id,
             recording: recording.map(|past| ShownRecording {
-                scene: self.demo.scene.map(str::to_owned),
+                scenario: self.demo.scenario.map(str::to_owned),
                 run_hash: past.live.run_hash,
                 speed: past.speed,
             }),

@@ -11,7 +11,7 @@ use types::{
 use super::{
     State,
     feed::{Line, What},
-    past::ScenePart,
+    past::ScenarioPart,
 };
 
 /// A user action in the presenter view.
@@ -66,23 +66,23 @@ impl State {
     }
 
     /// The times that the presenter view steps through, in no particular order: every headline, and
-    /// the key moment and end of a scene.
+    /// the key moment and end of a scenario.
     pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
         let past = self.past.as_ref().filter(|past| past.subject.is_some());
-        let scene = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
-        self.headlines().map(|line| line.at).chain(scene.flatten())
+        let scenario = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
+        self.headlines().map(|line| line.at).chain(scenario.flatten())
     }
 
-    /// Whether the displayed time is the scene's key moment or its end. The scene provides its own
-    /// text for both.
+    /// Whether the displayed time is the scenario's key moment or its end. The scenario provides
+    /// its own text for both.
     #[must_use]
-    pub fn is_at_scene_key_moment_or_end(&self) -> bool {
+    pub fn is_at_scenario_key_moment_or_end(&self) -> bool {
         let end = self.past.as_ref().map(|past| past.live.now);
         let is_end = self.frame.as_ref().map(|frame| frame.now) >= end;
-        match self.scene_part() {
-            Some(ScenePart::Subject) => true,
-            Some(ScenePart::After) => is_end,
-            Some(ScenePart::Before) | None => false,
+        match self.scenario_part() {
+            Some(ScenarioPart::Subject) => true,
+            Some(ScenarioPart::After) => is_end,
+            Some(ScenarioPart::Before) | None => false,
         }
     }
 

@@ -1,4 +1,4 @@
-//! The search over commands, scenes and symptoms.
+//! The search over commands, scenarios and symptoms.
 
 use crate::{commands::CommandView, i18n::Locale};
 

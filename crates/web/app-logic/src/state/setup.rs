@@ -1,6 +1,6 @@
 //! Parses and builds the page's URL parameters.
 
-pub use protocol::scene::default_settings;
+pub use protocol::scenario::default_settings;
 use protocol::{ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
@@ -46,7 +46,7 @@ pub struct Setup {
     pub theme: Option<Theme>,
     /// Whether to show the welcome card, if the URL specifies it.
     pub welcome: Option<bool>,
-    /// The scene or recording to open.
+    /// The scenario or recording to open.
     pub run: Option<OtherRun>,
     /// The id or URL of the lesson to open.
     pub lesson: Option<String>,
@@ -188,7 +188,7 @@ impl Setup {
             }
         }
         setup.validate_embed_parameters(&names);
-        setup.play_scene_as_recording();
+        setup.play_scenario_as_recording();
         match settings.validate() {
             Ok(settings) => setup.settings = settings,
             Err(error) => setup.errors.push(SetupError::Setting(error)),
@@ -214,12 +214,12 @@ impl Setup {
         parse_cluster_name(stem).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// Makes a full page play the URL's scene as a recording, so that its own cluster is
-    /// unaffected. Does nothing in an embed, which runs the scene live.
-    fn play_scene_as_recording(&mut self) {
+    /// Makes a full page play the URL's scenario as a recording, so that its own cluster is
+    /// unaffected. Does nothing in an embed, which runs the scenario live.
+    fn play_scenario_as_recording(&mut self) {
         if !self.embed {
-            let scene = self.options.scenario.take();
-            self.run = scene.map(|scene| OtherRun::Scene(scene.to_owned()));
+            let scenario = self.options.scenario.take();
+            self.run = scenario.map(|scenario| OtherRun::BuiltIn(scenario.to_owned()));
         }
     }
 

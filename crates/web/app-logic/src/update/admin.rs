@@ -8,7 +8,7 @@ use types::{
 use crate::state::{PageNotice, State};
 
 /// Maximum age of a failure that is reported from the first frame of a run, in virtual
-/// microseconds. Older failures happened before the user opened the scene or branch.
+/// microseconds. Older failures happened before the user opened the scenario or branch.
 const MAX_FAILURE_AGE_US: u64 = 1_000_000;
 
 impl State {

@@ -87,9 +87,9 @@ impl State {
                 Vec::new()
             }
             ClusterMsg::Start => self.start_cluster(),
-            // A scene resets to its initial settings, because its script may have changed them.
+            // A scenario resets to its initial settings, because its script may have changed them.
             ClusterMsg::Reset { use_url_settings } => {
-                self.reset_cluster(match use_url_settings || self.host.scene.is_some() {
+                self.reset_cluster(match use_url_settings || self.host.script.is_some() {
                     true => self.setup.settings,
                     false => self.settings(),
                 })
@@ -178,11 +178,11 @@ impl State {
     }
 
     /// A warning if the settings prevent the shown region from electing a leader. Lessons and
-    /// scripted scenes use such settings deliberately, so the warning is suppressed for them.
+    /// scripted scenarios use such settings deliberately, so the warning is suppressed for them.
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
-        let is_scene = self.past.is_some() || self.host.part.is_some();
-        let is_intended = self.phase != Phase::Open || self.shows_lesson() || is_scene;
+        let is_scenario = self.past.is_some() || self.host.part.is_some();
+        let is_intended = self.phase != Phase::Open || self.shows_lesson() || is_scenario;
         let frame = self.frame.as_ref().filter(|_| !is_intended)?;
         frame.settings.election_warning().filter(|_| self.leader().is_none())
     }

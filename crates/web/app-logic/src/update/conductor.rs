@@ -21,7 +21,7 @@ use crate::state::{
     PageNotice, Phase, Purpose, ShownNotice, State,
     history::Lateness,
     page::{Overlay, Panel, Verdict},
-    past::ScenePart,
+    past::ScenarioPart,
     stalls::Stalls,
     viewport::Viewport,
 };
@@ -263,8 +263,8 @@ impl State {
         if is_new && self.findings.verdict.is_none() {
             self.findings.verdict = Some(Verdict::History);
         }
-        if frame.pace.running && self.host.part == Some(ScenePart::Subject) {
-            self.host.part = Some(ScenePart::After);
+        if frame.pace.running && self.host.part == Some(ScenarioPart::Subject) {
+            self.host.part = Some(ScenarioPart::After);
         }
         self.validate_url_region(&frame);
         self.notify_planned_crashes(&frame);
@@ -438,7 +438,7 @@ impl State {
 
     /// Sends an action to the cluster. Open dialogs and menus stay open.
     pub(crate) fn send_action(&mut self, action: Action, purpose: Purpose) -> Vec<Effect> {
-        if self.phase != Phase::Open || self.is_preparing_scene() {
+        if self.phase != Phase::Open || self.is_preparing_scenario() {
             return Vec::new();
         }
         if !self.allows(&action) {
@@ -460,7 +460,7 @@ impl State {
             false if self.shows_state_before_reload() => self.go_live(),
             false => self.cancel_view_jobs(),
         };
-        // After a user action, the run no longer follows the scene's script.
+        // After a user action, the run no longer follows the scenario's script.
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
             let blocked = self.blocked_links().to_vec();

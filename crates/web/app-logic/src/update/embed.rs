@@ -3,7 +3,7 @@
 use protocol::{
     FromConductor, Goal, OtherRun, ReplayError, ReplayJob, RequestId, Run, ToConductor,
     lesson::{GoalResult, LessonView, StepState, ToLesson},
-    scene::Scene,
+    scenario::ScenarioScript,
 };
 use types::{action::Action, time::VirtualTime};
 
@@ -11,14 +11,14 @@ use super::{Effect, share};
 use crate::state::{
     PageNotice, Phase, Purpose, State,
     host::{self, HostCommand, Rejection, Request},
-    past::ScenePart,
+    past::ScenarioPart,
 };
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
 const SCENARIO_SPEED: u32 = 100;
 
 impl State {
-    /// Fetches the recording or scene file that is needed before the cluster can open. Returns
+    /// Fetches the recording or scenario file that is needed before the cluster can open. Returns
     /// `None` if no file is needed.
     pub(super) fn fetch_required_file(&mut self) -> Option<Effect> {
         let options = &self.setup.options;
@@ -27,12 +27,12 @@ impl State {
             let recording = recording.filter(|_| self.setup.run.is_none());
             return recording.map(Effect::FetchRecording);
         }
-        if self.host.scene.is_some() || !self.setup.is_scenario_live() {
+        if self.host.script.is_some() || !self.setup.is_scenario_live() {
             return None;
         }
         match options.file.clone() {
             Some(address) => Some(self.fetch_file(address)),
-            None => options.scenario.map(Effect::FetchScene),
+            None => options.scenario.map(Effect::FetchScenario),
         }
     }
 
@@ -68,41 +68,41 @@ impl State {
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
     }
 
-    /// Handles the loaded scene file and opens its cluster.
-    pub(super) fn on_scene_loaded(&mut self, text: &str) -> Vec<Effect> {
-        let Some(scene) = Scene::parse(text) else {
+    /// Handles the loaded scenario file and opens its cluster.
+    pub(super) fn on_scenario_loaded(&mut self, text: &str) -> Vec<Effect> {
+        let Some(script) = ScenarioScript::parse(text) else {
             // The file is invalid, so open the cluster without a scenario.
             self.setup.options.scenario = None;
             self.report_host_error("cannot read the scenario file");
             return self.open_cluster(false);
         };
-        self.setup.settings = scene.settings;
-        self.host.scene = Some(scene);
+        self.setup.settings = script.settings;
+        self.host.script = Some(script);
         self.open_cluster(false)
     }
 
-    /// Whether the cluster should open paused. A cluster with a scene always does, so that no
-    /// events occur before the scene's script runs.
+    /// Whether the cluster should open paused. A cluster with a scenario always does, so that no
+    /// events occur before the scenario's script runs.
     pub(super) fn starts_paused(&self) -> bool {
-        self.host.scene.is_some() || self.setup.options.is_paused || self.reload.was_paused()
+        self.host.script.is_some() || self.setup.options.is_paused || self.reload.was_paused()
     }
 
-    /// Whether the cluster is still being prepared for its scene. A step or an action now would
+    /// Whether the cluster is still being prepared for its scenario. A step or an action now would
     /// change the starting state of the exercise.
-    pub(super) const fn is_preparing_scene(&self) -> bool {
-        self.host.scene.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
+    pub(super) const fn is_preparing_scenario(&self) -> bool {
+        self.host.script.is_some() && self.setup.lesson.is_none() && !self.host.is_ready
     }
 
-    /// Runs the scene's script on a new cluster, or starts immediately if there is none.
+    /// Runs the scenario's script on a new cluster, or starts immediately if there is none.
     pub(super) fn start_embed(&mut self) -> Vec<Effect> {
         (self.host.is_ready, self.host.is_reached) = (false, None);
         self.mark_run_loading();
-        match &self.host.scene {
+        match &self.host.script {
             _ if self.reload.replays_exercise => Vec::new(),
-            Some(scene) => vec![Effect::send(ToConductor::Script {
-                lines: scene.lines.clone(),
-                sequel: scene.sequel.clone(),
-                line_numbers: scene.line_numbers.clone(),
+            Some(script) => vec![Effect::send(ToConductor::Script {
+                lines: script.lines.clone(),
+                sequel: script.sequel.clone(),
+                line_numbers: script.line_numbers.clone(),
                 at: self.setup.options.at,
             })],
             // Wait for the conductor to finish replaying the recording.
@@ -111,8 +111,8 @@ impl State {
         }
     }
 
-    /// Starts the cluster after the scene's script has finished. `result` is `Ok(true)` if the
-    /// cluster is past the scene's key moment.
+    /// Starts the cluster after the scenario's script has finished. `result` is `Ok(true)` if the
+    /// cluster is past the scenario's key moment.
     pub(super) fn on_script_finished(&mut self, result: Result<bool, String>) -> Vec<Effect> {
         if self.setup.cluster.is_branch() {
             self.reload.is_replayed = true;
@@ -126,14 +126,14 @@ impl State {
             Ok(_) => {
                 self.requests.discard(&Purpose::OpenRun);
                 self.host.part = Some(match self.setup.options.at {
-                    _ if is_after => ScenePart::After,
-                    Some(_) => ScenePart::Before,
-                    None => ScenePart::Subject,
+                    _ if is_after => ScenarioPart::After,
+                    Some(_) => ScenarioPart::Before,
+                    None => ScenarioPart::Subject,
                 });
             }
             Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
             Err(reason) if self.setup.continues_recording() => self.abandon_recording(reason),
-            Err(reason) => self.abandon_scene(&reason),
+            Err(reason) => self.abandon_scenario(&reason),
         }
         match self.host.is_ready {
             // The cluster was already started by an earlier result from the same script.
@@ -142,8 +142,8 @@ impl State {
         }
     }
 
-    /// Reports which line of the scene failed, and drops the goal that depended on it.
-    fn abandon_scene(&mut self, reason: &str) {
+    /// Reports which line of the scenario failed, and drops the goal that depended on it.
+    fn abandon_scenario(&mut self, reason: &str) {
         self.setup.options.goal = None;
         let name = self.files.live.as_ref().map_or("scenario", |file| &file.name);
         self.notify(PageNotice::File(format!("{name}, {reason}")));
@@ -456,8 +456,8 @@ mod tests {
     fn embed_cannot_open_another_run() {
         let mut state = open_page(frame(1_000));
         state.setup.embed = true;
-        let scene = OtherRun::Scene("figure-8".to_owned());
-        assert_eq!(state.open_run(scene), []);
+        let scenario = OtherRun::BuiltIn("figure-8".to_owned());
+        assert_eq!(state.open_run(scenario), []);
         assert_eq!(state.notices.len(), 1);
     }
 
@@ -517,14 +517,14 @@ mod tests {
     }
 
     #[test]
-    fn scene_applies_settings_and_script_before_playing() {
+    fn scenario_applies_settings_and_script_before_playing() {
         let mut state = open_page(frame(1_000));
         state.setup.embed = true;
         state.setup.options.scenario = Some("figure-8");
-        assert_eq!(state.open_cluster(false), [Effect::FetchScene("figure-8")]);
+        assert_eq!(state.open_cluster(false), [Effect::FetchScenario("figure-8")]);
         let text = "settings = { stores = 3 }\nbefore = [\n  \"campaign S1\",\n]\n\n\
             after = [\n  \"crash S1\",\n]\n";
-        let opened = state.on_scene_loaded(text);
+        let opened = state.on_scenario_loaded(text);
         assert!(matches!(&opened[..], [Effect::Send(open)]
             if matches!(**open, ToConductor::Open { is_paused: true, .. })));
         assert_eq!(state.setup.settings.stores, 3);

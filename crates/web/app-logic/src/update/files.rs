@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use protocol::{OtherRun, SCENES, lesson::ToLesson, scene::ScenarioFile};
+use protocol::{BUILT_IN_SCENARIOS, OtherRun, lesson::ToLesson, scenario::ScenarioFile};
 
 use super::Effect;
 use crate::state::{
@@ -59,12 +59,12 @@ impl State {
             return self.on_chapter_loaded(&file);
         }
         let is_goal_named = file.address.is_some() && self.setup.options.goal.is_some();
-        if file.scene.is_some() && file.goal.is_none() && !is_goal_named {
+        if file.script.is_some() && file.goal.is_none() && !is_goal_named {
             return self.show_scenario_file(file);
         }
         // Lessons and exercises run in separate clusters, so navigate to their URL.
         let named = file.address.as_deref().unwrap_or(LOCAL_FILE_URL);
-        let url = match file.scene {
+        let url = match file.script {
             Some(_) => self.setup.without_exercise().exercise_url(named),
             None => self.setup.lesson_url(Some(named)),
         };
@@ -80,10 +80,10 @@ impl State {
         let options = &mut self.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
         options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
-        match &file.scene {
-            Some(scene) => {
-                self.setup.settings = scene.settings;
-                self.host.scene = Some(scene.clone());
+        match &file.script {
+            Some(script) => {
+                self.setup.settings = script.settings;
+                self.host.script = Some(script.clone());
                 self.files.live = Some(file);
             }
             None => self.setup.lesson = options.file.take(),
@@ -117,7 +117,7 @@ impl State {
         self.files.awaited = 0;
         let mut effects = Vec::new();
         for name in names {
-            if !SCENES.contains(&name.as_str()) {
+            if !BUILT_IN_SCENARIOS.contains(&name.as_str()) {
                 effects.push(self.fetch_file(name.clone()));
             }
             self.files.chapters.push(Chapter { name, file: None });
@@ -127,7 +127,7 @@ impl State {
     }
 
     fn on_chapter_loaded(&mut self, file: &Rc<ScenarioFile>) -> Vec<Effect> {
-        if file.scene.is_none() {
+        if file.script.is_none() {
             return self.reject_file(format!("{} is a lesson, not a scenario", file.name));
         }
         for chapter in &mut self.files.chapters {
@@ -157,7 +157,7 @@ impl State {
         self.files.chapter = nth;
         let mut effects = match file {
             Some(file) => self.show_scenario_file(file),
-            None => self.open_run(OtherRun::Scene(name)),
+            None => self.open_run(OtherRun::BuiltIn(name)),
         };
         effects.extend(self.update_url());
         effects

@@ -101,8 +101,8 @@ pub enum Event {
     LabTimeout(u32),
     /// A message from the lesson worker.
     Lesson(FromLesson),
-    /// The content of a scene file. Empty if loading failed.
-    Scene(String),
+    /// The content of a scenario file. Empty if loading failed.
+    Scenario(String),
     /// The recording named in the URL, or why it could not be fetched.
     Recording(Result<Vec<u8>, String>),
     /// A message from the host page, or from the embed itself.
@@ -229,8 +229,8 @@ pub enum Effect {
     FetchTests,
     /// Fetch the lesson with this id or URL, and start it at this step.
     FetchLesson(String, usize),
-    /// Fetch the scene with this id.
-    FetchScene(&'static str),
+    /// Fetch the scenario with this id.
+    FetchScenario(&'static str),
     /// Fetch a custom file from this URL for the lesson worker.
     FetchFile(String),
     /// Fetch the recording from this URL.
@@ -338,7 +338,7 @@ impl State {
             }
             Event::AdvancePlayback => self.advance_playback(real_ms),
             Event::Lesson(message) => self.on_lesson_message(message, real_ms),
-            Event::Scene(text) => self.on_scene_loaded(&text),
+            Event::Scenario(text) => self.on_scenario_loaded(&text),
             // Ignore the downloaded recording, because the user has canceled loading it.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
             Event::Recording(result) => self.on_recording_loaded(result),

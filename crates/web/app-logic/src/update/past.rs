@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use protocol::{
-    Goal, OtherRun, Query, ReplayError, ReplayJob, ReplayResult, RequestId, Run, SCENES,
-    ToConductor,
+    BUILT_IN_SCENARIOS, Goal, OtherRun, Query, ReplayError, ReplayJob, ReplayResult, RequestId,
+    Run, ToConductor,
 };
 use types::{
     action::Action,
@@ -25,9 +25,10 @@ use crate::state::{
     why::Why,
 };
 
-/// The initial playback speed, in thousandths of real time. Scenes use the slower `SCENE_SPEED`.
+/// The initial playback speed, in thousandths of real time. Scenarios use the slower
+/// `SCENARIO_SPEED`.
 const DEFAULT_SPEED: u32 = 1_000;
-const SCENE_SPEED: u32 = 100;
+const SCENARIO_SPEED: u32 = 100;
 
 /// A user action that navigates the run's history or opens another run.
 #[derive(Debug, Clone, PartialEq)]
@@ -331,7 +332,7 @@ impl State {
     fn on_branch_created(&mut self, result: ReplayResult) -> Vec<Effect> {
         if !result.link.is_empty() {
             self.setup.run = Some(OtherRun::Recording(result.link));
-            (self.setup.options.scenario, self.host.scene) = (None, None);
+            (self.setup.options.scenario, self.host.script) = (None, None);
             return self.restart_worker();
         }
         let Some((cluster, settings)) = result.cluster.zip(self.settings_for_continuation()) else {
@@ -344,13 +345,13 @@ impl State {
     /// Returns to the present and clears the shown run's metadata before another run opens.
     pub(super) fn close_shown_run(&mut self) -> Vec<Effect> {
         let effects = self.go_live();
-        (self.demo.scene, self.demo.shown_bug, self.demo.opened_from) = (None, None, None);
+        (self.demo.scenario, self.demo.shown_bug, self.demo.opened_from) = (None, None, None);
         (self.course.open, self.files.shown) = (None, None);
         self.select_tool(Tool::Select);
         effects
     }
 
-    /// Opens a recording, scene, bug demo or course test in place of the live run.
+    /// Opens a recording, scenario, bug demo or course test in place of the live run.
     pub(crate) fn open_run(&mut self, run: OtherRun) -> Vec<Effect> {
         if self.setup.embed {
             // An embed cannot switch to another run.
@@ -370,8 +371,8 @@ impl State {
         let mut effects = self.leave_lab_page();
         effects.extend(self.close_shown_run());
         self.demo.opened_from = opened_from;
-        self.demo.scene = match &run {
-            OtherRun::Scene(id) => SCENES.into_iter().find(|scene| scene == id),
+        self.demo.scenario = match &run {
+            OtherRun::BuiltIn(id) => BUILT_IN_SCENARIOS.into_iter().find(|scenario| scenario == id),
             _ => None,
         };
         self.demo.shown_bug = match &run {
@@ -430,8 +431,8 @@ impl State {
         let pace = frame.as_ref().map(|frame| frame.pace.clone());
         let mut pace = pace.unwrap_or_default();
         pace.running = false;
-        pace.requested_permille = match self.has_scene() {
-            true => SCENE_SPEED,
+        pace.requested_permille = match self.has_scenario() {
+            true => SCENARIO_SPEED,
             false => DEFAULT_SPEED,
         };
         let resumes = self.is_running();
@@ -450,7 +451,7 @@ impl State {
         self.dock.viewport.set_right_edge(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
-        match self.has_scene() {
+        match self.has_scenario() {
             true => self.dock.viewport.fit(length, width),
             false => self.dock.viewport.zoom_in_to_fit(length, width),
         }
@@ -584,9 +585,9 @@ impl State {
             if let Some(at) = self.setup.options.at.take() {
                 effects.extend(self.go_to(Goal::Time(at)));
             }
-            if self.window.small && self.is_log_scene() {
+            if self.window.small && self.is_log_scenario() {
                 self.dock.panel = Panel::Log;
-            } else if self.is_workload_scene() {
+            } else if self.is_workload_scenario() {
                 self.dock.panel = Panel::Timeline;
             }
         }

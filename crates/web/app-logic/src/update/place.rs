@@ -1,7 +1,7 @@
 //! Restores the view state after a reload, and saves an exercise's run so that it survives a
 //! reload.
 
-use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment, SCENES};
+use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment};
 
 use super::Effect;
 use crate::state::{
@@ -37,13 +37,14 @@ impl State {
             return;
         }
         let moment = place.moment.take_if(|moment| moment.recording.is_some());
-        let scene = moment.as_ref().and_then(|moment| moment.recording.as_ref());
-        let scene = scene.and_then(|recording| recording.scene.clone());
-        if let Some(scene) = scene.filter(|scene| SCENES.contains(&scene.as_str()))
+        let scenario = moment.as_ref().and_then(|moment| moment.recording.as_ref());
+        let scenario = scenario.and_then(|recording| recording.scenario.clone());
+        if let Some(scenario) =
+            scenario.filter(|scenario| BUILT_IN_SCENARIOS.contains(&scenario.as_str()))
             && self.setup.options.playlist.is_none()
             && !self.setup.is_scenario_live()
         {
-            self.setup.run = Some(OtherRun::Scene(scene));
+            self.setup.run = Some(OtherRun::BuiltIn(scenario));
         }
         let exercise = place.exercise.clone().filter(|_| self.is_exercise());
         self.reload = Reload {
@@ -139,10 +140,10 @@ impl State {
     /// Requests the recording of an exercise if the saved one is outdated. A page that is being
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
     pub(super) fn autosave_exercise(&mut self, real_ms: f64) -> Option<Effect> {
-        let scene = self.host.scene.as_ref().filter(|_| self.is_exercise())?;
-        // Do not save while the scene's script is still running, because a replay would not resume
-        // it.
-        let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
+        let script = self.host.script.as_ref().filter(|_| self.is_exercise())?;
+        // Do not save while the scenario's script is still running, because a replay would not
+        // resume it.
+        let is_scripted = self.host.part.is_some() && !script.sequel.is_empty();
         let is_busy = self.pending_job().is_some() || self.requests.is_pending(&Purpose::Exercise);
         let is_live = self.phase == Phase::Open && self.host.is_ready && self.past.is_none();
         if !is_live || is_busy || is_scripted && self.reload.exercise.is_none() {

@@ -19,8 +19,8 @@ impl State {
     pub(crate) fn create_share_link(&mut self) -> Vec<Effect> {
         (self.dialogs.share.link, self.dialogs.share.copied) = (None, None);
         self.overlay = Some(Overlay::Share);
-        if self.scene_and_time().is_some() {
-            // A link to a built-in scene needs only its id and the time, so no recording is
+        if self.scenario_and_time().is_some() {
+            // A link to a built-in scenario needs only its id and the time, so no recording is
             // required.
             return Vec::new();
         }

@@ -155,7 +155,7 @@ impl State {
     }
 
     pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
-        if self.phase != Phase::Open || self.is_preparing_scene() {
+        if self.phase != Phase::Open || self.is_preparing_scenario() {
             return Vec::new();
         }
         if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)

@@ -452,17 +452,17 @@ mod tests {
     }
 
     #[test]
-    fn watched_run_replaces_an_open_scene() {
+    fn watched_run_replaces_an_open_scenario() {
         let mut state = commands::tests::open_page(frame(9_000));
-        let opened = sent_messages(state.open_run(OtherRun::Scene("figure-8".to_owned())));
+        let opened = sent_messages(state.open_run(OtherRun::BuiltIn("figure-8".to_owned())));
         let [ToConductor::Watch { id, .. }] = opened[..] else {
-            panic!("expected a scene request, got {opened:?}");
+            panic!("expected a scenario request, got {opened:?}");
         };
-        let scene = Box::new(replay_result_message(id, &[1_000], 1_000));
-        state.update(Event::Conductor(scene), 0.0);
+        let scenario = Box::new(replay_result_message(id, &[1_000], 1_000));
+        state.update(Event::Conductor(scenario), 0.0);
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        assert!(state.shows_watched_run() && !state.has_scene());
+        assert!(state.shows_watched_run() && !state.has_scenario());
         close_run_from_lab(&mut state);
         assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
     }

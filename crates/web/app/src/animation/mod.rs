@@ -95,13 +95,13 @@ struct Flash {
 type Keyframe = (f64, f64, f64);
 
 /// The interval of virtual time that is being animated, and the animations started for it.
-struct Scene {
+struct Batch {
     play: Play,
     span: Span,
     playing: Vec<Animation>,
 }
 
-impl Scene {
+impl Batch {
     /// Animates a property of an element. Each stop is an offset (0 to 1) and the value there.
     fn play(
         &mut self,
@@ -219,25 +219,25 @@ impl Painter {
             (play.from, play.ms) = (play.to, 0.0);
         }
         let span = Span { begin_ms: real_ms, ms: play.ms };
-        let mut scene = Scene { play, span, playing: Vec::new() };
+        let mut batch = Batch { play, span, playing: Vec::new() };
         // Without animations, separate compositor layers only add to the cost of each frame.
         browser::set_root_attribute("data-steady", bool_attr(self.motion.is_steady()));
         update_clock(play.from);
-        animate_timeline(&mut scene);
+        animate_timeline(&mut batch);
         if let Some(frame) = self.motion.newest_frame().cloned() {
-            self.paint_timers(&mut scene, &frame);
-            self.paint_messages(&mut scene, &frame);
+            self.paint_timers(&mut batch, &frame);
+            self.paint_messages(&mut batch, &frame);
         }
         // Cancel the old animations after starting the new ones. Otherwise, elements would briefly
         // jump back to their initial positions.
-        let past = std::mem::replace(&mut self.playing, scene.playing);
+        let past = std::mem::replace(&mut self.playing, batch.playing);
         past.iter().for_each(Animation::cancel);
     }
 
-    fn paint_timers(&self, scene: &mut Scene, frame: &Frame) {
+    fn paint_timers(&self, batch: &mut Batch, frame: &Frame) {
         let document = browser::document();
         for store in &frame.stores {
-            let turns = self.motion.timer_keyframes(store, scene.play);
+            let turns = self.motion.timer_keyframes(store, batch.play);
             let find = |name| document.get_element_by_id(&format!("{name}-{}", store.id.get()));
             let parts = ["arc-a", "arc-b", "head"].map(find);
             let ([Some(first), Some(second), Some(head)], [(_, now), ..]) = (parts, &*turns) else {
@@ -247,18 +247,18 @@ impl Painter {
             let angle = |elapsed: f64| format!("rotate({}deg)", px(elapsed * 360.0));
             let mut halves = insert_halfway_keyframe(&turns);
             set_class(&first, &format!("d-arc{hot}"));
-            scene.play(&first, "transform", &halves, |elapsed| angle(elapsed.min(0.5)));
+            batch.play(&first, "transform", &halves, |elapsed| angle(elapsed.min(0.5)));
             set_class(&second, &format!("d-arc{hot}"));
             for (_, elapsed) in &mut halves {
                 *elapsed = (*elapsed - 0.5).max(0.0);
             }
-            scene.play(&second, "transform", &halves, angle);
+            batch.play(&second, "transform", &halves, angle);
             set_class(&head, &format!("d-head{hot}"));
-            scene.play(&head, "transform", &turns, angle);
+            batch.play(&head, "transform", &turns, angle);
         }
     }
 
-    fn paint_messages(&mut self, scene: &mut Scene, frame: &Frame) {
+    fn paint_messages(&mut self, batch: &mut Batch, frame: &Frame) {
         let layer = browser::document().get_element_by_id("messages");
         let (Some(layer), Some(geometry)) = (layer, self.geometry.clone()) else {
             return;
@@ -267,19 +267,19 @@ impl Painter {
             self.flow_lines.step();
         }
         self.flow_lines.paint(&layer, &geometry, self.motion.flows());
-        self.paint_flashes(scene, &layer, &geometry);
-        self.paint_in_flight_messages(scene, &layer, &geometry, frame);
-        self.paint_lost_messages(scene, &layer, &geometry, frame);
+        self.paint_flashes(batch, &layer, &geometry);
+        self.paint_in_flight_messages(batch, &layer, &geometry, frame);
+        self.paint_lost_messages(batch, &layer, &geometry, frame);
     }
 
     fn paint_in_flight_messages(
         &mut self,
-        scene: &mut Scene,
+        batch: &mut Batch,
         layer: &Element,
         geometry: &Geometry,
         frame: &Frame,
     ) {
-        let flights: Vec<Flight> = self.motion.dots(scene.play).cloned().collect();
+        let flights: Vec<Flight> = self.motion.dots(batch.play).cloned().collect();
         let picked = layer.get_attribute("data-picked").unwrap_or_default();
         let is_present = |id: &MessageKey| flights.iter().any(|item| key(&item.message) == *id);
         retain_drawn_messages(&mut self.dots, layer, is_present);
@@ -301,12 +301,12 @@ impl Painter {
                 at => at,
             };
             let is_picked = !picked.is_empty() && picked == name(id);
-            set_attr(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
+            set_attr(&drawn.group, "data-at", &decimals(at(batch.play.from), 4));
             let is_new = frame.now.since(message.sent) < NEW_MESSAGE_AGE_US;
             set_attr(&drawn.group, "data-new", bool_attr(is_new));
             set_attr(&drawn.group, "data-held", variants::hold_reason_name(message.held));
             set_attr(&drawn.group, "data-picked", bool_attr(is_picked));
-            let play = scene.play;
+            let play = batch.play;
             let mut stops = Vec::new();
             if message.sent > play.from {
                 let begins = play.fraction_at(message.sent);
@@ -325,13 +325,13 @@ impl Painter {
                 }
                 None => stops.push((1.0, at(play.to), 1.0)),
             }
-            animate_message(scene, drawn, &stops);
+            animate_message(batch, drawn, &stops);
         }
     }
 
     fn paint_lost_messages(
         &mut self,
-        scene: &mut Scene,
+        batch: &mut Batch,
         layer: &Element,
         geometry: &Geometry,
         frame: &Frame,
@@ -358,7 +358,7 @@ impl Painter {
             let Some(drawn) = self.lost.get(&id) else {
                 continue;
             };
-            let (play, position) = (scene.play, loss_position(geometry, ends, lost.reason));
+            let (play, position) = (batch.play, loss_position(geometry, ends, lost.reason));
             let fades = |at: VirtualTime| {
                 let age = at.since(lost.at) as f64 / LOST_RETENTION_US as f64;
                 (play.fraction_at(at), position, (1.0 - age * age).max(0.0))
@@ -367,15 +367,15 @@ impl Painter {
             let before = [(0.0, position, 0.0), (begins, position, 0.0)];
             let before = if lost.at > play.from { &before[..] } else { &[] };
             let after = [fades(lost.at.max(play.from)), (1.0, position, fades(play.to).2)];
-            animate_message(scene, drawn, &[before, &after].concat());
+            animate_message(batch, drawn, &[before, &after].concat());
         }
     }
 
     /// Flashes the paths of the messages that were sent since the last call.
-    fn paint_flashes(&mut self, scene: &mut Scene, layer: &Element, geometry: &Geometry) {
-        let since = self.flashed.min(scene.play.to);
-        self.flashed = scene.play.to;
-        let Span { begin_ms, ms } = scene.span;
+    fn paint_flashes(&mut self, batch: &mut Batch, layer: &Element, geometry: &Geometry) {
+        let since = self.flashed.min(batch.play.to);
+        self.flashed = batch.play.to;
+        let Span { begin_ms, ms } = batch.span;
         for message in self.motion.flashes(since) {
             let way = (message.from, message.to);
             let Some(ends) = geometry.link_ends(way.0, way.1, LANE_OFFSET).map(MessagePath::new)
@@ -390,7 +390,7 @@ impl Painter {
                 let (lit_ms, next_ms) = (f64::NEG_INFINITY, None);
                 self.flashes.insert(way, Flash { line, lit_ms, next_ms });
             }
-            let at = begin_ms + scene.play.fraction_at(message.sent) * ms;
+            let at = begin_ms + batch.play.fraction_at(message.sent) * ms;
             if let Some(flash) = self.flashes.get_mut(&way).filter(|flash| flash.is_dim(at)) {
                 flash.next_ms = Some(at);
                 set_class(
@@ -400,7 +400,7 @@ impl Painter {
             }
         }
         for flash in self.flashes.values_mut() {
-            flash.play(scene);
+            flash.play(batch);
         }
     }
 }
@@ -416,8 +416,8 @@ impl Flash {
         self.next_ms.is_none() && self.brightness(at_ms) < 0.75
     }
 
-    fn play(&mut self, scene: &mut Scene) {
-        let Span { begin_ms, ms } = scene.span;
+    fn play(&mut self, batch: &mut Batch) {
+        let Span { begin_ms, ms } = batch.span;
         let mut stops = vec![(0.0, self.brightness(begin_ms))];
         if let Some(next_ms) = self.next_ms.take() {
             let share = ((next_ms - begin_ms) / ms.max(1.0)).clamp(0.0, 1.0);
@@ -426,7 +426,7 @@ impl Flash {
             stops.push((share, 1.0));
         }
         stops.push((1.0, self.brightness(begin_ms + ms)));
-        scene.play(&self.line, "opacity", &stops, |light| decimals(light, 2));
+        batch.play(&self.line, "opacity", &stops, |light| decimals(light, 2));
     }
 }
 
@@ -472,15 +472,15 @@ fn loss_position(geometry: &Geometry, (a, b): (Point, Point), reason: LossReason
 }
 
 /// Moves a message along its path.
-fn animate_message(scene: &mut Scene, drawn: &DrawnMessage, stops: &[Keyframe]) {
+fn animate_message(batch: &mut Batch, drawn: &DrawnMessage, stops: &[Keyframe]) {
     let (path, clear) = (drawn.path, drawn.clear);
     let share = |at: f64| clear + at * (1.0 - 2.0 * clear);
-    scene.animate_position(&drawn.pill, stops, |at| {
+    batch.animate_position(&drawn.pill, stops, |at| {
         let point = path.from.lerp(path.to, share(at));
         format!("translate({}px,{}px)", px(point.x), px(point.y))
     });
     if let Some(trail) = &drawn.trail {
-        scene.animate_position(trail, stops, |at| format!("scaleX({})", decimals(share(at), 4)));
+        batch.animate_position(trail, stops, |at| format!("scaleX({})", decimals(share(at), 4)));
     }
 }
 
@@ -498,7 +498,7 @@ fn update_clock(shown: VirtualTime) {
 }
 
 /// Moves the background of the timeline so that the shown instant stays at its right edge.
-fn animate_timeline(scene: &mut Scene) {
+fn animate_timeline(batch: &mut Batch) {
     let Some(background) = browser::document().get_element_by_id("lanes-ground") else {
         return;
     };
@@ -509,10 +509,10 @@ fn animate_timeline(scene: &mut Scene) {
         return set_attr(&background, "style", "");
     };
     let x = |shown: VirtualTime| (origin - shown.get() as f64) / 1e6 * scale;
-    let (from, to) = (x(scene.play.from), x(scene.play.to));
+    let (from, to) = (x(batch.play.from), x(batch.play.to));
     // Round to whole pixels, so that the browser can move this large layer without repainting it.
     // The timeline scrolls slowly, so moving it on every other step is enough.
-    let step_count = scene.span.step_count();
+    let step_count = batch.span.step_count();
     let stop = |nth: u32| {
         let share = |nth: u32| f64::from(nth) / step_count;
         let is_last = f64::from(nth) >= step_count;
@@ -520,7 +520,7 @@ fn animate_timeline(scene: &mut Scene) {
         (share(nth), (from + (to - from) * moved).round())
     };
     let stops: Vec<(f64, f64)> = (0..=step_count as u32).map(stop).collect();
-    scene.play(&background, "transform", &stops, |x| format!("translateX({}px)", px(x)));
+    batch.play(&background, "transform", &stops, |x| format!("translateX({}px)", px(x)));
 }
 
 fn set_class(element: &Element, classes: &str) {

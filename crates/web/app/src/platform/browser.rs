@@ -324,7 +324,7 @@ pub fn run_effect(effect: &Effect) {
         | Effect::FetchRecording(_)
         | Effect::FetchLesson(..)
         | Effect::FetchTests
-        | Effect::FetchScene(_)
+        | Effect::FetchScenario(_)
         | Effect::StartWorker
         | Effect::StopWorker => {}
     }

@@ -492,10 +492,10 @@ impl App {
                 }
                 Effect::FetchLesson(id, step) => self.begin_lesson(id, *step),
                 Effect::FetchFile(address) => self.fetch_custom_file(address),
-                Effect::FetchScene(id) => {
+                Effect::FetchScenario(id) => {
                     let page = self.page.clone();
                     browser::fetch(format!("scenarios/{id}.toml"), move |text| {
-                        page.emit(PageEvent::Scene(text.unwrap_or_default()));
+                        page.emit(PageEvent::Scenario(text.unwrap_or_default()));
                     });
                 }
                 Effect::FetchRecording(address) => {

@@ -25,7 +25,7 @@ use crate::{
         lesson,
         overlay::banner,
         ruler,
-        run_heading::scene_caption,
+        run_heading::scenario_caption,
         stage, toolbar, topbar, verdict,
     },
 };
@@ -38,12 +38,12 @@ const LOG_COLUMNS: u64 = 14;
 /// Renders the embedded page.
 pub fn render_embed(cx: ViewContext<'_>) -> Html {
     let options = &cx.state.setup.options;
-    // The scene provides the default title and caption.
-    let scene = options.scenario.or(cx.state.demo.scene);
-    let of_scene = || Some(cx.t(&format!("scene-{}", scene?)));
+    // The scenario provides the default title and caption.
+    let scenario = options.scenario.or(cx.state.demo.scenario);
+    let of_scenario = || Some(cx.t(&format!("scenario-{}", scenario?)));
     let of_file = || Some(cx.state.text(&cx.state.shown_file()?.title).to_owned());
-    let title = options.title.clone().or_else(of_file).or_else(of_scene);
-    let caption = options.caption.clone().or_else(|| scene_caption(cx));
+    let title = options.title.clone().or_else(of_file).or_else(of_scenario);
+    let caption = options.caption.clone().or_else(|| scenario_caption(cx));
     html! {
         <div class="app embed">
             <header class="em-top">
@@ -143,7 +143,7 @@ fn cluster_summary(cx: ViewContext<'_>) -> String {
     cx.tr("embed-summary", [("stores", stores.into()), ("regions", regions.into())])
 }
 
-/// Renders a link that opens the same scene, lesson or cluster in a full tab. Some browsers
+/// Renders a link that opens the same scenario, lesson or cluster in a full tab. Some browsers
 /// partition storage between frames and tabs. In those, the tab cannot take over the cluster and
 /// starts a new one with the same settings and seed.
 fn render_full_page_link(cx: ViewContext<'_>) -> Html {

@@ -256,14 +256,14 @@ fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     }
 }
 
-/// Renders links to the scene and the lesson that demonstrate `cause`, if there are any.
+/// Renders links to the scenario and the lesson that demonstrate `cause`, if there are any.
 fn render_related_links(cx: ViewContext<'_>, cause: &Cause) -> Html {
     html! {
         <>
-            if !cause.scene.is_empty() {
-                { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "finder-scene",
-                    "play", &format!("scene-{}", cause.scene),
-                    PastMsg::Open(OtherRun::Scene(cause.scene.clone()))) }
+            if !cause.scenario.is_empty() {
+                { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "finder-scenario",
+                    "play", &format!("scenario-{}", cause.scenario),
+                    PastMsg::Open(OtherRun::BuiltIn(cause.scenario.clone()))) }
             }
             if !cause.lesson.is_empty() {
                 <a class="btn" data-testid="finder-lesson"

@@ -1,6 +1,6 @@
 //! Views for custom scenario files: the title and task, the goal, and the chapters.
 
-use protocol::scene::ScenarioFile;
+use protocol::scenario::ScenarioFile;
 use yew::prelude::*;
 
 use super::{
@@ -16,13 +16,13 @@ use crate::{
     update::{Msg, PastMsg},
 };
 
-/// The heading of a scene or an exercise from a file.
+/// The heading of a scenario or an exercise from a file.
 pub fn render_heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
     let leave = cx.t("exercise-leave");
     html! {
         <section class="guide is-run" data-testid="file" aria-label={cx.t("run-label")}>
             <p>
-                <b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scene_caption(cx) }</span>
+                <b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scenario_caption(cx) }</span>
             </p>
             if cx.state.shows_recording() {
                 { render_chapters(cx) }
@@ -71,7 +71,7 @@ pub fn render_chapters(cx: ViewContext<'_>) -> Html {
     let chapter = |(nth, chapter): (usize, &Chapter)| {
         let title = match &chapter.file {
             Some(file) => cx.state.text(&file.title).to_owned(),
-            None => cx.t(&format!("scene-{}", chapter.name)),
+            None => cx.t(&format!("scenario-{}", chapter.name)),
         };
         html! {
             <button type="button" data-testid="chapter" title={title.clone()}

@@ -32,7 +32,7 @@ pub fn render_presenter_view(cx: ViewContext<'_>) -> Html {
             </header>
             { ruler::render_bare_key_space(cx) }
             { stage::render_stage(cx) }
-            if cx.state.is_log_scene() {
+            if cx.state.is_log_scenario() {
                 <section id="dock" class="pr-dock is-log" aria-label={cx.t("dock-label")}>
                     <header>{ log::render_header(cx, LOG_COLUMNS) }</header>
                     { log::render_matrix(cx, LOG_COLUMNS) }
@@ -47,13 +47,13 @@ pub fn render_presenter_view(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The headline: a *Why?* answer, the scene's main point, or else the latest event.
+/// The headline: a *Why?* answer, the scenario's main point, or else the latest event.
 fn render_headline(cx: ViewContext<'_>) -> Html {
     if let Some(answer) = why::conclusion_text(cx) {
         return answer.into();
     }
-    let is_point = cx.state.is_at_scene_key_moment_or_end();
-    let Some(text) = run_heading::scene_caption(cx).filter(|_| is_point) else {
+    let is_point = cx.state.is_at_scenario_key_moment_or_end();
+    let Some(text) = run_heading::scenario_caption(cx).filter(|_| is_point) else {
         return latest_event_text(cx).into();
     };
     let point = text.split_inclusive(['.', '。']).next().unwrap_or_default();

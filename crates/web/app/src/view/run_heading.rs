@@ -1,4 +1,5 @@
-//! The heading above the stage that describes the current scene, injected bug or course test step.
+//! The heading above the stage that describes the current scenario, injected bug or course test
+//! step.
 
 use types::id::StoreId;
 use yew::prelude::*;
@@ -11,7 +12,7 @@ use super::{
     lecture,
 };
 use crate::{
-    state::{Guess, ShownBug, page::Overlay, past::ScenePart},
+    state::{Guess, ShownBug, page::Overlay, past::ScenarioPart},
     update::{Msg, PastMsg},
 };
 
@@ -24,16 +25,16 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
     if !cx.state.has_run_heading() {
         return finder::render_demo_guide(cx);
     }
-    match (cx.state.demo.scene, &cx.state.demo.shown_bug) {
-        (Some(scene), _) => html! {
-            <section class="guide is-run" data-testid="scene"
+    match (cx.state.demo.scenario, &cx.state.demo.shown_bug) {
+        (Some(scenario), _) => html! {
+            <section class="guide is-run" data-testid="scenario"
                 aria-label={cx.t("run-label")}>
                 <p>
-                    <b>{ cx.t(&format!("scene-{scene}")) }</b>
+                    <b>{ cx.t(&format!("scenario-{scenario}")) }</b>
                     <span>
-                        { scene_caption(cx).unwrap_or_default() }
-                        if cx.state.scene_part() == Some(ScenePart::Subject) {
-                            { " " }{ cx.t(&format!("scene-{scene}-next")) }
+                        { scenario_caption(cx).unwrap_or_default() }
+                        if cx.state.scenario_part() == Some(ScenarioPart::Subject) {
+                            { " " }{ cx.t(&format!("scenario-{scenario}-next")) }
                         }
                     </span>
                 </p>
@@ -47,23 +48,24 @@ pub fn render_heading(cx: ViewContext<'_>) -> Html {
     }
 }
 
-/// The caption for the current part of the scene. Returns `None` if no scene is open or the scene
-/// has not reached its key event yet.
-pub fn scene_caption(cx: ViewContext<'_>) -> Option<String> {
+/// The caption for the current part of the scenario. Returns `None` if no scenario is open or the
+/// scenario has not reached its key event yet.
+pub fn scenario_caption(cx: ViewContext<'_>) -> Option<String> {
     if let Some(file) = cx.state.shown_file() {
         let caption = file.caption.as_ref().map(|text| cx.state.text(text).to_owned());
         let goal = cx.state.setup.options.goal.clone();
         let task = |goal: String| cx.tr("exercise-goal", [("goal", goal.into())]);
         return caption.or_else(|| goal.map(task));
     }
-    // An embed runs its scene on the live cluster, so the scene's name comes from the URL options.
-    let scene = cx.state.demo.scene.or(cx.state.setup.options.scenario)?;
-    let end = match cx.state.scene_part()? {
-        ScenePart::Before => return None,
-        ScenePart::Subject => "text",
-        ScenePart::After => "after",
+    // An embed runs its scenario on the live cluster, so the scenario's name comes from the URL
+    // options.
+    let scenario = cx.state.demo.scenario.or(cx.state.setup.options.scenario)?;
+    let end = match cx.state.scenario_part()? {
+        ScenarioPart::Before => return None,
+        ScenarioPart::Subject => "text",
+        ScenarioPart::After => "after",
     };
-    Some(cx.t(&format!("scene-{scene}-{end}")))
+    Some(cx.t(&format!("scenario-{scenario}-{end}")))
 }
 
 /// The heading of a run with an injected bug, with a button to toggle the bug.

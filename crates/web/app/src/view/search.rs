@@ -1,9 +1,9 @@
-//! The search dialog, which lists matching commands, scenes, lessons, course tests and symptoms.
+//! The search dialog, which lists matching commands, scenarios, lessons, course tests and symptoms.
 //! Pasted test output is forwarded to the symptom finder.
 
 use std::collections::HashSet;
 
-use protocol::{OtherRun, SCENES, course::CourseTest, lesson::Entry};
+use protocol::{BUILT_IN_SCENARIOS, OtherRun, course::CourseTest, lesson::Entry};
 use symptoms::{Found, Outcome};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -55,14 +55,14 @@ pub fn open_button<'a>(cx: impl Into<Ui<'a>>) -> Html {
 
 /// Renders the search dialog.
 pub fn render_dialog(cx: ViewContext<'_>) -> Html {
-    let (scenes, tests) = match cx.state.setup.embed {
-        // Scenes and course tests open another run, which an embed cannot do.
+    let (scenarios, tests) = match cx.state.setup.embed {
+        // Scenarios and course tests open another run, which an embed cannot do.
         true => Default::default(),
-        false => (search_scenes(cx), search_course_tests(cx)),
+        false => (search_scenarios(cx), search_course_tests(cx)),
     };
     let groups = [
         (cx.t("search-commands"), search_commands(cx)),
-        (cx.t("scenes-title"), scenes),
+        (cx.t("scenarios-title"), scenarios),
         (cx.t("lessons-title"), search_lessons(cx)),
         (cx.t("course-title"), tests),
         (cx.t("finder-title"), search_symptoms(cx)),
@@ -208,15 +208,15 @@ fn default_commands(cx: ViewContext<'_>) -> Vec<Command> {
     commands
 }
 
-/// The built-in scenes that match the query.
-fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
+/// The built-in scenarios that match the query.
+fn search_scenarios(cx: ViewContext<'_>) -> Vec<Hit> {
     let query = cx.state.dialogs.forms.search.text.trim();
     let hit = |id: &'static str| {
-        let text = cx.t(&format!("scene-{id}"));
+        let text = cx.t(&format!("scenario-{id}"));
         match_score(query, &text).filter(|_| !query.is_empty())?;
-        let run = OtherRun::Scene(id.to_owned());
+        let run = OtherRun::BuiltIn(id.to_owned());
         Some(Hit {
-            id: format!("scene-{id}"),
+            id: format!("scenario-{id}"),
             icon_name: "play",
             text,
             more: String::new(),
@@ -224,7 +224,7 @@ fn search_scenes(cx: ViewContext<'_>) -> Vec<Hit> {
             msg: Some(Msg::Past(PastMsg::Open(run))),
         })
     };
-    SCENES.into_iter().filter_map(hit).collect()
+    BUILT_IN_SCENARIOS.into_iter().filter_map(hit).collect()
 }
 
 /// The lessons whose title or paper reference matches the query.

@@ -1,6 +1,6 @@
 //! The welcome card for first-time visitors. It is shown beside the running cluster, not over it.
 
-use protocol::{OtherRun, SCENES};
+use protocol::{BUILT_IN_SCENARIOS, OtherRun};
 use yew::prelude::*;
 
 use crate::{
@@ -53,7 +53,7 @@ fn render_card(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
                 { row_button(cx, "welcome-finder", "warn", ("finder-title", "welcome-finder-more"),
                     Msg::Open(Overlay::Finder)) }
                 { lab::open_button(cx) }
-                { render_scene_list(cx) }
+                { render_scenario_list(cx) }
                 { row_button(cx, "welcome-lessons", "lesson",
                     ("lessons-title", "welcome-lessons-more"), Msg::Lesson(LessonMsg::List)) }
                 { own_log::open_button(cx) }
@@ -62,20 +62,20 @@ fn render_card(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
     }
 }
 
-/// Renders the list of built-in scenes.
-pub fn render_scene_list<'a>(cx: impl Into<Ui<'a>>) -> Html {
+/// Renders the list of built-in scenarios.
+pub fn render_scenario_list<'a>(cx: impl Into<Ui<'a>>) -> Html {
     let cx = cx.into();
-    let scene = |id: &'static str| {
-        let run = OtherRun::Scene(id.to_owned());
+    let scenario = |id: &'static str| {
+        let run = OtherRun::BuiltIn(id.to_owned());
         html! {
-            <button type="button" class="wl-scene" data-testid={format!("scene-{id}")}
-                onclick={cx.on(PastMsg::Open(run))}>{ cx.t(&format!("scene-{id}")) }</button>
+            <button type="button" class="wl-scenario" data-testid={format!("scenario-{id}")}
+                onclick={cx.on(PastMsg::Open(run))}>{ cx.t(&format!("scenario-{id}")) }</button>
         }
     };
     html! {
-        <section class="wl-scenes" aria-label={cx.t("scenes-title")}>
-            <h3>{ cx.t("scenes-title") }</h3>
-            { for SCENES.into_iter().map(scene) }
+        <section class="wl-scenarios" aria-label={cx.t("scenarios-title")}>
+            <h3>{ cx.t("scenarios-title") }</h3>
+            { for BUILT_IN_SCENARIOS.into_iter().map(scenario) }
         </section>
     }
 }

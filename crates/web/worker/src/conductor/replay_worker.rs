@@ -89,7 +89,7 @@ enum Loaded {
     Reading(NewChunks),
     /// This cluster's recording, except for the chunks that have not been sent to the worker yet.
     Own(NewChunks),
-    /// A run other than this cluster's, such as a file, a share link, a scene or a bug demo.
+    /// A run other than this cluster's, such as a file, a share link, a scenario or a bug demo.
     File,
 }
 
@@ -164,7 +164,7 @@ impl ReplayWorker {
         }
     }
 
-    /// Loads a run other than this cluster's into the worker, such as a file, a scene or a bug
+    /// Loads a run other than this cluster's into the worker, such as a file, a scenario or a bug
     /// demo.
     pub(super) fn open_other_run(&mut self, id: RequestId, run: OtherRun) {
         self.jobs.insert(id);

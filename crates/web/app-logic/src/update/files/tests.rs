@@ -1,7 +1,7 @@
 use protocol::{
     Run, ToConductor,
     lesson::{FromLesson, Text},
-    scene::Scene,
+    scenario::ScenarioScript,
 };
 use types::{action::Action, id::StoreId, permission::Permission, settings::Settings};
 
@@ -33,7 +33,7 @@ fn exercise_file() -> ScenarioFile {
         caption: None,
         goal: Some("leads(S2)".to_owned()),
         allowed: Some(vec![Permission::Crash]),
-        scene: Some(Scene {
+        script: Some(ScenarioScript {
             settings: Settings { stores: 3, election_ticks: 999, ..Settings::default() },
             lines: vec!["set election_ticks = 10".to_owned()],
             sequel: Vec::new(),
@@ -71,7 +71,7 @@ fn reset_restores_settings_from_scenario_file() {
     receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
     let reset = Msg::Cluster(ClusterMsg::Reset { use_url_settings: false });
-    let settings = exercise_file().scene.expect("a scene").settings;
+    let settings = exercise_file().script.expect("a scenario").settings;
     let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
     assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&expected));
 }
@@ -130,7 +130,7 @@ fn playlist_starts_only_if_all_files_are_valid() {
         let fetches = receive(&mut state, FromLesson::Playlist(names));
         assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);
         let mut file = exercise_file();
-        file.scene.take_if(|_| is_invalid);
+        file.script.take_if(|_| is_invalid);
         let effects = receive(&mut state, FromLesson::File(Box::new(file)));
         assert_eq!(state.presenter.on, !is_invalid);
         assert_eq!(state.notices.len(), usize::from(is_invalid));

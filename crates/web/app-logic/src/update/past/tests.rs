@@ -8,7 +8,7 @@ use crate::{
     state::{
         appearance::{Lang, Theme},
         lesson::tests::with_lesson_step,
-        past::ScenePart,
+        past::ScenarioPart,
         presenter::Present,
         setup::Setup,
         tests::frame,
@@ -142,15 +142,15 @@ fn failed_seek_notifies_and_stays_live() {
     assert_eq!(state.notices.len(), 1);
 }
 
-/// A page that shows a scene lasting from 1,000 to 901,000 µs.
-fn page_with_scene() -> State {
-    page_with_scene_at(901_000)
+/// A page that shows a scenario lasting from 1,000 to 901,000 µs.
+fn page_with_scenario() -> State {
+    page_with_scenario_at(901_000)
 }
 
-/// Like `page_with_scene`, but opened at `moment`.
-fn page_with_scene_at(moment: u64) -> State {
+/// Like `page_with_scenario`, but opened at `moment`.
+fn page_with_scenario_at(moment: u64) -> State {
     let mut state = page_at_time(9_000);
-    let run = OtherRun::Scene("election".to_owned());
+    let run = OtherRun::BuiltIn("election".to_owned());
     let sent = dispatch(&mut state, Msg::Past(PastMsg::Open(run)));
     let [ToConductor::Watch { id, .. }] = sent[..] else {
         panic!("{sent:?}");
@@ -166,7 +166,7 @@ fn page_with_scene_at(moment: u64) -> State {
 
 #[test]
 fn recording_plays_to_end_and_stays_open() {
-    let mut state = page_with_scene();
+    let mut state = page_with_scenario();
     assert_eq!(shown_time(&state), 901_000);
     let play = Msg::Time(TimeMsg::PlayOrPause);
     let seeks = seek_goals(&dispatch(&mut state, play));
@@ -174,7 +174,7 @@ fn recording_plays_to_end_and_stays_open() {
     let started = Event::Conductor(Box::new(seek_result(seeks[0].0, 1_000)));
     assert!(state.update(started, 0.0).contains(&Effect::AdvancePlayback));
     assert!(state.is_running());
-    // Scenes play at 0.1×, so 100 ms of real time advance the run by 10 ms.
+    // Scenarios play at 0.1×, so 100 ms of real time advance the run by 10 ms.
     let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
     assert_eq!(seeks[0].1, time_goal(11_000));
     let end = Event::Conductor(Box::new(seek_result(seeks[0].0, 901_000)));
@@ -185,8 +185,8 @@ fn recording_plays_to_end_and_stays_open() {
 }
 
 #[test]
-fn scene_opens_and_plays_from_key_moment() {
-    let mut state = page_with_scene_at(400_000);
+fn scenario_opens_and_plays_from_key_moment() {
+    let mut state = page_with_scenario_at(400_000);
     assert_eq!(shown_time(&state), 400_000);
     let play = Event::Msg(Msg::Time(TimeMsg::PlayOrPause));
     assert!(state.update(play, 0.0).contains(&Effect::AdvancePlayback));
@@ -195,12 +195,12 @@ fn scene_opens_and_plays_from_key_moment() {
 }
 
 #[test]
-fn log_scene_expands_dock_in_short_window() {
-    let mut state = page_with_scene();
+fn log_scenario_expands_dock_in_short_window() {
+    let mut state = page_with_scenario();
     state.window.low = true;
-    for (scene, is_folded) in [("election", true), ("figure-8", false)] {
-        state.demo.scene = Some(scene);
-        assert_eq!(state.is_dock_collapsed(), is_folded, "{scene}");
+    for (scenario, is_folded) in [("election", true), ("figure-8", false)] {
+        state.demo.scenario = Some(scenario);
+        assert_eq!(state.is_dock_collapsed(), is_folded, "{scenario}");
     }
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert!(state.is_dock_collapsed());
@@ -214,7 +214,7 @@ fn log_scene_expands_dock_in_short_window() {
 
 #[test]
 fn jump_to_end_stays_in_recording() {
-    let mut state = page_with_scene();
+    let mut state = page_with_scenario();
     let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(1_000)))));
     receive(&mut state, seek_result(seeks[0].0, 1_000));
     let end = Msg::Dock(DockMsg::Viewport(ViewportChange::Live));
@@ -225,8 +225,8 @@ fn jump_to_end_stays_in_recording() {
 
 #[test]
 fn recording_speed_is_independent_of_cluster() {
-    let mut state = page_with_scene();
-    assert_eq!(state.speed(), 100, "scenes have their own speed");
+    let mut state = page_with_scenario();
+    assert_eq!(state.speed(), 100, "scenarios have their own speed");
     assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Speed(500))), []);
     assert_eq!(state.speed(), 500);
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
@@ -235,7 +235,7 @@ fn recording_speed_is_independent_of_cluster() {
 
 #[test]
 fn escape_does_not_close_recording() {
-    let mut state = page_with_scene();
+    let mut state = page_with_scenario();
     dispatch(&mut state, Msg::Close);
     assert!(state.shows_recording());
     dispatch(&mut state, Msg::Past(PastMsg::GoLive));
@@ -243,8 +243,8 @@ fn escape_does_not_close_recording() {
 }
 
 #[test]
-fn branch_from_scene_restores_default_timeouts() {
-    let mut state = page_with_scene();
+fn branch_from_scenario_restores_default_timeouts() {
+    let mut state = page_with_scenario();
     let defaults = state.settings();
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
@@ -259,20 +259,20 @@ fn branch_from_scene_restores_default_timeouts() {
 }
 
 #[test]
-fn scene_part_changes_with_playback_position() {
-    let mut state = page_with_scene_at(400_000);
-    assert_eq!(state.scene_part(), Some(ScenePart::Subject));
-    assert_eq!(state.scene_and_time(), Some(("election", None)));
+fn scenario_part_changes_with_playback_position() {
+    let mut state = page_with_scenario_at(400_000);
+    assert_eq!(state.scenario_part(), Some(ScenarioPart::Subject));
+    assert_eq!(state.scenario_and_time(), Some(("election", None)));
     let seeks = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(500_000)))));
     receive(&mut state, seek_result(seeks[0].0, 500_000));
-    assert_eq!(state.scene_part(), Some(ScenePart::After));
+    assert_eq!(state.scenario_part(), Some(ScenarioPart::After));
     let moment = Some("0.500000".to_owned());
-    assert_eq!(state.scene_and_time(), Some(("election", moment)));
+    assert_eq!(state.scenario_and_time(), Some(("election", moment)));
 }
 
 #[test]
-fn presenter_next_button_keeps_finished_scene_open() {
-    let mut state = page_with_scene_at(400_000);
+fn presenter_next_button_keeps_finished_scenario_open() {
+    let mut state = page_with_scenario_at(400_000);
     state.update_presenter(Present::Enter);
     for to in [901_000, 400_000, 901_000] {
         let step = match to {
@@ -324,7 +324,7 @@ fn run_loaded_after_navigating_away_is_ignored() {
 
 #[test]
 fn playback_does_not_close_comparison() {
-    let mut state = page_with_scene_at(400_000);
+    let mut state = page_with_scenario_at(400_000);
     state.demo.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),

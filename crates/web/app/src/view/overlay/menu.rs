@@ -140,7 +140,7 @@ pub fn render_cluster_menu(cx: ViewContext<'_>) -> Html {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("brand-name")}>
             { for commands::CLUSTER_MENU.iter().map(group) }
             { own_log::open_button(cx) }
-            { welcome::render_scene_list(cx) }
+            { welcome::render_scenario_list(cx) }
         </div>
     }
 }

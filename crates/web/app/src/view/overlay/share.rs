@@ -19,7 +19,7 @@ pub fn render_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("share-text") }</p>
-            if let Some((link, what)) = scene_link(cx).or_else(|| recording_link(cx)) {
+            if let Some((link, what)) = scenario_link(cx).or_else(|| recording_link(cx)) {
                 { render_copy_field(cx, "share-link", "primary", link) }
                 <p>{ cx.t("share-html") }</p>
                 { render_copy_field(cx, "share-html", "", embed_snippet(cx, &what)) }
@@ -58,23 +58,23 @@ fn recording_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     Some((link, attribute))
 }
 
-/// Returns the share URL for the current position in a scene, and the equivalent embed attributes.
-/// Unlike a recording, a scene keeps its captions and continues past that position.
-fn scene_link(cx: ViewContext<'_>) -> Option<(String, String)> {
-    let (scene, at) = cx.state.scene_and_time()?;
+/// Returns the share URL for the current position in a scenario, and the equivalent embed
+/// attributes. Unlike a recording, a scenario keeps its captions and continues past that position.
+fn scenario_link(cx: ViewContext<'_>) -> Option<(String, String)> {
+    let (scenario, at) = cx.state.scenario_and_time()?;
     let (parameter, attribute) = match at {
         Some(at) => (format!("&at={at}"), format!("at=\"{at}\"")),
         None => (String::new(), "paused".to_owned()),
     };
-    let link = browser::page_url_with_suffix(&format!("?scenario={scene}{parameter}"))?;
-    Some((link, format!("scenario=\"{scene}\" {attribute}")))
+    let link = browser::page_url_with_suffix(&format!("?scenario={scenario}{parameter}"))?;
+    Some((link, format!("scenario=\"{scenario}\" {attribute}")))
 }
 
 /// The HTML snippet that embeds the playground in another page. `what` holds the attributes that
 /// select the content.
 fn embed_snippet(cx: ViewContext<'_>, what: &str) -> String {
     let script = browser::page_url_with_suffix("embed.js").unwrap_or_default();
-    let show = match cx.state.is_log_scene() {
+    let show = match cx.state.is_log_scenario() {
         true => " show=\"stage log\"",
         false => "",
     };

@@ -1,11 +1,11 @@
-//! Built-in and instructor-provided scenes, as used by the page.
+//! Built-in and instructor-provided scenarios, as used by the page.
 
 use serde::{Deserialize, Serialize};
 use types::{permission::Permission, settings::Settings};
 
 use crate::lesson::Text;
 
-/// Default settings for a cluster without a scene. URL parameters can override them.
+/// Default settings for a cluster without a scenario. URL parameters can override them.
 #[must_use]
 pub fn default_settings() -> Settings {
     Settings { scheduler: true, ..Settings::default() }
@@ -28,53 +28,53 @@ pub struct ScenarioFile {
     pub goal: Option<String>,
     /// The actions that the reader may perform. `None` allows all of them.
     pub allowed: Option<Vec<Permission>>,
-    /// The scene to set up, or `None` for a lesson, which sets up its own cluster.
-    pub scene: Option<Scene>,
+    /// The script that sets up the cluster, or `None` for a lesson, which sets up its own cluster.
+    pub script: Option<ScenarioScript>,
 }
 
-/// The settings and script that set up a scene.
+/// The settings and script that set up a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Scene {
+pub struct ScenarioScript {
     /// The cluster settings.
     pub settings: Settings,
-    /// The script lines that lead up to the scene's key moment, where the cluster pauses.
+    /// The script lines that lead up to the scenario's key moment, where the cluster pauses.
     pub lines: Vec<String>,
     /// The script lines that run when the cluster resumes after the key moment.
     pub sequel: Vec<String>,
     /// The 1-based line number in the file of each item of `lines`, then of `sequel`. Empty for
-    /// built-in scenes, which are covered by tests.
+    /// built-in scenarios, which are covered by tests.
     pub line_numbers: Vec<u32>,
 }
 
-impl Scene {
-    /// Parses the TOML subset used by built-in scenes: all settings on one line, then each script
-    /// command on its own line. Returns `None` for other input.
+impl ScenarioScript {
+    /// Parses the TOML subset used by built-in scenarios: all settings on one line, then each
+    /// script command on its own line. Returns `None` for other input.
     ///
-    /// A full TOML parser would be larger than all scenes combined. A test checks that both parsers
-    /// agree.
+    /// A full TOML parser would be larger than all scenarios combined. A test checks that both
+    /// parsers agree.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
-        let mut scene = Self {
+        let mut script = Self {
             settings: Settings::default(),
             lines: Vec::new(),
             sequel: Vec::new(),
             line_numbers: Vec::new(),
         };
-        let mut lines = &mut scene.lines;
+        let mut lines = &mut script.lines;
         for line in text.lines().map(str::trim) {
             if let Some(settings) = line.strip_prefix("settings = {") {
                 for setting in settings.strip_suffix('}')?.split(',') {
                     let (name, value) = setting.split_once('=')?;
                     let value = value.trim().trim_matches('"');
-                    scene.settings.set(name.trim(), value).ok()?;
+                    script.settings.set(name.trim(), value).ok()?;
                 }
             } else if let Some(line) = line.strip_prefix('"') {
                 let line = line.trim_end_matches(',').strip_suffix('"')?;
                 lines.push(line.to_owned());
             } else if line == "after = [" {
-                lines = &mut scene.sequel;
+                lines = &mut script.sequel;
             }
         }
-        (!scene.lines.is_empty()).then_some(scene)
+        (!script.lines.is_empty()).then_some(script)
     }
 }
