@@ -41,6 +41,15 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn append_conf_change(&mut self, change: &ConfChange) -> LogPosition {
+        if self.is_bug_free() {
+            assert!(
+                self.applied >= self.pending_change,
+                "{} appends {change:?} with applied {} and a change pending at {}",
+                self.id,
+                self.applied,
+                self.pending_change
+            );
+        }
         let data = codec::encode(change).into();
         let position = self.append_as_leader(EntryKind::ConfChange, data);
         self.pending_change = position.index;
@@ -60,6 +69,11 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     pub(crate) fn set_membership(&mut self, membership: Membership) {
+        let learners = &membership.state().learners;
+        assert!(
+            learners.iter().all(|&learner| !membership.is_voter(learner)),
+            "a learner is also a voter in {membership:?}"
+        );
         self.membership = membership;
         self.voter_sets = self.voter_sets_of(self.id);
         self.report_membership();
@@ -93,6 +107,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Updates the leader's progress tracking for the new membership. The commit index may advance,
     /// because a smaller group has a smaller quorum.
     fn sync_followers_with_membership(&mut self) {
+        self.assert_leader("track followers");
         let next = self.log.last_index().next();
         let members = self.membership.members();
         self.followers.retain(|follower| members.binary_search(&follower.id()).is_ok());

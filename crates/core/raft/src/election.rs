@@ -107,6 +107,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn enter_candidate_role(&mut self, role: Role, reason: RoleReason) {
+        assert!(!self.is_leader(), "leader {} cannot become {role:?} ({reason:?})", self.id);
         self.role = role;
         self.leader = None;
         self.votes.clear();
@@ -220,6 +221,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Records a vote, ignoring duplicates. The election ends as soon as its result is decided.
     fn count_vote(&mut self, voter: PeerId, granted: bool) {
+        assert!(!self.is_leader(), "leader {} cannot count the vote of {voter}", self.id);
         if self.votes.contains_key(&voter) || !self.membership.is_voter(voter) {
             return;
         }
@@ -272,6 +274,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Steps down if no quorum has responded since the last check.
     pub(crate) fn check_quorum_or_step_down(&mut self) {
+        self.assert_leader("check its quorum");
         let active: Vec<PeerId> = self
             .followers
             .iter_mut()
@@ -287,6 +290,19 @@ impl<O: Instrumentation> Peer<O> {
     /// Becomes leader and resets each follower's next index to just past the last entry. If
     /// configured, appends a no-op entry to commit entries from earlier terms (paper, section 8).
     fn become_leader(&mut self) {
+        assert!(
+            self.followers.is_empty() && self.transfer.is_none(),
+            "{} kept {:?} and {:?} from an earlier term",
+            self.id,
+            self.followers,
+            self.transfer
+        );
+        if self.is_bug_free() {
+            let id = self.id;
+            assert_eq!(self.role, Role::Candidate, "{id} cannot win {}", self.term());
+            assert_eq!(self.hard_state.vote, Some(id), "{id} cannot win {}", self.term());
+            assert!(self.membership.is_voter(id), "{id} cannot lead {:?}", self.membership);
+        }
         self.role = Role::Leader;
         self.leader = Some(self.id);
         self.votes.clear();

@@ -129,6 +129,7 @@ extern crate wasm_test as wasm_bindgen_test;
 #[macro_use]
 pub mod rules;
 
+mod assertions;
 mod change;
 mod check;
 mod config;

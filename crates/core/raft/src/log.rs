@@ -200,6 +200,11 @@ impl<O: Instrumentation> Log<O> {
         count: usize,
         bytes: usize,
     ) -> (Entries, usize) {
+        assert!(
+            from <= to && to <= self.last.index,
+            "entries [{from}, {to}] are not in a log that ends at {}",
+            self.last
+        );
         let mut limit = SizeLimit::new(count, bytes);
         if let Some((batch, range)) = self.batch_containing(from, to) {
             let start = range.start;
@@ -324,6 +329,7 @@ impl<O: Instrumentation> Log<O> {
         };
         self.batches.truncate(from);
         self.batches.push_back(batch);
+        self.assert_consistent();
     }
 
     /// Records the term, position and hash of a newly appended entry.
@@ -365,6 +371,7 @@ impl<O: Instrumentation> Log<O> {
         while self.terms.pop_back_if(|term_start| term_start.index >= from).is_some() {}
         self.persisted = self.persisted.min(from.prev());
         self.writing = self.writing.min(from.prev());
+        self.assert_consistent();
     }
 
     pub(crate) fn compact(&mut self, to: LogIndex) {
@@ -389,6 +396,7 @@ impl<O: Instrumentation> Log<O> {
         if self.last.index == to {
             self.terms.clear();
         }
+        self.assert_consistent();
     }
 
     /// Resets the log to a snapshot that ends at `last`. The old log matches the snapshot only up
@@ -403,6 +411,28 @@ impl<O: Instrumentation> Log<O> {
         self.truncated_hash = prefix_hash;
         self.persisted = self.persisted.min(common_index);
         self.writing = last.index;
+    }
+
+    /// Asserts that the cached bounds, terms and hashes agree with the stored entries. Takes
+    /// constant time.
+    fn assert_consistent(&self) {
+        let Self { truncated, last, writing, .. } = *self;
+        assert!(writing <= last.index, "entry {writing} is being written past the end, {last}");
+        if self.instrumentation.is_tracing() {
+            let len = offset(truncated.index, last.index);
+            assert_eq!(self.hashes.len(), len, "hashes of the log ({truncated}, {last}]");
+        }
+        let first_batched = self.batches.front().and_then(|batch| batch.entries.first());
+        let Some(first_stored) = first_batched.or(self.tail.first()) else {
+            assert_eq!(last, truncated, "an empty log must end at its last compacted entry");
+            return;
+        };
+        assert_eq!(first_stored.index, self.first_index(), "the first entry after {truncated}");
+        let last_batched = self.batches.back().and_then(|batch| batch.entries.last());
+        let last_stored = self.tail.last().or(last_batched);
+        assert_eq!(last_stored.map(Entry::position), Some(last), "the last stored entry");
+        let newest_term = self.terms.back().map(|term_start| term_start.term);
+        assert_eq!(newest_term, Some(last.term), "the newest term of a log that ends at {last}");
     }
 
     /// Marks entries up to `to` as persisted. Returns `true` if the persisted index advanced.

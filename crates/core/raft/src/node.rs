@@ -103,7 +103,7 @@ impl RawNode<Instrumented> {
     /// Replaces the Raft rules of a running peer, for example to inject a bug. Decisions that the
     /// peer has already made are not affected.
     pub fn set_rules(&mut self, rules: &'static Rules) {
-        self.peer.instrumentation.rules = rules;
+        self.peer.set_rules(rules);
     }
 }
 
@@ -343,6 +343,8 @@ impl<O: Instrumentation> RawNode<O> {
             peer.send_heartbeat_round();
         }
         peer.send_appends();
+        peer.assert_indexes_ordered();
+        peer.assert_hard_state_follows(self.last_hard_state);
         self.number += 1;
         ready.number = self.number;
         ready.snapshot = peer.snapshot.take();
@@ -386,6 +388,10 @@ impl<O: Instrumentation> RawNode<O> {
         }
         let limit = self.peer.config.limits.committed_bytes;
         let (committed, _) = self.peer.log.slice_within_limits(from, to, usize::MAX, limit);
+        if self.peer.is_bug_free() {
+            let first = committed.first().map(|entry| entry.index);
+            assert_eq!(first, Some(from), "{}: entries to apply up to {to}", self.peer.id);
+        }
         if let Some(last) = committed.last() {
             let commit = self.peer.hard_state.commit;
             self.peer.applying =

@@ -11,12 +11,12 @@ use types::sorted::SortedMap;
 use crate::check::is_leader_message;
 use crate::config::{Config, Restored, check_timing};
 use crate::error::{ConfigError, StepError};
-use crate::instrumentation::Instrumentation;
+use crate::instrumentation::{Instrumentation, Instrumented};
 use crate::log::Log;
 use crate::membership::{Membership, VoterSets};
 use crate::progress::Progress;
 use crate::read::Reads;
-use crate::rules::{PersistCheck, Release, VoteLeaseCheck};
+use crate::rules::{PersistCheck, Release, Rules, VoteLeaseCheck};
 use crate::timer::{Timer, TimerMode};
 use crate::transfer::Transfer;
 use crate::writes::Writes;
@@ -78,9 +78,19 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) facts: Vec<RaftFact>,
     #[serde(skip)]
     pub(crate) instrumentation: O,
+    /// Whether the peer ran with an injected bug before its rules were last replaced.
+    #[serde(skip)]
+    pub(crate) had_injected_bug: bool,
     /// Scratch buffer for quorum calculations, reused to avoid allocations.
     #[serde(skip)]
     pub(crate) scratch: Vec<LogIndex>,
+}
+
+impl Peer<Instrumented> {
+    pub(crate) fn set_rules(&mut self, rules: &'static Rules) {
+        self.had_injected_bug = !self.is_bug_free();
+        self.instrumentation.rules = rules;
+    }
 }
 
 impl<O: Instrumentation> Peer<O> {
@@ -127,6 +137,7 @@ impl<O: Instrumentation> Peer<O> {
             after_persist: Vec::new(),
             facts: Vec::new(),
             instrumentation,
+            had_injected_bug: false,
             scratch: Vec::new(),
             config,
         };
@@ -212,7 +223,14 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn on_leader_contact(&mut self) {
+    pub(crate) fn on_leader_contact(&mut self, leader: PeerId) {
+        assert!(
+            self.role == Role::Follower && self.leader == Some(leader),
+            "{} handles a message from leader {leader} as {:?} with leader {:?}",
+            self.id,
+            self.role,
+            self.leader
+        );
         self.timer.reset();
         self.start_vote_refusal_period();
     }
@@ -274,6 +292,7 @@ impl<O: Instrumentation> Peer<O> {
     ) {
         let kind = body.kind();
         let from = self.id;
+        assert!(to != from && to != PeerId::ZERO, "{from} cannot send {kind:?} to {to}");
         let message = Message { from, to, term, body };
         match rule!(
             self.instrumentation,
@@ -314,6 +333,14 @@ impl<O: Instrumentation> Peer<O> {
 
     fn dispatch_message(&mut self, message: Message) {
         let (from, term) = (message.from, message.term);
+        let kind = message.body.kind();
+        let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse);
+        assert!(
+            term == self.term() || is_pre_vote,
+            "{} handles {kind:?} of {term} in {}",
+            self.id,
+            self.term()
+        );
         match message.body {
             MessageBody::PreVote { last, commit } => {
                 self.commit_by_vote(from, commit);
@@ -457,6 +484,7 @@ impl<O: Instrumentation> Peer<O> {
     /// waiting for a disk write are dropped, because the old term's state will never be persisted.
     pub(crate) fn enter_term(&mut self, term: Term) {
         let from = self.hard_state.term;
+        assert!(term >= from, "{} cannot go back from {from} to {term}", self.id);
         self.hard_state.vote =
             rule!(self.instrumentation, vote_after_entering_term(self.hard_state, term));
         if term > from {
@@ -473,6 +501,13 @@ impl<O: Instrumentation> Peer<O> {
         leader: Option<PeerId>,
         reason: RoleReason,
     ) {
+        assert_ne!(leader, Some(self.id), "a peer cannot follow itself in {term}");
+        let leads_term = self.is_leader() && term == self.term();
+        assert!(
+            !leads_term || leader.is_none(),
+            "{} leads {term} and cannot follow {leader:?}",
+            self.id
+        );
         let (before, old) = ((self.role, self.leader), self.term());
         self.end_transfer(TransferEnd::Deposed);
         self.enter_term(term);
@@ -499,6 +534,13 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn on_persisted(&mut self, number: u64) {
         let mut to = LogIndex::ZERO;
         while let Some(write) = self.writes.pop_completed(number) {
+            assert!(
+                write.hard_state.term <= self.hard_state.term,
+                "{}: {:?} is on disk, but the current term is {}",
+                self.id,
+                write.hard_state,
+                self.hard_state.term
+            );
             self.durable = write.hard_state;
             to = to.max(rule!(self.instrumentation, durable_index(write.written, write.intact)));
         }

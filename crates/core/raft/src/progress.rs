@@ -232,11 +232,20 @@ impl Progress {
                 self.is_retransmitted = true;
             }
             (ProgressState::Replicate, Some(end)) => {
+                assert!(
+                    end >= self.next,
+                    "an append to {} ends at {end}, before next index {}",
+                    self.id,
+                    self.next
+                );
                 self.in_flight.push_back((end, bytes));
                 self.in_flight_bytes += bytes;
                 self.next = end.next();
             }
-            (ProgressState::Replicate | ProgressState::Snapshot { .. }, _) => {}
+            (ProgressState::Replicate, None) => {}
+            (ProgressState::Snapshot { last }, _) => {
+                panic!("an append was sent to {}, which waits for snapshot {last:?}", self.id);
+            }
         }
     }
 
@@ -256,6 +265,12 @@ impl Progress {
         while let Some((_, bytes)) = self.in_flight.pop_front_if(|(end, _)| *end <= index) {
             self.in_flight_bytes -= bytes;
         }
+        assert!(
+            !self.in_flight.is_empty() || self.in_flight_bytes == 0,
+            "{} bytes are in flight to {} without an append",
+            self.in_flight_bytes,
+            self.id
+        );
         match self.state {
             ProgressState::Probe { .. } => self.become_replicate(index),
             ProgressState::Snapshot { last } => {
@@ -275,6 +290,7 @@ impl Progress {
     }
 
     fn become_replicate(&mut self, index: LogIndex) {
+        assert!(self.in_flight.is_empty(), "appends were pipelined too early: {self:?}");
         self.state = ProgressState::Replicate;
         self.next = index.next();
         self.retransmit = RetransmitTimer::default();
@@ -343,6 +359,7 @@ impl Progress {
     /// Records that a snapshot up to `last` was sent. No further appends or snapshots are sent
     /// until it is delivered or reported lost (pitfall X12 in `docs/reference/pitfalls.md`).
     pub(crate) fn on_snapshot_sent(&mut self, last: LogIndex) {
+        assert!(self.is_awaiting_snapshot(), "a snapshot at {last} was sent to {self:?}");
         self.state = ProgressState::Snapshot { last: Some(last) };
         self.next = last.max(self.matched).next();
     }

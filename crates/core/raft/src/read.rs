@@ -141,6 +141,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn confirm_or_queue_read(&mut self, from: PeerId, id: ReadId) {
+        self.assert_leader("confirm a read");
         let index = self.hard_state.commit;
         let check = LeaseCheck {
             now_us: self.clock_us,
@@ -156,6 +157,11 @@ impl<O: Instrumentation> Peer<O> {
             self.confirm_read(from, id, index, |_| evidence);
         } else {
             let round = rule!(self.instrumentation, required_read_round(self.reads.round));
+            if self.is_bug_free()
+                && let Some(newest) = self.reads.waiting.back()
+            {
+                assert!(newest.round <= round, "a read of round {round} follows {newest:?}");
+            }
             self.reads.waiting.push_back(WaitingRead { from, id, index, round });
             self.confirm_reads_and_extend_lease();
         }
@@ -227,6 +233,8 @@ impl<O: Instrumentation> Peer<O> {
             sent_us = Some(sent);
         }
         if let Some(sent) = sent_us.filter(|_| !self.reads.is_lease_released) {
+            let now = self.clock_us;
+            assert!(sent <= now, "{}: a lease cannot start at {sent} us at {now} us", self.id);
             self.reads.lease_until_us = Some(sent.saturating_add(lease.duration_us));
         }
     }

@@ -77,6 +77,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Appends an entry in the current term and schedules its replication.
     pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
+        self.assert_leader("append an entry");
         let position = self.log.push_leader_entry(self.hard_state.term, kind, data);
         self.report_appended_entries(position.index);
         self.request_appends();
@@ -116,7 +117,13 @@ impl<O: Instrumentation> Peer<O> {
     /// Sends an append to `self.followers[at]`, or requests a snapshot if the preceding entry has
     /// been compacted.
     fn send_append(&mut self, at: usize, with_entries: bool) {
+        self.assert_leader("send an append");
         let follower = &self.followers[at];
+        self.assert_progress_within_log(follower);
+        assert!(
+            !with_entries || follower.may_send(&self.config.limits),
+            "flow control forbids sending entries to {follower:?}"
+        );
         let (to, next) = (follower.id(), follower.next());
         let Some(term) = self.log.term(next.prev()) else {
             self.request_snapshot(at);
@@ -196,6 +203,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Sends a heartbeat round. The responses confirm leadership for pending reads.
     pub(crate) fn send_heartbeat_round(&mut self) {
+        self.assert_leader("send heartbeats");
         let round = self.start_heartbeat_round();
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
@@ -228,6 +236,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Handles an acknowledgment that the follower has persisted the log up to `index`.
     fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
         let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
+        assert!(index <= last, "{from} acknowledges {index}, but the log ends at {last}");
         let follower = &mut self.followers[at];
         let advanced = follower.on_append_acked(index, truncated);
         if follower.next() <= last {
@@ -260,6 +269,7 @@ impl<O: Instrumentation> Peer<O> {
             })
         );
         self.followers[at].probe_after_rejection(refused, next);
+        self.assert_progress_within_log(&self.followers[at]);
         self.report_follower_progress(at);
     }
 
@@ -307,6 +317,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Advances the commit index to the highest index replicated on a quorum, and notifies
     /// followers.
     pub(crate) fn advance_commit(&mut self) {
+        self.assert_leader("commit entries");
         let own = rule!(
             self.instrumentation,
             leader_match_index(self.log.persisted(), self.log.last_index())
@@ -322,6 +333,10 @@ impl<O: Instrumentation> Peer<O> {
             })
         );
         if let CommitVerdict::Advance { to } = verdict {
+            if self.is_bug_free() {
+                // Paper, section 5.4.2.
+                assert_eq!(self.log.term(to), Some(self.term()), "{} commits {to}", self.id);
+            }
             self.hard_state.commit = to;
             self.report_commit(|peer| {
                 let matched = peer.values_by_voter(own, Progress::matched);
@@ -405,7 +420,7 @@ impl<O: Instrumentation> Peer<O> {
         entries: Entries,
         leader_commit: LogIndex,
     ) {
-        self.on_leader_contact();
+        self.on_leader_contact(from);
         let verdict = rule!(
             self.instrumentation,
             check_log_consistency(&PrevCheck {
@@ -459,12 +474,22 @@ impl<O: Instrumentation> Peer<O> {
             Splice::Keep => return,
             Splice::Append { from } => from,
             Splice::Replace { from } => {
+                let commit = self.hard_state.commit;
+                if self.is_bug_free() {
+                    assert!(from > commit, "{} deletes entry {from} with commit {commit}", self.id);
+                }
                 self.log.truncate_from(from);
                 self.writes.truncate_from(from);
                 self.report_fact(|_| RaftFact::ConflictsDeleted { from });
                 from
             }
         };
+        assert!(
+            prev.index < from && from <= end.next(),
+            "{} appends at {from} from a message with entries ({}, {end}]",
+            self.id,
+            prev.index
+        );
         let known = from.since(prev.index.next());
         let known = usize::try_from(known).map_or(entries.len(), |known| known.min(entries.len()));
         self.log.push_batch(entries.skip_first(known));
@@ -475,6 +500,9 @@ impl<O: Instrumentation> Peer<O> {
         let last = self.log.last_index();
         let to = rule!(self.instrumentation, follower_commit_index(leader_commit, end, last));
         if to > self.hard_state.commit {
+            if self.is_bug_free() {
+                assert!(to <= last, "{} commits {to}, but its log ends at {last}", self.id);
+            }
             self.hard_state.commit = to;
             self.report_commit(|_| CommitEvidence::Leader { leader_commit, matched: end });
         }
@@ -483,7 +511,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Handles a heartbeat. Its commit index never exceeds what this peer has acknowledged, so no
     /// log consistency check is needed.
     pub(crate) fn handle_heartbeat(&mut self, from: PeerId, commit: LogIndex, round: u64) {
-        self.on_leader_contact();
+        self.on_leader_contact(from);
         self.update_follower_commit(commit, commit);
         let response = self.heartbeat_response(round);
         self.send(from, response, false);

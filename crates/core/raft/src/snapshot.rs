@@ -85,6 +85,7 @@ impl<O: Instrumentation> Peer<O> {
         if last.index > self.applied || self.log.term(last.index) != Some(last.term) {
             return Err(SnapshotError::NotInLog { last });
         }
+        self.assert_leader("send a snapshot");
         self.followers[at].on_snapshot_sent(last.index);
         self.snapshots_wanted.retain(|&other| other != to);
         self.report_fact(|_| RaftFact::SnapshotSent { to, last });
@@ -147,7 +148,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Handles a snapshot from the leader, and responds with the match index.
     pub(crate) fn handle_snapshot(&mut self, from: PeerId, snapshot: Box<Snapshot>) {
-        self.on_leader_contact();
+        self.on_leader_contact(from);
         let last = snapshot.last;
         match self.snapshot_verdict(last) {
             SnapshotVerdict::Stale => {}
@@ -171,6 +172,13 @@ impl<O: Instrumentation> Peer<O> {
     fn restore(&mut self, snapshot: Box<Snapshot>) {
         let common_index = self.hard_state.commit;
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
+        if self.is_bug_free() {
+            assert!(
+                last.index > common_index,
+                "{} restores a snapshot at {last} with commit {common_index}",
+                self.id
+            );
+        }
         self.writes.truncate_from(common_index.next());
         self.log.reset(last, prefix_hash, common_index);
         self.applying = last.index;

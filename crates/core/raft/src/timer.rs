@@ -139,6 +139,7 @@ impl Timer {
     /// rejection sampling to avoid bias (Lemire, "Fast Random Integer Generation in an Interval",
     /// 2019).
     fn random_below(&mut self, bound: u32) -> u32 {
+        assert!(bound > 0, "the election timeout is zero");
         let threshold = bound.wrapping_neg() % bound;
         loop {
             let product = u64::from(self.rng.next_u32()) * u64::from(bound);

@@ -42,9 +42,8 @@ impl<O: Instrumentation> Peer<O> {
         self.transfer = Some(Transfer { to, is_timeout_now_sent: false });
         self.timer.reset();
         self.report_fact(|_| RaftFact::TransferStarted { to });
-        if let Some(at) = self.find_follower_position(to) {
-            self.followers[at].request_append();
-        }
+        let at = self.transferee_position(to);
+        self.followers[at].request_append();
         self.maybe_send_timeout_now();
         Ok(())
     }
@@ -78,10 +77,7 @@ impl<O: Instrumentation> Peer<O> {
         let Some(Transfer { to, is_timeout_now_sent: false }) = self.transfer else {
             return;
         };
-        let Some(at) = self.find_follower_position(to) else {
-            return;
-        };
-        let matched = self.followers[at].matched();
+        let matched = self.followers[self.transferee_position(to)].matched();
         if rule!(self.instrumentation, may_send_timeout_now(matched, self.log.last_index())) {
             self.reads.release_lease();
             // Send the commit index before `TimeoutNow`. Otherwise the transferee could discover a
@@ -90,6 +86,13 @@ impl<O: Instrumentation> Peer<O> {
             self.send(to, MessageBody::TimeoutNow, false);
             self.transfer = Some(Transfer { to, is_timeout_now_sent: true });
         }
+    }
+
+    /// The position of `transferee` in `self.followers`. The transferee is a voter, and a transfer
+    /// ends when the leader steps down or removes it.
+    fn transferee_position(&self, transferee: PeerId) -> usize {
+        self.find_follower_position(transferee)
+            .unwrap_or_else(|| panic!("{} has no progress for transferee {transferee}", self.id))
     }
 
     pub(crate) fn end_transfer(&mut self, end: TransferEnd) {

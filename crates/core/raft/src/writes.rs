@@ -31,6 +31,9 @@ impl Writes {
     }
 
     pub(crate) fn push_pending(&mut self, number: u64, hard_state: HardState, last: LogIndex) {
+        if let Some(newest) = self.pending.back() {
+            assert!(newest.number < number, "the write of Ready {number} follows {newest:?}");
+        }
         self.pending.push_back(Write { number, hard_state, written: last, intact: last });
     }
 

@@ -307,6 +307,7 @@ impl PeerStorage {
         messages: &mut Vec<Message>,
         event: EventId,
     ) {
+        self.assert_next_ready(number);
         let pending = &mut self.pending;
         if pending.number == 0 {
             pending.cause = event;
@@ -315,6 +316,7 @@ impl PeerStorage {
         pending.messages.append(messages);
         if let Some(new) = hard_state {
             let old = self.hard_state;
+            assert!(new.term >= old.term, "{}: {new:?} overwrites {old:?}", self.region);
             pending.vote |= new.term != old.term || new.vote != old.vote;
             self.hard_state = new;
         }
@@ -338,6 +340,7 @@ impl PeerStorage {
     /// Holds back messages until the next write is durable. Returns `false`, leaving `messages`
     /// untouched, if no Ready is batched.
     pub(crate) fn hold_messages(&mut self, number: u64, messages: &mut Vec<Message>) -> bool {
+        self.assert_next_ready(number);
         let pending = &mut self.pending;
         if pending.number == 0 {
             return false;
@@ -345,6 +348,12 @@ impl PeerStorage {
         pending.number = number;
         pending.messages.append(messages);
         true
+    }
+
+    /// Readys must be batched in order, because a write is reported by its last Ready's number.
+    fn assert_next_ready(&self, number: u64) {
+        let newest = self.pending.number;
+        assert!(number > newest, "{}: Ready {number} is batched after {newest}", self.region);
     }
 
     /// Whether a Ready or a barrier is waiting for the next write.
@@ -455,6 +464,13 @@ impl PeerStorage {
         let region = self.region;
         let first = entries[0].index;
         let last = entries[entries.len() - 1].index;
+        // Otherwise the store could not load the row after a restart.
+        assert_eq!(
+            last.since(first) + 1,
+            entries.len() as u64,
+            "{region}: entries {first} to {last} have a gap"
+        );
+        assert_eq!(last, self.last.index, "{region}: the log row must end the log");
         let from = (self.rules.first_index_to_delete)(first, last);
         if self.runs.last().is_some_and(|last| *last >= from) {
             self.runs.retain(|first| *first < from);

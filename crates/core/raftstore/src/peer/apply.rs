@@ -20,6 +20,13 @@ impl Peer {
         committed: &[Entry],
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), Stop> {
+        assert!(
+            self.is_blocked || self.waiting.is_empty(),
+            "{}: new entries would overtake {} queued entries after {}",
+            self.region.id,
+            self.waiting.len(),
+            self.applied
+        );
         for nth in 0..committed.len() {
             if self.is_blocked {
                 self.waiting.extend(committed[nth..].iter().cloned());
@@ -69,13 +76,13 @@ impl Peer {
         entry: &Entry,
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), Stop> {
+        let region = self.region.id;
+        let commit = self.raft.commit();
+        assert!(!self.is_blocked, "{region}: entry {} is applied during a barrier", entry.index);
+        assert!(entry.index <= commit, "{region}: entry {} is above commit {commit}", entry.index);
         let expected = self.applied.next();
         if entry.index != expected {
-            return Err(Stop::EntriesSkipped {
-                region: self.region.id,
-                expected,
-                found: entry.index,
-            });
+            return Err(Stop::EntriesSkipped { region, expected, found: entry.index });
         }
         let result = self.apply_entry(entry, ctx)?;
         self.reply_to_pending_requests(entry.position(), result.as_ref(), ctx);
@@ -194,6 +201,8 @@ impl Peer {
 
     /// Compacts the log up to `to` in memory. Its rows are deleted with the next flush.
     pub(super) fn compact_to(&mut self, to: LogPosition) {
+        let own_term = self.raft.log().term(to.index);
+        assert_eq!(own_term, Some(to.term), "{}: compaction up to {to}", self.region.id);
         let hash = self.raft.log().prefix_hash(to.index).unwrap_or_default();
         if self.raft.compact(to.index).is_ok() {
             self.storage.compact(to, hash);

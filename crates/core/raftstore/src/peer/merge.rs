@@ -98,6 +98,13 @@ impl Peer {
         request: Option<EventId>,
         ctx: &PeerContext<'_>,
     ) {
+        assert!(
+            self.merge.is_idle(),
+            "{}: a merge into {} starts during {:?}",
+            self.region.id,
+            target.id,
+            self.merge
+        );
         self.merge.retry_at = 0;
         self.merge.check = Some(Box::new(ReplicaCheck {
             epoch: self.region.epoch,
@@ -325,6 +332,12 @@ impl Peer {
         (data, sessions): (Data, Sessions),
         ctx: &mut PeerContext<'_>,
     ) {
+        assert!(
+            source.is_left_neighbor_of(&self.region),
+            "{source:?} is not the left neighbor of {:?}",
+            self.region
+        );
+        assert!(self.is_blocked, "{} continued before it absorbed {}", self.region.id, source.id);
         self.data.absorb(data);
         if (self.rules.should_copy_sessions)(CopyReason::Merge) {
             self.sessions.absorb(&sessions);

@@ -213,6 +213,10 @@ impl Peer {
         state: InitialState,
         (applied, ticks): (LogIndex, u64),
     ) -> Self {
+        let region = state.region.id;
+        assert_eq!(raft.id(), meta.id, "{region}: Raft runs as another peer");
+        assert_eq!(raft.applied_index(), applied, "{region}: Raft resumes at another index");
+        assert_eq!(raft.hard_state(), state.storage.hard_state(), "{region}: initial hard state");
         let mut storage = state.storage;
         storage.set_rules(rules);
         Self {

@@ -82,7 +82,19 @@ impl Peer {
                 ctx.cause,
             );
         } else {
+            assert!(
+                ready.entries.is_empty(),
+                "{}: Ready {number} has {} entries but needs no write",
+                self.region.id,
+                ready.entries.len()
+            );
             if let Some(hard_state) = ready.hard_state {
+                let stored = self.storage.hard_state();
+                assert!(
+                    hard_state.term == stored.term && hard_state.vote == stored.vote,
+                    "{}: Ready {number} changes {stored:?} to {hard_state:?} without a write",
+                    self.region.id
+                );
                 self.storage.set_commit(hard_state);
             }
             if !self.storage.hold_messages(number, held) {
@@ -202,6 +214,12 @@ impl Peer {
             return Ok(());
         };
         ctx.cause = in_flight.cause;
+        assert!(
+            self.is_blocked || !in_flight.is_barrier,
+            "{}: the peer continued to {} before its barrier was durable",
+            self.region.id,
+            self.applied
+        );
         if in_flight.number > 0 {
             self.raft.persisted(in_flight.number);
         }

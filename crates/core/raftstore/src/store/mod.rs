@@ -320,7 +320,9 @@ impl Store {
     /// ticked now; the rest catch up on their next input.
     fn advance_clock(&mut self, now: StoreTime, output: &mut Output) -> Result<(), Stop> {
         self.now = self.now.max(now);
-        self.tick = self.ticks.count_at(self.now);
+        let tick = self.ticks.count_at(self.now);
+        assert!(tick >= self.tick, "{}: the clock went from tick {} to {tick}", self.id, self.tick);
+        self.tick = tick;
         let (ticks, event) = (self.ticks(), self.last_event);
         let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
         let due = self.deadlines.iter().take_while(is_due);
@@ -447,7 +449,8 @@ impl Store {
             return;
         }
         if let Some(old) = old {
-            self.deadlines.remove(&(old, region));
+            let was_scheduled = self.deadlines.remove(&(old, region));
+            assert!(was_scheduled, "{region}: the deadline at tick {old} was not scheduled");
         }
         self.deadlines.extend(deadline.map(|deadline| (deadline, region)));
     }

@@ -49,6 +49,7 @@ impl Store {
             self.count_rejected_input(Refused::UnknownCycle);
             return Ok(());
         }
+        assert_eq!(cycle, self.durable.next(), "{}: several writes were in flight", self.id);
         self.durable = cycle;
         let event = self.last_event;
         for region in std::mem::take(&mut self.writing) {
@@ -103,6 +104,13 @@ impl Store {
         if self.written != self.durable {
             return None;
         }
+        assert!(
+            self.writing.is_empty(),
+            "{}: {:?} still wait for write {}, which is durable",
+            self.id,
+            self.writing,
+            self.durable
+        );
         let flush = self.decide_flush_for_next_write()?;
         if flush {
             self.flush_at = None;
@@ -139,6 +147,7 @@ impl Store {
     /// Marks the bootstrap write `cycle` of an empty disk as in flight, so that all peers wait for
     /// it to become durable.
     pub(crate) fn begin_bootstrap_write(&mut self, cycle: Cycle) {
+        assert_eq!(self.written, Cycle::ZERO, "{}: only an empty disk is bootstrapped", self.id);
         self.written = cycle;
         self.writing = self.peers.keys().copied().collect();
         let event = self.last_event;

@@ -96,6 +96,9 @@ impl Peer {
         snapshot: &Snapshot,
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), Stop> {
+        if let Some(installing) = &self.installing {
+            panic!("{}: snapshot {} interrupts {}", self.region.id, snapshot.last, installing.last);
+        }
         let received = self.receiving.take();
         let received = received.filter(|received| received.last() == snapshot.last);
         let conf_state = snapshot.conf_state.clone();
@@ -169,6 +172,13 @@ impl Peer {
         let Some(installing) = self.installing.take() else {
             return;
         };
+        assert_eq!(
+            installing.written,
+            installing.data.len(),
+            "{}: written pairs of snapshot {}",
+            self.region.id,
+            installing.last
+        );
         self.region = installing.region;
         self.data = installing.data;
         self.sessions = installing.sessions;

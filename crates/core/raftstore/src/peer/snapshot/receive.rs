@@ -101,6 +101,13 @@ impl Receiving {
     }
 
     fn push_chunk(&mut self, bytes: &[u8]) {
+        assert!(
+            self.header.is_valid_chunk(self.received, bytes),
+            "snapshot {} has no chunk {} of {} bytes",
+            self.last,
+            self.received,
+            bytes.len()
+        );
         self.payload.feed(bytes);
         self.received += 1;
     }

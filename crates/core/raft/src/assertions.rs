@@ -1,0 +1,132 @@
+//! Assertions about a peer's state that several modules share. They take constant time and stay on
+//! in release builds.
+//!
+//! No message can make an assertion fail, because `check.rs` rejects invalid messages first. An
+//! injected bug must not make one fail either, or the user would see a panic instead of the
+//! violated invariant. Assertions that depend on the rules are therefore guarded by
+//! [`Peer::is_bug_free`].
+
+use types::raft::HardState;
+
+use crate::instrumentation::Instrumentation;
+use crate::peer::Peer;
+use crate::progress::Progress;
+
+impl<O: Instrumentation> Peer<O> {
+    /// Whether this peer has used only the correct rules since it started. Removing an injected bug
+    /// does not repair the state that the bug has damaged.
+    pub(crate) fn is_bug_free(&self) -> bool {
+        !self.had_injected_bug && self.instrumentation.custom_rules().is_none()
+    }
+
+    /// Asserts that this peer is the leader. `action` completes the sentence "it cannot ...".
+    #[track_caller]
+    pub(crate) fn assert_leader(&self, action: &str) {
+        assert!(
+            self.is_leader(),
+            "{} cannot {action} as {:?} in {}",
+            self.id,
+            self.role,
+            self.hard_state.term
+        );
+    }
+
+    /// Asserts the order of the indexes that the `log` module illustrates.
+    pub(crate) fn assert_indexes_ordered(&self) {
+        if !self.is_bug_free() {
+            return;
+        }
+        let id = self.id;
+        let applied = self.applied;
+        let applying = self.applying;
+        let commit = self.hard_state.commit;
+        let truncated = self.log.truncated().index;
+        let persisted = self.log.persisted();
+        let last = self.log.last_index();
+        assert!(applied <= applying, "{id}: applied {applied} is above applying {applying}");
+        assert!(truncated <= applying, "{id}: truncated {truncated} is above applying {applying}");
+        assert!(applying <= commit, "{id}: applying {applying} is above commit {commit}");
+        assert!(commit <= last, "{id}: commit {commit} is above last index {last}");
+        assert!(persisted <= last, "{id}: persisted {persisted} is above last index {last}");
+    }
+
+    /// Asserts that the hard state may overwrite `previous` on disk.
+    pub(crate) fn assert_hard_state_follows(&self, previous: HardState) {
+        let id = self.id;
+        let HardState { term, vote, commit } = self.hard_state;
+        assert!(term >= previous.term, "{id}: the term decreased from {previous:?} to {term}");
+        assert!(commit >= previous.commit, "{id}: commit decreased from {previous:?} to {commit}");
+        assert!(
+            self.log.last().term <= term,
+            "{id}: the log ends at {}, but the current term is {term}",
+            self.log.last()
+        );
+        let had_voted = previous.term == term && previous.vote.is_some();
+        if had_voted && self.is_bug_free() {
+            assert_eq!(vote, previous.vote, "{id} changed its vote in {term}");
+        }
+    }
+
+    /// Asserts that a follower's match and next indexes are within the leader's log.
+    pub(crate) fn assert_progress_within_log(&self, follower: &Progress) {
+        if !self.is_bug_free() {
+            return;
+        }
+        let id = follower.id();
+        let matched = follower.matched();
+        let next = follower.next();
+        let last = self.log.last_index();
+        assert!(matched < next, "follower {id}: next index {next} is not above match {matched}");
+        assert!(next.prev() <= last, "follower {id}: next index {next} skips past entry {last}");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::id::PeerId;
+    use types::raft::{LogIndex, Term};
+
+    use super::*;
+    use crate::{CORRECT, Config, Instrumented, Restored, Rules};
+
+    static BUGGY: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
+
+    fn follower() -> Peer<Instrumented> {
+        let config = Config::new(PeerId::new(1), [1, 2, 3].map(PeerId::new).to_vec());
+        Peer::new(config, Restored::default(), Instrumented::default()).expect("valid config")
+    }
+
+    #[test]
+    #[should_panic(expected = "commit 7 is above last index 0")]
+    fn commit_beyond_log_panics() {
+        let mut peer = follower();
+        peer.hard_state.commit = LogIndex::new(7);
+        peer.assert_indexes_ordered();
+    }
+
+    #[test]
+    #[should_panic(expected = "changed its vote")]
+    fn second_vote_in_term_panics() {
+        let mut peer = follower();
+        peer.hard_state.term = Term::new(1);
+        peer.hard_state.vote = Some(PeerId::new(2));
+        let previous = HardState { vote: Some(PeerId::new(3)), ..peer.hard_state };
+        peer.assert_hard_state_follows(previous);
+    }
+
+    #[test]
+    #[should_panic(expected = "cannot commit entries as Follower")]
+    fn follower_cannot_count_replicas() {
+        follower().advance_commit();
+    }
+
+    #[test]
+    fn damage_from_removed_bug_does_not_panic() {
+        let mut peer = follower();
+        peer.set_rules(&BUGGY);
+        peer.hard_state.commit = LogIndex::new(7);
+        peer.assert_indexes_ordered();
+        peer.set_rules(&CORRECT);
+        peer.assert_indexes_ordered();
+    }
+}
