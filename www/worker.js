@@ -6,7 +6,7 @@ const ROLES = {
   "cluster-worker": ["conductor", "simulated", "store"],
   "replay-worker": ["replay", "continued", "submissions", "checker"],
   "teach-worker": ["lesson", "finder"],
-  "lab-worker": ["runner", "trace", "reader"],
+  "lab-worker": ["runner", "trace"],
 };
 const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
 const buffered = (self.kept ??= []);

@@ -89,37 +89,6 @@ const MEASURE_SEEKS: &str = "
     }
     return times;";
 
-/// Script that generates a log file of `a[0]` megabytes and drops it on the page. The log mixes
-/// free text with JSON state lines. Returns the milliseconds until it is fully checked.
-const MEASURE_LOG_CHECK: &str = "
-    const parts = [];
-    for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
-        const term = nth / 9 + 1;
-        const lines = [];
-        for (const voter of [1, 2, 0]) {
-            const id = (term + voter) % 3;
-            const vote = term % 3;
-            lines.push(JSON.stringify({ id, life: 1, term, vote, leads: voter === 0 }));
-        }
-        for (let other = 3; other < 9; other += 1)
-            lines.push(`S${other % 3} heartbeat ok, next index ${nth + other}, nothing to send`);
-        parts.push(lines.join('\\n') + '\\n');
-        size += parts.at(-1).length;
-    }
-    const data = new DataTransfer();
-    data.items.add(new File(parts, `${a[0]} MB.log`));
-    const options = { dataTransfer: data, bubbles: true, cancelable: true };
-    const started = performance.now();
-    document.body.dispatchEvent(new DragEvent('drop', options));
-    for (;;) {
-        const report = document.querySelector('[data-testid=own-log-report]');
-        const is_read = report?.textContent.includes(`${a[0]} MB.log`)
-            && !report.parentElement.querySelector('progress');
-        if (is_read) return performance.now() - started;
-        if (performance.now() > started + 60000) throw new Error('log check timed out');
-        await new Promise((resolve) => setTimeout(resolve, 20));
-    }";
-
 /// Script that returns the durations, in milliseconds, of the long tasks (over 50 ms) that started
 /// between 1 and 10 seconds after navigation.
 const GET_LONG_TASKS: &str = "
@@ -361,7 +330,7 @@ async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
 }
 
 #[tokio::test]
-async fn measure_paused_hidden_and_log_check_cost() -> Result<()> {
+async fn measure_paused_and_hidden_cost() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
         let session = &browser.0;
@@ -377,17 +346,12 @@ async fn measure_paused_hidden_and_log_check_cost() -> Result<()> {
         tokio::time::sleep(Duration::from_secs(12)).await;
         let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
-        let mut figures = vec![
+        let figures = [
             per_second("layouts, paused", cost.layouts),
             per_second("style recalculations, paused", cost.styles),
             cpu_percent("CPU, paused", paused),
             cpu_percent("CPU, hidden", hidden),
         ];
-        let page = open_cluster(&fixture, &browser, 5).await?;
-        for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
-            let read = page.eval_async(MEASURE_LOG_CHECK, &[json!(size)]).await?;
-            figures.push(Measurement::ms(name, read));
-        }
         save_measurements(&fixture, "-rest", &figures)
     })
     .await

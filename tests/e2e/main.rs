@@ -26,7 +26,6 @@ mod links;
 mod message_commands;
 mod offline;
 mod operations;
-mod own_log;
 mod own_raft;
 mod own_raft_bugs;
 mod own_raft_generated;

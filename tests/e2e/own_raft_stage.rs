@@ -59,10 +59,6 @@ async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
         let evidence: String = page.eval(evidence, &[]).await?;
         ensure!(evidence.contains("LastLogTerm") && evidence.contains("votedFor"), "{evidence}");
         wait_for_text(&page, "own-faults", "test_test.go").await?;
-        page.click(&by("own-why").with("topic", "vote")).await?;
-        wait_for_text(&page, "own-answer-why", "although its log is more up to date").await?;
-        page.find(&by("own-evidence")).await?.click().await?;
-        wait_for_text(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
         for (line, guess) in [
             ("rf.mu.Lock()", "missed"),
             ("rf.votedFor = args.CandidateId", "near"),

@@ -295,7 +295,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         let recording = teacher.recording().await?;
         let student = fixture.page("&stores=3").await?;
         student.wait_for_leader().await?;
-        let choose_file = "const field = document.querySelector('[data-testid=own-log-file]');
+        let choose_file = "const field = document.querySelector('.menu [data-testid=open-file]');
             const files = new DataTransfer();
             files.items.add(new File([new Uint8Array(a[0])], 'run.raftrec'));
             field.files = files.files;
@@ -309,8 +309,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
                 bytes[middle] ^= 1;
             }
             student.click(&by("cluster-menu")).await?;
-            student.click(&by("own-log-open")).await?;
-            student.find(&by("own-log-file")).await?;
+            student.find(&by("menu")).await?;
             let _: bool = student.eval_async(choose_file, &[bytes.into()]).await?;
             if corrupt {
                 student.find(&by("notice")).await?;

@@ -8,7 +8,7 @@ use types::frame::ProcessStatus;
 use crate::recording::wait_for_download;
 
 /// Script that selects a file with the content `a[0]` in the file input.
-const CHOOSE_FILE: &str = "const field = document.querySelector('[data-testid=own-log-file]');
+const CHOOSE_FILE: &str = "const field = document.querySelector('.menu [data-testid=open-file]');
     const files = new DataTransfer();
     files.items.add(new File([a[0]], 'mine.toml'));
     field.files = files.files;
@@ -17,8 +17,7 @@ const CHOOSE_FILE: &str = "const field = document.querySelector('[data-testid=ow
 
 pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
-    page.click(&by("own-log-open")).await?;
-    page.find(&by("own-log-file")).await?;
+    page.find(&by("menu")).await?;
     let _: bool = page.eval_async(CHOOSE_FILE, &[json!(text)]).await?;
     Ok(())
 }

@@ -14,7 +14,6 @@ use types::{
 };
 
 use crate::{
-    own_log::{DROP_LOG, FREE_TEXT_LOG, REPLACED_ENTRY_LOG},
     own_raft::wait_for_text,
     recovery::{crash_all, read_from_replica, write_without_follower},
     rows::{click_store_menu, press, wait_for_stable_leader},
@@ -163,7 +162,6 @@ async fn visit_all_states(
     page.find(&by("search")).await?;
     visit("search", ".dialog").await?;
     press(page, ESCAPE).await?;
-    visit_log_reports(page, &mut visit).await?;
     for entry in ["menu-workload", "menu-new-cluster", "menu-reset"] {
         page.click(&by("cluster-menu")).await?;
         page.click(&by(entry)).await?;
@@ -193,29 +191,6 @@ async fn visit_inspector_tabs(
         visit(tab, ".insp").await?;
     }
     Ok(())
-}
-
-/// Visits the log checker's reports for the example log, a log with entries, and a free-form log
-/// that cannot be checked.
-async fn visit_log_reports(
-    page: &Page,
-    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
-) -> Result<()> {
-    page.click(&by("cluster-menu")).await?;
-    page.click(&by("own-log-open")).await?;
-    page.click(&by("own-log-example")).await?;
-    page.find(&by("own-log-report")).await?;
-    wait_for_deferred_files(page, "checker").await?;
-    visit("own log", ".dialog").await?;
-    let _: Value = page.eval_async(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)]).await?;
-    // The example's report stays visible until the page has started to read the dropped file.
-    wait_for_text(page, "own-log-report", "raft.log").await?;
-    wait_for_text(page, "own-log-proof", "S1").await?;
-    visit("own log with entries", ".dialog").await?;
-    let _: Value = page.eval_async(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
-    page.find(&by("own-log-own-raft")).await?;
-    visit("own log without a verdict", ".dialog").await?;
-    press(page, ESCAPE).await
 }
 
 /// Visits the message menu, a partition, a membership change and a crash. The cluster must be

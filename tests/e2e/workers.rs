@@ -220,7 +220,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
         let page = Page::new(session, "");
         let url = fixture.server.url("/offline.js");
         page.session.driver.goto(url).await?;
-        let roles = ["store", "replay", "finder", "reader", "lesson", "runner", "trace"];
+        let roles = ["store", "replay", "finder", "lesson", "runner", "trace"];
         let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
         let errors: Vec<String> = page.eval_async(SEND_UNDECODABLE_REQUESTS, &arguments).await?;
         let is_reported = |error: &String| error.contains("invalid request");

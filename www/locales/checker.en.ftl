@@ -1,10 +1,9 @@
-# Messages of the log and trace checkers. The page fetches this file on demand.
+# Messages of the trace checker. The page fetches this file on demand.
 
 ## Building blocks
 
 text-verbatim = { $text }
 text-list = { $head }, { $tail }
-text-and = { $head } and { $tail }
 text-sentences = { $head } { $tail }
 text-clauses = { $head }. { $tail }
 
@@ -12,7 +11,6 @@ text-clauses = { $head }. { $tail }
 
 rule-two-leaders = { $server } and { $other } are both leaders in term { $term }
 rule-voted-twice = { $server } votes twice in term { $term }: for { $first }, then for { $second }
-rule-vote-lost = { $server } clears its vote for { $candidate } while still in term { $term }
 rule-leader-voted-for-other = { $server } is leader in term { $term } despite voting for { $candidate } in that term
 rule-older-log = { $server } votes for a candidate whose log ends at term { $term }, index { $index }, although its own ends at term { $own_term }, index { $own_index }
 rule-leader-changed-log = { $server } deletes or overwrites its own entry { $index } while leader in term { $term }
@@ -27,10 +25,6 @@ rule-term-decreased = the term of { $server } decreases from { $from } to { $to 
 rule-commit-decreased = the commit index of { $server } decreases from { $from } to { $to }
 rule-beyond-log = { $server } has committed up to { $commit }, but its log ends at { $last }
 rule-applied-beyond = { $server } has applied up to { $applied }, but committed only up to { $commit }
-rule-data-mismatch = { $server } and { $other } have both applied { $applied } { $applied ->
-    [one] entry
-   *[other] entries
-}, but their data differs
 rule-too-few-votes = { $server } becomes leader in term { $term } with at most { $votes } of { $size } votes
 rule-stays-leader = { $server }, the leader in term { $from }, moves to term { $term } without stepping down
 rule-sends-without-leading = { $server } acts as leader in term { $term } without winning that election
@@ -142,141 +136,6 @@ advice-tinykv-drop-stale-term = The term must never decrease. Reject messages fr
 advice-tinykv-skip-stale-snapshot = In `handleSnapshot`, ignore a snapshot whose index is not greater than `committed`, and respond with the commit index.
 advice-tinykv-restore-hard-state = In `newRaft`, take `Term` and `Vote` from the `HardState` in storage. Check that `becomeFollower` does not reset them afterward.
 advice-tinykv-restore-log = In `newLog`, load all entries from `FirstIndex` to `LastIndex`. The upper bound of `Entries` is exclusive. Check that `Append` saves every entry.
-
-## Likely causes of a violation in a log
-
-hint-votes = The vote is cleared without a term change, or the lock is released between checking the vote and granting it.
-hint-leaders = Votes from an earlier term are counted, or a server votes twice in one term.
-hint-older-log = The voter compares only log lengths. Compare the last term first, then the last index.
-hint-leader-voted-for-other = The lock is released between counting votes and becoming leader, so votes from an earlier term count in the new one.
-hint-leader-log = A deposed leader sends its entries with the new term and the new leader accepts them, or a delayed reply truncates the leader's log.
-hint-replaced = A deposed leader sends its entries with the new term, or a follower accepts entries without checking the preceding entry.
-hint-prev = A follower appends without checking the term of the preceding entry, or a deposed leader sends its entries with the new term.
-hint-commit = A follower commits up to the leader's commit index without verifying that its own entries match up to that point.
-hint-truncate = A delayed append with fewer entries truncates the log. Truncate only when an entry conflicts.
-hint-commit-in-old-term = A leader may count replicas only for entries from its current term (Figure 8 in the Raft paper).
-hint-decreased = A delayed message overwrites a newer value. Keep the larger of the two.
-hint-beyond = Do not commit past the last entry known to match the leader's log. If only the output is wrong, print absolute indexes after a snapshot.
-hint-apply = Entries are skipped or applied twice, or applying them is not deterministic.
-
-## The report on a log
-
-report-file-truncated = { $file } is larger than 256 MiB. Only the beginning was read
-report-violation = This log shows a violation
-report-possible-violation = This log shows a possible violation
-report-no-violation = No violations found. Checked: { $counts }
-report-test-failed = A test failed, but this log does not show why
-report-stalled = A test failed: { $stall }
-report-inconclusive = This log is inconclusive
-report-partial = Inconclusive: part of this log was not checked
-report-no-data = This log cannot be checked
-report-use-lab = “Run your own Raft” tests your code directly and points to the line that causes each bug.
-report-lines = { $count } { $count ->
-    [one] line
-   *[other] lines
-}
-report-state-lines = { $count } state { $count ->
-    [one] line
-   *[other] lines
-}
-report-core-lines = { $count } { $count ->
-    [one] line
-   *[other] lines
-} from etcd or TiKV
-report-traced-lines = { $count } { $count ->
-    [one] line
-   *[other] lines
-} from the kit
-report-terms = { $count } { $count ->
-    [one] term
-   *[other] terms
-}
-report-servers = { $count } { $count ->
-    [one] server
-   *[other] servers
-}
-report-groups = { $count } Raft { $count ->
-    [one] group
-   *[other] groups
-}
-report-test-count = { $count } { $count ->
-    [one] test
-   *[other] tests
-}
-report-other-findings = Also in this log
-report-at-line = line { $line }: { $text }
-report-stopped = Last progress
-report-commit = the commit index last advanced to { $index } on line { $line }
-report-commit-before = the commit index last advanced to { $index } on line { $line }, { $seconds } s before the end
-report-elections = terms with a leader: { $won }, without one: { $lost }
-report-no-leader = no leader in the last { $seconds } s
-report-behind = the log of { $server } ends at { $last }, before the last committed entry
-report-checked = Checked
-report-checked-votes = one vote per term: { $count } { $count ->
-    [one] vote
-   *[other] votes
-}
-report-checked-wins = one leader per term: { $count } { $count ->
-    [one] term
-   *[other] terms
-}
-report-checked-logs = log matching: { $count } { $count ->
-    [one] log
-   *[other] logs
-}
-report-checked-commits = committed entries are never lost: { $count } { $count ->
-    [one] entry
-   *[other] entries
-}
-report-checked-sums = same entries, same data: { $count } { $count ->
-    [one] state
-   *[other] states
-}
-report-not-checked = Not checked
-report-no-votes = one vote per term: no line records a vote and its term
-report-no-wins = one leader per term: no line records a leader and its term
-report-no-logs = log matching and committed entries: no line records a complete log. Print state lines to check them
-report-renumbered = entries: a server's log ends before its commit index. Either it renumbers entries after a snapshot, or it lost committed ones. Print absolute indexes to find out
-report-ambiguous-term = all rules: the term of { $server } decreases from { $from } to { $to }. Either it lost its disk, or two clusters write to this file
-report-ambiguous-name = all rules: two servers named { $server } write at the same time. Add `group` to the lines, or run one test at a time
-report-ambiguous-tests = all rules: two tests ran at the same time. Run one at a time
-report-two-groups = { $finding }. However, the servers may be in different Raft groups. Add `group` to the lines
-report-ambiguous-groups = all rules: this test has several Raft groups. Add `group` to the lines
-report-tests = Tests in this log
-report-test = { $name }: { $result }, { $finding }
-report-passed = passed
-report-failed = failed
-report-no-result = no result
-report-unnamed = unnamed run
-report-no-finding = no violations found
-report-unexplained = the log does not show why
-report-unchecked = not checked
-report-remarks = Notes
-report-missing-incarnation = { $count } state { $count ->
-    [one] line has
-   *[other] lines have
-} no `life` field and { $count ->
-    [one] was
-   *[other] were
-} not checked
-report-unknown-field = unknown field `{ $name }` ({ $count } { $count ->
-    [one] time
-   *[other] times
-})
-report-files-skipped = { $count } { $count ->
-    [one] file was
-   *[other] files were
-} not read: the limit is { $limit }
-report-too-many-tests = the log has too many tests or groups. The later ones were not checked
-report-too-many-servers = a group has more than 64 servers. The rest were skipped
-report-late-lines = { $count } { $count ->
-    [one] line comes
-   *[other] lines come
-} from servers of a test that had already finished
-report-steps = Step by step
-report-stall = Where progress stops
-report-step = { $seconds } s  { $event }
-report-step-at = { $seconds } s  { $event }  ({ $place })
 
 ## Events that lead to a violation
 
@@ -538,64 +397,6 @@ event-client-is-rejected = Client { $client } tries to set { $key } to { $value 
 event-client-appends = Client { $client } appends { $value } to { $key }
 event-client-has-appended = Client { $client } has appended { $value } to { $key }
 event-client-deletes = Client { $client } deletes { $key }
-
-## Why a server has its role, vote or commit index
-
-explain-no-state = The trace has no state for { $server } before this point.
-explain-is-down = { $server } is down because it crashed and has not restarted.
-explain-crashes = { $server } crashes.
-explain-leads-by-votes = { $server } is leader because { $voters } voted for it.
-explain-leads-alone = { $server } is leader because it is the only voter.
-explain-leads-without-quorum = { $server } is leader in term { $term } with at most { $votes } of { $size } votes, which is not a majority.
-explain-leads-unknown = { $server } is leader in term { $term }. The trace does not show which votes it counted.
-explain-leads-unelected = { $server } is leader in term { $term } without an election. It was elected in term { $won } or earlier.
-explain-keeps-role = { $server } enters term { $term } and keeps its role.
-explain-begins-to-lead = { $server } becomes the leader of term { $term }.
-explain-late-vote = A vote from { $server } arrives, but it is for term { $term }. The trace does not show whether it is counted.
-explain-gets-newer-term = { $server } receives term { $term } in a message from { $other } and has not stepped down since.
-explain-misses-newer-term = { $server } enters term { $term }. No message with a newer term has reached { $other }.
-explain-has-votes = { $server } is requesting votes in term { $term }. It has { $votes } { $votes ->
-    [one] vote
-   *[other] votes
-}, including its own.
-explain-last-contact = { $server } receives the last message so far from { $leader }.
-explain-campaigns = { $server } starts an election in term { $term }. Traces do not record election timers.
-explain-to-crashed = { $from } receives no reply: { $to } is down.
-explain-link-down = { $from } receives no reply from { $to }: the link is down.
-explain-request-lost = The request from { $from } to { $to } is lost.
-explain-response-lost = The reply from { $to } to { $from } is lost.
-explain-no-response-yet = { $from } has not received a reply from { $to } yet.
-explain-follows = { $server } follows { $leader } after receiving a message from it in term { $term }.
-explain-no-leader = { $server } is in term { $term } and has not received a message from a leader in that term.
-explain-starts-in = { $server } is first seen in term { $term } after its latest start.
-explain-term-by-request = { $server } adopts term { $term } from a request sent by { $other }.
-explain-term-by-response = { $server } adopts term { $term } from a reply sent by { $other }.
-explain-enters-term = { $server } enters term { $term }.
-explain-steps-down = { $server } steps down.
-explain-voted-for = In term { $term }, { $server } voted for { $candidates }.
-explain-no-vote-request = { $server } has not received a vote request in term { $term }.
-explain-rejected-all = In term { $term }, { $server } rejected every vote request.
-explain-vote-unknown = The trace does not show how { $server } replied in term { $term }.
-explain-votes = { $voter } votes for { $candidate }.
-explain-votes-although = { $voter } votes for { $candidate }, although { $reason }.
-explain-rejects = { $voter } rejects { $candidate }: { $reason }.
-explain-rejects-unknown = { $voter } rejects { $candidate }. The reason is unknown.
-explain-response-unknown = { $voter } replies to { $candidate }. The trace does not show whether it grants the vote.
-explain-has-newer-term = it is already in term { $term }
-explain-has-voted = it has voted for { $candidate } in this term
-explain-has-newer-log = its log is more up to date. It ends with entry { $own_index } from term { $own_term }, while the log of { $candidate } ends with entry { $index } from term { $term }
-explain-commit-unknown = The commit index of { $server } is unknown.
-explain-all-committed = { $server } has committed up to index { $index }, which is the end of its log.
-explain-waits-for-leader = { $server } has committed up to index { $index }. It is not the leader, so it must wait for a leader to advance its commit index.
-explain-no-majority = { $server } cannot commit entry { $index }, which is only on { $holders }.
-explain-older-term = { $server } cannot commit entry { $index } from term { $term }, although it is on { $holders }. An entry from the current term must reach a majority first.
-explain-not-committed-yet = Entry { $index } is on { $holders }, but { $server } has not committed it yet. The trace does not show which replies were counted.
-explain-starts-with = { $server } is first seen with commit index { $index } after its latest start.
-explain-commits = { $server }, the leader in term { $term }, commits entry { $index } from term { $of }, which is on { $holders }.
-explain-takes-commit = { $server } sets its commit index to { $index } while handling a request from { $leader }.
-explain-sets-commit = { $server } sets its commit index to { $index }.
-explain-rejects-entries = { $to } rejects the latest request from { $from }.
-explain-not-sent = { $to } replies to the latest request from { $from } but is still missing the entry.
 
 ## Crashes, timeouts and other failures of a run
 

@@ -4,7 +4,6 @@
 
 text-verbatim = { $text }
 text-list = { $head }、{ $tail }
-text-and = { $head } 和 { $tail }
 text-sentences = { $head }{ $tail }
 text-clauses = { $head }；{ $tail }
 
@@ -12,7 +11,6 @@ text-clauses = { $head }；{ $tail }
 
 rule-two-leaders = { $server } 和 { $other } 都是任期 { $term } 的 Leader
 rule-voted-twice = { $server } 在任期 { $term } 投了两次票：先投给 { $first }，又投给 { $second }
-rule-vote-lost = { $server } 在任期 { $term } 投给了 { $candidate }，却在同一任期内丢失了这一票
 rule-leader-voted-for-other = { $server } 是任期 { $term } 的 Leader，但它在该任期把票投给了 { $candidate }
 rule-older-log = { $server } 把票投给了比自己旧的日志：对方止于任期 { $term }、索引 { $index }，自己止于任期 { $own_term }、索引 { $own_index }
 rule-leader-changed-log = { $server } 是任期 { $term } 的 Leader，但它自己的日志条目 { $index } 丢失或被改写
@@ -27,7 +25,6 @@ rule-term-decreased = { $server } 的任期从 { $from } 倒退到 { $to }
 rule-commit-decreased = { $server } 的提交索引从 { $from } 倒退到 { $to }
 rule-beyond-log = { $server } 已提交到 { $commit }，但它的日志止于 { $last }
 rule-applied-beyond = { $server } 已应用到 { $applied }，却只提交到 { $commit }
-rule-data-mismatch = { $server } 和 { $other } 应用了相同的 { $applied } 条日志，数据却不同
 rule-too-few-votes = { $server } 是任期 { $term } 的 Leader，却最多只有 { $votes } 张选票（共 { $size } 个节点）
 rule-stays-leader = { $server } 是任期 { $from } 的 Leader，进入任期 { $term } 后没有退位
 rule-sends-without-leading = { $server } 以任期 { $term } 的 Leader 身份发送消息，但它并不是该任期的 Leader
@@ -139,87 +136,6 @@ advice-tinykv-drop-stale-term = 任期只能增大。调用 `becomeFollower` 之
 advice-tinykv-skip-stale-snapshot = 在 `handleSnapshot` 中，忽略索引不大于 `committed` 的快照，并在响应中带上提交索引。
 advice-tinykv-restore-hard-state = 在 `newRaft` 中，从存储的 `HardState` 取得 `Term` 和 `Vote`，并确认之后的 `becomeFollower` 不会重置它们。
 advice-tinykv-restore-log = 在 `newLog` 中，加载从 `FirstIndex` 到 `LastIndex` 的全部条目。`Entries` 不包含上界。请确认 `Append` 保存了每个条目。
-
-## Likely causes of a violation in a log
-
-hint-votes = 任期不变，投票却被清除。或者检查与投票之间释放了锁。
-hint-leaders = 把旧任期的选票也计入，或者有节点在同一任期投了两次票。
-hint-older-log = 投票时只比较了日志长度。应先比较最后一条的任期，再比较索引。
-hint-leader-voted-for-other = 旧任期赢得的选票让节点成为了新任期的 Leader。计票与成为 Leader 之间释放了锁。
-hint-leader-log = 已下台的 Leader 用新任期发送自己的日志，被新 Leader 接受。或者迟到的回复截断了日志。
-hint-replaced = 已下台的 Leader 用新任期发送自己的日志。或者 Follower 没有比较前一条就接受了条目。
-hint-prev = Follower 追加前没有比较前一条的任期，或者已下台的 Leader 用新任期发送自己的日志。
-hint-commit = Follower 按 Leader 的提交索引提交，而自己那里的条目从未比较过。
-hint-truncate = 一次迟到的短追加截断了日志。只有发生冲突的条目才可以截断。
-hint-commit-in-old-term = Leader 只能对自己任期的条目计数（论文图 8）。
-hint-decreased = 迟到的消息覆盖了较新的值。应取较大者。
-hint-beyond = 最多提交到 Leader 消息所证实的最后一条。如果只是打印有误，快照之后请打印真实索引。
-hint-apply = 有条目被跳过或重复应用，或者数据还取决于日志以外的东西。
-
-## The report on a log
-
-report-file-truncated = { $file } 超过 256 MiB，只读取了开头
-report-violation = 这份日志违反了一条规则
-report-possible-violation = 这份日志看起来违反了一条规则
-report-no-violation = 已检查的内容没有违反规则：{ $counts }
-report-test-failed = 有测试未通过，而这份日志看不出原因
-report-stalled = 有测试未通过：{ $stall }
-report-inconclusive = 从这份日志无法得知是否违反了规则
-report-partial = 无结论：这份日志有一部分未经检查
-report-no-data = 无法检查这份日志
-report-use-lab = “运行自己的 Raft”直接测试你的代码，并指出每个错误背后的那一行。
-report-lines = { $count } 行
-report-state-lines = { $count } 条状态行
-report-core-lines = { $count } 行 etcd 或 TiKV 日志
-report-traced-lines = { $count } 行工具包记录
-report-terms = { $count } 个任期
-report-servers = { $count } 个节点
-report-groups = { $count } 个 Raft 组
-report-test-count = { $count } 个测试
-report-other-findings = 日志中还有
-report-at-line = 第 { $line } 行：{ $text }
-report-stopped = 停在哪里
-report-commit = 最后一次新的提交是条目 { $index }，在第 { $line } 行
-report-commit-before = 最后一次新的提交是条目 { $index }，在结束前 { $seconds } 秒，第 { $line } 行
-report-elections = 有 Leader 的任期 { $won } 个，没有的 { $lost } 个
-report-no-leader = 最后 { $seconds } 秒没有 Leader
-report-behind = { $server } 的日志止于 { $last }，落后于最后的提交
-report-checked = 已检查
-report-checked-votes = 每任期一票：{ $count } 张选票
-report-checked-wins = 每任期一个 Leader：{ $count } 个任期
-report-checked-logs = 日志匹配：{ $count } 份日志
-report-checked-commits = 已提交的不变：{ $count } 个条目
-report-checked-sums = 条目相同则数据相同：{ $count } 个状态
-report-not-checked = 未检查
-report-no-votes = 每任期一票：没有一行同时给出投票和任期
-report-no-wins = 每任期一个 Leader：没有一行同时给出 Leader 和任期
-report-no-logs = 日志匹配与已提交的内容：没有一行给出完整的日志。打印状态行即可检查
-report-renumbered = 日志条目：有节点的日志止于它的提交索引之前。要么快照之后索引重新开始，要么它丢失了已提交的条目。请打印真实索引以便检查
-report-ambiguous-term = 全部：{ $server } 的任期从 { $from } 倒退到 { $to }。要么它丢失了磁盘数据，要么有两个集群写入同一文件
-report-ambiguous-name = 全部：有两个名为 { $server } 的节点同时写入。请在行中加上 `group`，或者一次只运行一个测试
-report-ambiguous-tests = 全部：有两个测试同时运行。请一次只运行一个测试
-report-two-groups = { $finding }。但它们可能属于两个 Raft 组：请在行中加上 `group`
-report-ambiguous-groups = 全部：该测试有多个 Raft 组。请在行中加上 `group`
-report-tests = 日志中的测试
-report-test = { $name }：{ $result }，{ $finding }
-report-passed = 通过
-report-failed = 未通过
-report-no-result = 没有结果
-report-unnamed = 未命名的运行
-report-no-finding = 未发现违反规则
-report-unexplained = 从日志行看不出原因
-report-unchecked = 未检查
-report-remarks = 备注
-report-missing-incarnation = { $count } 条状态行没有 `life`，未检查
-report-unknown-field = 未知字段 `{ $name }`（{ $count } 次）
-report-files-skipped = 有 { $count } 个文件没有读取：最多 { $limit } 个
-report-too-many-tests = 日志中的测试或组太多，靠后的未经检查
-report-too-many-servers = 有一个组超过 64 个节点，其余的已忽略
-report-late-lines = 有 { $count } 行来自已结束测试的节点
-report-steps = 经过
-report-stall = 停在哪里
-report-step = { $seconds } s  { $event }
-report-step-at = { $seconds } s  { $event }  ({ $place })
 
 ## Events that lead to a violation
 
@@ -451,61 +367,6 @@ event-client-is-rejected = 客户端 { $client } 向 { $key } 写入 { $value }�
 event-client-appends = 客户端 { $client } 正在向 { $key } 追加 { $value }
 event-client-has-appended = 客户端 { $client } 已向 { $key } 追加 { $value }
 event-client-deletes = 客户端 { $client } 删除 { $key }
-
-## Why a server has its role, vote or commit index
-
-explain-no-state = 在此之前，轨迹里没有 { $server } 的状态。
-explain-is-down = { $server } 已宕机：它崩溃后还没有重新启动。
-explain-crashes = { $server } 崩溃。
-explain-leads-by-votes = { $server } 是 Leader，因为 { $voters } 投票给了它。
-explain-leads-alone = { $server } 是 Leader，因为它是唯一的投票者。
-explain-leads-without-quorum = { $server } 在任期 { $term } 最多只有 { $votes } 票（共 { $size } 票）就成了 Leader，没有过半。
-explain-leads-unknown = { $server } 是任期 { $term } 的 Leader。它计入了哪些选票，无从得知。
-explain-leads-unelected = { $server } 未经选举就成了任期 { $term } 的 Leader。它赢得的是任期 { $won } 或更早的任期。
-explain-keeps-role = { $server } 进入任期 { $term }，却保留了原来的角色。
-explain-begins-to-lead = { $server } 成为任期 { $term } 的 Leader。
-explain-late-vote = { $server } 的选票到达，但它属于任期 { $term }。它是否被计入，无从得知。
-explain-gets-newer-term = { $server } 从 { $other } 的消息里收到任期 { $term }，此后没有退位。
-explain-misses-newer-term = { $server } 进入任期 { $term }。还没有带着更新任期的消息到达 { $other }。
-explain-has-votes = { $server } 正在任期 { $term } 请求投票。算上自己的一票，它有 { $votes } 票。
-explain-last-contact = { $server } 最近一次收到 { $leader } 的消息。
-explain-campaigns = { $server } 在任期 { $term } 发起选举。它的计时器无从得知：轨迹里没有计时器。
-explain-to-crashed = { $from } 得不到应答：{ $to } 已宕机。
-explain-link-down = { $from } 得不到 { $to } 的应答：链路已断开。
-explain-request-lost = { $from } 发给 { $to } 的请求丢失了。
-explain-response-lost = { $to } 给 { $from } 的应答丢失了。
-explain-no-response-yet = { $from } 还没有收到 { $to } 的应答。
-explain-follows = { $server } 跟随 { $leader }，因为它收到了这个 Leader 在任期 { $term } 的消息。
-explain-no-leader = { $server } 处于任期 { $term }，还没有这个任期的 Leader 联系过它。
-explain-starts-in = { $server } 本次启动后最早已知的状态处于任期 { $term }。
-explain-term-by-request = { $server } 从 { $other } 的请求得到任期 { $term }。
-explain-term-by-response = { $server } 从 { $other } 的应答得到任期 { $term }。
-explain-enters-term = { $server } 进入任期 { $term }。
-explain-steps-down = { $server } 不再是 Leader。
-explain-voted-for = 在任期 { $term }，{ $server } 投票给了 { $candidates }。
-explain-no-vote-request = 还没有任期 { $term } 的投票请求到达 { $server }。
-explain-rejected-all = 在任期 { $term }，{ $server } 拒绝了所有投票请求。
-explain-vote-unknown = { $server } 在任期 { $term } 如何应答，无从得知。
-explain-votes = { $voter } 投票给 { $candidate }。
-explain-votes-although = { $voter } 投票给 { $candidate }，尽管{ $reason }。
-explain-rejects = { $voter } 拒绝 { $candidate }：{ $reason }。
-explain-rejects-unknown = { $voter } 拒绝 { $candidate }。原因无从得知。
-explain-response-unknown = { $voter } 应答了 { $candidate }。它是否同意，无从得知。
-explain-has-newer-term = 它已经处于任期 { $term }
-explain-has-voted = 它在这个任期已经投票给了 { $candidate }
-explain-has-newer-log = 它的日志更新：它的最后一条是任期 { $own_term } 的条目 { $own_index }，而 { $candidate } 的是任期 { $term } 的条目 { $index }
-explain-commit-unknown = { $server } 的提交索引无从得知。
-explain-all-committed = { $server } 已提交到索引 { $index }，它的日志里没有更多条目。
-explain-waits-for-leader = { $server } 已提交到索引 { $index }。它不是 Leader，所以要等 Leader 告知新的提交索引。
-explain-no-majority = { $server } 不能提交条目 { $index }：只有 { $holders } 有它。
-explain-older-term = { $server } 不能提交条目 { $index }，尽管 { $holders } 有它。它属于任期 { $term }，必须等 Leader 当前任期的条目。
-explain-not-committed-yet = { $holders } 有条目 { $index }，{ $server } 还没有提交它。它数到了几份，无从得知。
-explain-starts-with = { $server } 本次启动后最早已知的提交索引是 { $index }。
-explain-commits = { $server } 是任期 { $term } 的 Leader，提交了任期 { $of } 的条目 { $index }。{ $holders } 有这个条目。
-explain-takes-commit = { $server } 在处理 { $leader } 的请求时把提交索引设为 { $index }。
-explain-sets-commit = { $server } 把提交索引设为 { $index }。
-explain-rejects-entries = { $to } 拒绝了 { $from } 最新的请求。
-explain-not-sent = { $to } 应答了 { $from } 最新的请求，但仍然没有这个条目。
 
 ## Crashes, timeouts and other failures of a run
 

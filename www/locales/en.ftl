@@ -471,8 +471,8 @@ misuse-no-such-bug = Unknown injected bug “{ $rule }”.
 
 # Symptom finder
 
-own-log-title = Check your own log
-own-log-more = State lines, etcd or TiKV logs, a recording or a scenario
+open-file-title = Open a file
+open-file-more = A recording or a scenario
 finder-title = My test fails
 own-raft-offline = Could not load this page. Check your network connection.
 own-raft-title = Run your own Raft

@@ -1059,15 +1059,6 @@ bug-merge-without-sessions = merge drops sessions
 
 # Symptom finder
 
-own-log-explained = Finds the first two log lines that contradict each other. Supports state lines and etcd, TiKV and TinyKV logs. Drop files anywhere on the page. Nothing is uploaded.
-own-log-choose = Choose files
-own-log-example = Try an example log
-own-log-reading = Reading the log
-own-log-failed = The log cannot be read: { $reason }
-own-log-run = Watch your run
-own-log-back = Back to your log
-own-log-watch = See this bug in our Raft
-own-log-finder = Look up possible causes
 lessons-submissions = For instructors: check submissions
 lessons-find = Find the line
 lessons-find-more = Locate a one-line bug in Go Raft code

@@ -1032,15 +1032,6 @@ bug-merge-without-sessions = 合并时丢弃会话
 
 # 故障查找
 
-own-log-explained = 找出日志中最先互相矛盾的两行。可读取状态行，以及 etcd、TiKV 和 TinyKV 的日志。把文件拖到页面任意处即可，文件只留在此浏览器中。
-own-log-choose = 选择文件
-own-log-example = 试试示例日志
-own-log-reading = 正在读取日志
-own-log-failed = 无法读取日志：{ $reason }
-own-log-run = 观看你的运行
-own-log-back = 回到你的日志
-own-log-watch = 在我们的 Raft 里看这类 bug
-own-log-finder = 查看可能的原因
 lessons-submissions = 教师：检查作业
 lessons-find = 找出那一行
 lessons-find-more = 找出 Go 版 Raft 中的一行缺陷

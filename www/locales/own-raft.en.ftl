@@ -259,19 +259,6 @@ hand-title = Your servers, live
 hand-title-more = Click a server to crash or isolate it. All servers stop at the first violation.
 hand-since = You now control these servers. The test stopped at your first action.
 
-# Why?
-
-ask-title = Why? { $server }:
-ask-role = its role
-ask-vote = its vote
-ask-commit = its commit index
-ask-at = Why? At { $time } s
-ask-close = Close the answer
-ask-evidence = { $count ->
-    [one] 1 trace line
-   *[other] { $count } trace lines
-}
-
 # What the test did
 
 faults-title = Faults before this point
@@ -283,14 +270,6 @@ fault-cut = Links cut: { $servers }
 fault-heal = Links healed: { $servers }
 fault-unreliable = The network drops and delays messages
 fault-reliable = The network is reliable again
-
-# The run in a log
-
-logged-label = Your log
-logged-back = Back to your log
-logged-line = { $server } on line { $line }
-logged-states = A log contains states but no messages. The cluster view shows the last state that each server logged.
-logged-no-times = This log has no timestamps, so the clock shows line numbers: 0.007 is line 7.
 
 # The lesson
 

@@ -213,16 +213,6 @@ hand-title = 你的服务器，实时运行
 hand-title-more = 点击一台服务器，可以让它崩溃或断开它的网络。一旦有规则被违反，所有服务器都会停下。
 hand-since = 你已经操作过这些服务器。从那一刻起测试不再动作，这次运行由你掌控。
 
-# 为什么
-
-ask-title = 为什么？{ $server }：
-ask-role = 角色
-ask-vote = 选票
-ask-commit = 提交索引
-ask-at = 为什么？第 { $time } 秒
-ask-close = 关闭回答
-ask-evidence = 轨迹中的 { $count } 行
-
 # 测试做了什么
 
 faults-title = 此刻之前最近的故障
@@ -234,14 +224,6 @@ fault-cut = 链路断开：{ $servers }
 fault-heal = 链路恢复：{ $servers }
 fault-unreliable = 网络开始丢失和延迟消息
 fault-reliable = 网络恢复可靠
-
-# 日志里的运行
-
-logged-label = 你的日志
-logged-back = 回到你的日志
-logged-line = { $server }，第 { $line } 行
-logged-states = 日志里只有状态，没有消息。集群视图显示每台服务器最后写下的状态。
-logged-no-times = 这份日志没有时间戳，因此时钟按行计数：0.007 表示第 7 行。
 
 # 课程
 

@@ -449,8 +449,8 @@ misuse-no-such-bug = 没有名为“{ $rule }”的缺陷。
 
 # 故障查找
 
-own-log-title = 检查自己的日志
-own-log-more = 状态行、etcd 或 TiKV 的日志、运行记录或场景文件
+open-file-title = 打开文件
+open-file-more = 运行记录或场景文件
 finder-title = 测试没通过
 own-raft-offline = 无法加载这一页，它需要网络连接。
 own-raft-title = 运行自己的 Raft

@@ -6,12 +6,11 @@ use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Run, BUILT_IN_SCENARIOS, Scenario};
 use types::{codec, id::StoreId};
 
-const TRACES: [&str; 5] = [
-    "trace/tests/golden.jsonl",
-    "lab-worker/tests/election.jsonl",
-    "lab-worker/tests/regions.jsonl",
-    "lab-worker/tests/stores.jsonl",
-    "log-check/data/example.log",
+const TRACES: [&str; 4] = [
+    "lab/trace/tests/golden.jsonl",
+    "web/lab-worker/tests/election.jsonl",
+    "web/lab-worker/tests/regions.jsonl",
+    "web/lab-worker/tests/stores.jsonl",
 ];
 
 fn main() -> Result<(), Box<dyn Error>> {
@@ -45,7 +44,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         write("scenario", &name.to_string_lossy(), &fs::read(lesson.path())?)?;
     }
     for path in TRACES {
-        let bytes = fs::read(root.join("../../crates/lab").join(path))?;
+        let bytes = fs::read(root.join("../../crates").join(path))?;
         write("trace", &path.replace('/', "-"), &bytes)?;
     }
     Ok(())

@@ -1,22 +1,22 @@
-//! Fuzzes the code that checks and visualizes a student's log or trace.
+//! Fuzzes the code that checks and visualizes a student's trace.
 
 #![no_main]
 
 use lab::SavedRun;
 use lab_worker::Player;
 use libfuzzer_sys::fuzz_target;
-use log_check::LogCheck;
+use trace_check::TraceChecker;
 use protocol::{Goal, ReplayJob, ToConductor};
 use types::id::RegionId;
 
 fuzz_target!(|bytes: &[u8]| {
     let _ = SavedRun::read(bytes);
 
-    let mut check = LogCheck::new();
-    check.start_file("fuzz.log");
-    check.read(bytes);
-    check.finish_file();
-    let _ = check.report(&mut |_| Vec::new());
+    let mut checker = TraceChecker::new();
+    for line in bytes.split(|byte| *byte == b'\n') {
+        checker.check_line(line);
+    }
+    let _ = checker.finish();
 
     let mut player = Player::default();
     let _ = player.open_trace(&Default::default(), bytes.to_vec());

@@ -20,8 +20,8 @@ use lab::{
     Bug, Cause, GENERATED_TEST_PREFIX, Program, Progress, RunResult, SavedRun, Schedule, Search,
     ToRunner, Verdict,
 };
-use log_check::trace::Code;
 use serde::Serialize;
+use trace_check::Code;
 
 use self::runner::Runner;
 
@@ -403,7 +403,7 @@ impl CheckRaft {
     }
 
     fn locale(&self) -> Locale {
-        log_check::locale(if self.zh { Lang::Zh } else { Lang::En })
+        trace_check::locale(if self.zh { Lang::Zh } else { Lang::En })
     }
 }
 

@@ -8,7 +8,6 @@
 
 mod check_disk;
 mod check_links;
-mod check_log;
 mod check_raft;
 mod progress;
 mod replay;
@@ -29,9 +28,6 @@ enum Command {
     /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
     /// not, and 2 if a link, the list or the exercise cannot be checked.
     CheckLinks(check_links::CheckLinks),
-    /// Check a log for violations of Raft's invariants. Exit codes: 0 no violation, 1 violation, 2
-    /// inconclusive.
-    CheckLog(check_log::CheckLog),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
     /// 2 inconclusive, 3 not every test has run.
     CheckRaft(check_raft::CheckRaft),
@@ -43,7 +39,6 @@ fn main() -> ExitCode {
     let result = match Command::parse() {
         // These commands report their verdict in the exit code.
         Command::CheckLinks(command) => return check_links::run(&command),
-        Command::CheckLog(command) => return check_log::run(&command),
         Command::CheckRaft(command) => return check_raft::run(&command),
         Command::Replay(command) => replay::run(&command),
         Command::CheckDisk(command) => check_disk::run(&command),

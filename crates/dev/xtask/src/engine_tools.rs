@@ -25,7 +25,7 @@ pub(crate) struct Arguments {
 }
 
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
-/// which is the verdict for `check-log` and `check-raft`.
+/// which is the verdict for `check-links` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     let build_status = cargo_build_command().status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");

@@ -67,8 +67,6 @@ const GOALS: &[(&str, f64)] = &[
     ("own run of 60 s, frames", 30.0),
     ("own run of 60 s, random seek", 100.0),
     ("own run of 120 s, random seek", 100.0),
-    ("a log of 10 MB", 1_000.0),
-    ("a log of 100 MB", 10_000.0),
 ];
 
 /// The targets that are multiples of the floor.

@@ -17,9 +17,9 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
     ("port", &["types"]),
     ("protocol", &["i18n", "symptoms", "types"]),
     ("trace", &[]),
-    ("log-check", &["i18n", "symptoms", "types", "port", "linearizability", "trace"]),
+    ("trace-check", &["i18n", "types", "linearizability", "trace"]),
     ("wasi-host", &[]),
-    ("lab", &["i18n", "types", "cluster", "simulator", "trace", "log-check", "wasi-host"]),
+    ("lab", &["i18n", "types", "cluster", "simulator", "trace", "trace-check", "wasi-host"]),
     (
         "lab-worker",
         &[
@@ -28,26 +28,14 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
             "trace",
             "port",
             "protocol",
-            "log-check",
+            "trace-check",
             "wasi-host",
             "lab",
             "lab-protocol",
         ],
     ),
-    ("app-logic", &["i18n", "symptoms", "types", "log-check", "protocol", "lab-protocol"]),
-    (
-        "app",
-        &[
-            "i18n",
-            "symptoms",
-            "types",
-            "log-check",
-            "port",
-            "protocol",
-            "lab-protocol",
-            "app-logic",
-        ],
-    ),
+    ("app-logic", &["i18n", "symptoms", "types", "protocol", "lab-protocol"]),
+    ("app", &["i18n", "symptoms", "types", "port", "protocol", "lab-protocol", "app-logic"]),
     ("lab-protocol", &["i18n", "types", "protocol"]),
     // `cargo xtask serve` must compile these crates before it can build the page, so they must not
     // depend on other workspace crates.
@@ -56,8 +44,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates that may depend on browser crates.
-const BROWSER_DEPENDENT_CRATES: [&str; 9] =
-    ["wasm-test", "port", "wasi-host", "lab", "lab-worker", "worker", "app-logic", "app", "tests"];
+const BROWSER_DEPENDENT_CRATES: [&str; 7] =
+    ["wasm-test", "port", "lab-worker", "worker", "app-logic", "app", "tests"];
 
 /// Name prefixes of browser crates.
 const BROWSER_CRATE_PREFIXES: [&str; 7] =

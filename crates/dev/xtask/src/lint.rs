@@ -54,8 +54,8 @@ const CARGO_CHECKS: [(&str, &str); 5] = [
     ),
     (
         "clippy-wasm",
-        "clippy --target wasm32-unknown-unknown -p worker -p app -p lab -p lab-worker \
-         -p wasi-host -p tests --all-targets --keep-going -- -D warnings",
+        "clippy --target wasm32-unknown-unknown -p worker -p app -p lab-worker \
+         -p tests --all-targets --keep-going -- -D warnings",
     ),
     ("doc", "doc --workspace --no-default-features --no-deps --document-private-items"),
 ];

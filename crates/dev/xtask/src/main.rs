@@ -71,9 +71,6 @@ enum Command {
     /// Check which submissions reach the goal of an exercise. Exits with 0 if all do, 1 if any does
     /// not, and 2 if a link, the list or the exercise cannot be checked.
     CheckLinks(engine_tools::Arguments),
-    /// Check a log for violations of Raft's invariants. Exit codes: 0 no violation, 1 violation, 2
-    /// inconclusive.
-    CheckLog(engine_tools::Arguments),
     /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
     /// 2 inconclusive, 3 not every test has run.
     CheckRaft(engine_tools::Arguments),
@@ -119,7 +116,6 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::Replay(arguments) => return engine_tools::run("replay", &arguments),
         Command::CheckDisk(arguments) => return engine_tools::run("check-disk", &arguments),
         Command::CheckLinks(arguments) => return engine_tools::run("check-links", &arguments),
-        Command::CheckLog(arguments) => return engine_tools::run("check-log", &arguments),
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
         Command::WasmRunner(command) => return wasm_runner::run(&command, steps),

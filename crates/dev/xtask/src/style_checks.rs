@@ -134,7 +134,7 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
     // Scripts in subdirectories belong to other pages.
     sources.retain(|file| file.parent() == Some(&www));
     sources.extend([root.join("index.html"), www.join("icons.svg")]);
-    for dir in ["web/app", "web/app-logic", "lab/lab-worker"] {
+    for dir in ["web/app", "web/app-logic", "web/lab-worker"] {
         sources.extend(find_sources(&root.join("crates").join(dir), "rs")?);
     }
     let concat =

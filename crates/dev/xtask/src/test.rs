@@ -58,8 +58,6 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "links::",
     "first_visit::",
     "explanations::",
-    "own_log::uncheckable_log_suggests",
-    "own_log::example_log_shows",
     "own_raft::cluster_pauses_while",
     "own_raft_bugs::",
     "own_raft_generated::no_shrink",

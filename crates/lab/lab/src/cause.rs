@@ -1,8 +1,8 @@
 //! Causes of failed runs and their user-facing descriptions.
 
 use i18n::{Arg, Message};
-use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, Moment, Stall, TraceViolation};
 
 use crate::go_output::{AWAITS_VOTES_STATE, Crash, HOLDS_LOCK_STATE, Waiting};
 use crate::{BrokenRule, TesterCheck, Topic};
@@ -272,7 +272,7 @@ impl Waiting {
 #[cfg(test)]
 mod tests {
     use i18n::Lang;
-    use log_check::locale;
+    use trace_check::locale;
 
     use super::*;
 

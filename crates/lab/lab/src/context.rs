@@ -2,8 +2,8 @@
 //! which other failures followed.
 
 use i18n::Message;
-use log_check::trace::{Code, TraceViolation, find_line};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, TraceViolation, find_line};
 
 use crate::cause::WRONG_RPC_ARGS_PANIC;
 use crate::{Cause, Crash, Program, Schedule};

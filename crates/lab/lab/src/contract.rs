@@ -1,8 +1,8 @@
 //! The rules that raftkit's `contract` package checks on each call in TinyKV's unit tests.
 
 use i18n::Message;
-use log_check::trace::{Code, find_line};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, find_line};
 
 use crate::{Program, Topic};
 

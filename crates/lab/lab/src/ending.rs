@@ -1,7 +1,7 @@
 //! Locates the end of a run in the source code, from the stack of a panic or of a fatal call.
 
-use log_check::trace::{Code, call_stack, locate_line};
 use trace::{Line, Timed};
+use trace_check::{Code, call_stack, locate_line};
 
 use crate::Program;
 

@@ -2,8 +2,8 @@
 //! 150 nanoseconds, and a run with that heartbeat interval would practically never finish. A TinyKV
 //! implementation that sends several new appends for each response has the same problem.
 
-use log_check::trace::{SourceFiles, locate_sender};
 use trace::{Code, Line, Request, Timed};
+use trace_check::{SourceFiles, locate_sender};
 
 /// Request rate, per virtual second, above which a run counts as flooded. For comparison, servers
 /// that replicate each command immediately stay below 5,000, and five servers with a 10 ms

@@ -1,7 +1,7 @@
 //! Parses Go's output: test results, panics and goroutine dumps.
 
-use log_check::trace::{Code, find_field};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, find_field};
 
 use crate::Program;
 use crate::ending::{Ending, is_assertion};

@@ -1,7 +1,7 @@
 //! Measures how much of a run the user has to follow before the bug appears.
 
-use log_check::trace::TestActions;
 use serde::{Deserialize, Serialize};
+use trace_check::TestActions;
 
 use crate::Cause;
 

@@ -21,8 +21,6 @@ mod length;
 mod live;
 mod message;
 mod module;
-#[cfg(target_arch = "wasm32")]
-mod open;
 mod part;
 mod program;
 mod ranking;
@@ -46,8 +44,6 @@ pub use self::length::Length;
 pub use self::live::{Begin, Live, MAX_COMMAND_LEN, Stopped, encode_order};
 pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
-#[cfg(target_arch = "wasm32")]
-pub use self::open::open;
 pub use self::part::{part_name, part_suffix};
 pub use self::program::{Program, SECTION_NAME};
 pub use self::run::{Observer, RunResult, SLICE_US};

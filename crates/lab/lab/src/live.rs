@@ -4,8 +4,8 @@
 //! A run is determined by its starting point and the user's timestamped control commands
 //! (orders), so rewinding is implemented by replaying from the start.
 
-use log_check::trace::{TraceChecker, TraceViolation};
 use trace::{Line, OperationStep};
+use trace_check::{TraceChecker, TraceViolation};
 use types::action::{Action, Misuse};
 use wasi_host::Machine;
 

@@ -1,7 +1,7 @@
 //! Metadata that raftkit embeds in a compiled program.
 
-use log_check::trace::{Code, SourceFiles, complete_location, function_declarations, locate_line};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, SourceFiles, complete_location, function_declarations, locate_line};
 
 /// The name of the custom section with the [`Program`], as JSON.
 pub const SECTION_NAME: &str = "raftkit";

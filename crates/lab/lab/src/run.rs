@@ -1,10 +1,10 @@
 //! Derives the result of a run from its output.
 
-use log_check::trace::{
-    Outcome, Stall, TestActions, TraceChecker, TraceViolation, blame_accessor_caller,
-};
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
+use trace_check::{
+    Outcome, Stall, TestActions, TraceChecker, TraceViolation, blame_accessor_caller,
+};
 use types::codec;
 use wasi_host::End;
 
@@ -434,7 +434,7 @@ mod tests {
                 \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
             let lines = lines.to_owned() + &blocked(7, "sync.Mutex.Lock", "GetState", 12) + holder;
             let cause = result_from_output_at(end_ms, 1, &lines, &End::Exit(2)).cause;
-            log_check::locale(i18n::Lang::En).translate(&cause.expect("run should fail").detail())
+            trace_check::locale(i18n::Lang::En).translate(&cause.expect("run should fail").detail())
         };
         let holder_text = "raft.go:40 vote acquires a lock and never releases it.";
         let waiter_text = "raft.go:12 GetState is waiting for a lock.";

@@ -1,12 +1,12 @@
 //! The file format for sharing a run. A file contains states, messages and source line numbers, but
 //! no source code or paths. Program output is included only if the user opts in.
 
-use log_check::trace::SourceFiles;
 use serde::{Deserialize, Serialize};
 use trace::Timed;
+use trace_check::SourceFiles;
 use types::codec;
 
-use crate::{FailureContext, RunResult};
+use crate::RunResult;
 
 /// The magic number at the start of the file.
 pub const RUN_MAGIC: &[u8] = b"RPrn";
@@ -58,29 +58,9 @@ impl SavedRun {
         let rest = bytes.strip_prefix(RUN_MAGIC).ok_or(ReadRunError::Corrupt)?;
         match rest.split_first() {
             Some((&VERSION, run)) => codec::decode(run).map_err(|_| ReadRunError::Corrupt),
-            Some((1, run)) => Self::read_version_1(run).ok_or(ReadRunError::Corrupt),
             Some(_) => Err(ReadRunError::OtherVersion),
             None => Err(ReadRunError::Corrupt),
         }
-    }
-
-    /// Parses version 1 of the format, which lacks [`RunResult::context`] and the story.
-    fn read_version_1(bytes: &[u8]) -> Option<Self> {
-        let (test, result, files) = codec::decode(bytes).ok()?;
-        let (schedule, has_passed, cause, reason, virtual_ms, length, hash, lines) = result;
-        let result = RunResult {
-            schedule,
-            has_passed,
-            cause,
-            reason,
-            virtual_ms,
-            length,
-            hash,
-            lines,
-            context: FailureContext::default(),
-            story: None,
-        };
-        Some(Self { test, result, files })
     }
 }
 
@@ -106,7 +86,7 @@ mod tests {
     #[test]
     fn corrupt_or_incompatible_file_is_rejected() {
         assert_eq!(SavedRun::read(b"RPrn"), Err(ReadRunError::Corrupt));
-        assert_eq!(SavedRun::read(b"RPrn\x01\xff\xff"), Err(ReadRunError::Corrupt));
+        assert_eq!(SavedRun::read(b"RPrn\x02\xff\xff"), Err(ReadRunError::Corrupt));
         assert_eq!(SavedRun::read(b"RPrn\x07"), Err(ReadRunError::OtherVersion));
         assert_eq!(SavedRun::read(b"other"), Err(ReadRunError::Corrupt));
     }

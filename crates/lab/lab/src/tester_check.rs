@@ -2,8 +2,8 @@
 //! The tester's message is the only evidence for them.
 
 use i18n::Message;
-use log_check::trace::{Code, find_line};
 use serde::{Deserialize, Serialize};
+use trace_check::{Code, find_line};
 
 use crate::Program;
 

@@ -2,9 +2,9 @@
 //! breaking a rule of `contract.rs`, its name is the only evidence.
 
 use i18n::Message;
-use log_check::trace::{Code, find_line};
 use serde::{Deserialize, Serialize};
 use strum::EnumString;
+use trace_check::{Code, find_line};
 
 use crate::Program;
 

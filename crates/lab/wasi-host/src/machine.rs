@@ -2,7 +2,7 @@
 
 use crate::{End, Settings};
 
-/// Executes a program. Implemented by `Program` and by test doubles.
+/// Executes a program. Implemented by `lab-worker` and by test doubles.
 pub trait Machine: std::fmt::Debug {
     /// Starts a new run, discarding the previous one.
     fn start(&mut self, settings: &Settings);

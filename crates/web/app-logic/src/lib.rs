@@ -7,7 +7,7 @@
 //! * [`i18n`]: localized UI strings, loaded from locale files.
 //!
 //! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
-//! and `log-check`.
+//! and `lab-protocol`.
 
 pub mod commands;
 pub mod flow;

@@ -12,7 +12,6 @@ mod read;
 mod setup;
 mod snapshot;
 mod state;
-mod state_lines;
 pub mod trial;
 
 use std::{

@@ -1,7 +1,7 @@
 //! Tests for the locations and consequences of whole runs, and for the order of their bugs.
 
 use i18n::Lang;
-use log_check::locale;
+use trace_check::locale;
 use wasi_host::End;
 
 use crate::{Bug, Observer, Program, RunResult, Schedule, Search};

@@ -135,7 +135,7 @@ fn search_shrinks_each_bug_without_counting_a_run() {
     let progress = search.progress();
     assert_eq!((progress.runs, progress.planned, progress.bugs.len()), (20, 20, 1));
     let story = progress.bugs[0].story().expect("the bug should be shrunk");
-    let locale = log_check::locale(Lang::En);
+    let locale = trace_check::locale(Lang::En);
     let steps = Vec::from_iter(story.steps().map(|(_, it)| locale.translate(&it)));
     assert_eq!((steps.len(), story.plan.servers), (3, 3), "{steps:?}");
     assert!(steps.contains(&"S2 crashes.".to_owned()), "{steps:?}");

@@ -1,6 +1,6 @@
 //! Follows bugs from one build to the next, to report which are fixed, still failing or new.
 
-use log_check::trace::Code;
+use trace_check::Code;
 
 use super::{Bug, BugTest, Progress, round_robin};
 use crate::{Cause, Program, RunResult, Schedule};

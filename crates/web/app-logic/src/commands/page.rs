@@ -14,7 +14,6 @@ use crate::{
 
 /// The commands that do not appear in a menu.
 pub(super) static NON_MENU_COMMANDS: &[&Definition] = &[
-    &OWN_LOG,
     &CONTINUE_FROM_PAST,
     &USE_REAL_DISKS,
     &CLIENT,
@@ -35,15 +34,6 @@ pub static FIND_SYMPTOM: Definition = Definition {
     shortcut: "W",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Finder)))
-};
-
-/// Opens the *Check your own log* dialog, which checks a log from the user's Raft implementation.
-pub static OWN_LOG: Definition = Definition {
-    id: "own-log",
-    icon: "file",
-    label: "own-log-title",
-    needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::OwnLog)))
 };
 
 /// Opens *Run your own Raft*. Not available in embeds, which are too small for it.

@@ -10,7 +10,7 @@ use super::{comparison::Comparison, page::Overlay};
 pub struct ShownDemo {
     /// The injected bug that the shown run demonstrates.
     pub shown_bug: Option<ShownBug>,
-    /// The dialog that opened the displayed run: the symptom finder or *Check your own log*.
+    /// The dialog that opened the displayed run, which is the symptom finder.
     pub opened_from: Option<Overlay>,
     /// The open side-by-side comparison of a run with and without its bug, if any.
     pub comparison: Option<Box<Comparison>>,
@@ -37,8 +37,6 @@ pub struct ShownBug {
     pub is_guessed: bool,
     /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
     pub is_linked: bool,
-    /// The violation in the user's log, if the run was opened from one. See [`Self::texts`].
-    pub proof: Option<Box<log_check::Proof>>,
 }
 
 impl ShownBug {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use js_sys::Array;
-use lab_protocol::view::{FileStatus, Page, Panel, Run, RunKind, View};
+use lab_protocol::view::{FileStatus, Page, Run, RunKind, View};
 use types::id::StoreId;
 
 use super::client::ClientForm;
@@ -57,15 +57,6 @@ impl Lab {
             Page::Run(run) if run.kind == RunKind::Servers => "servers",
             Page::Run(_) => "run",
         }
-    }
-
-    /// The sequence number of the displayed answer to a *Why?* query, if any.
-    #[must_use]
-    pub fn answer_number(&self) -> Option<u32> {
-        self.run()?.panels.iter().find_map(|panel| match panel {
-            Panel::Answer(answer) => Some(answer.number),
-            _ => None,
-        })
     }
 
     /// Whether the most recently chosen file could not be opened.

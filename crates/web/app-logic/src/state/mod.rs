@@ -25,7 +25,6 @@ pub mod links;
 pub mod log;
 pub mod message;
 pub mod message_filter;
-pub mod own_log;
 pub mod page;
 pub mod panels;
 pub mod partition;

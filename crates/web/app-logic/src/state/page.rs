@@ -180,8 +180,6 @@ pub enum Overlay {
     Shortcuts,
     /// The symptom finder.
     Finder,
-    /// The dialog that analyzes a log file from the user.
-    OwnLog,
     /// The *Share* dialog.
     Share,
     /// The list of lessons.

@@ -7,7 +7,6 @@ use types::{id::StoreId, until::Until, verdict::Violation};
 
 use super::{
     finder::Finder,
-    own_log::OwnLog,
     page::{Forms, PartitionTool, Share, Verdict},
     ring::Ring,
     why::Why,
@@ -48,8 +47,6 @@ pub struct Dialogs {
     pub(crate) until: Option<Until>,
     /// The symptom finder.
     pub finder: Finder,
-    /// The state of the dialog that analyzes a log file from the user.
-    pub own_log: OwnLog,
 }
 
 /// Where the cluster is stored.

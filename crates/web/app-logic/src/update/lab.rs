@@ -28,8 +28,6 @@ const SCAN_LIMIT: u32 = 100;
 pub enum LabMsg {
     /// Opens the page, optionally with a program or a saved run.
     Open(Option<Array>),
-    /// Opens the page with an encoded run that was reconstructed from the user's log.
-    OpenLog(Vec<u8>),
     /// Returns to the cluster.
     Leave,
     /// Forwards a command to the lab worker.
@@ -80,7 +78,6 @@ pub(super) fn requires_cluster_view(msg: &Msg) -> bool {
         | Msg::Confirm(_)
         | Msg::Close
         | Msg::Search(_)
-        | Msg::OwnLog(_)
         | Msg::Lab(_) => false,
         _ => true,
     }
@@ -89,12 +86,9 @@ pub(super) fn requires_cluster_view(msg: &Msg) -> bool {
 impl State {
     pub(super) fn update_lab(&mut self, msg: LabMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
-            LabMsg::Open(_) | LabMsg::OpenLog(_) if self.setup.embed => {}
+            LabMsg::Open(_) if self.setup.embed => {}
             LabMsg::Open(Some(files)) => return self.open_lab_file(files),
             LabMsg::Open(None) => return self.open_lab_page(None),
-            LabMsg::OpenLog(log) => {
-                return self.open_lab_page(Some(Effect::Lab(ToLab::OpenLog(log))));
-            }
             LabMsg::Leave => return self.leave_lab_page(),
             LabMsg::Command(command) => {
                 let mut effects = vec![Effect::Lab(ToLab::Command(command))];
@@ -163,10 +157,6 @@ impl State {
                 FromLab::Close => {
                     self.lab.is_staged = false;
                     effects.extend(self.close_watched_run());
-                }
-                FromLab::BackToLog => {
-                    effects.extend(self.leave_lab_page());
-                    self.overlay = Some(Overlay::OwnLog);
                 }
                 FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
                 FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),

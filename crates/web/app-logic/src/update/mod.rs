@@ -16,7 +16,6 @@ mod lab;
 mod lesson;
 mod message;
 mod network;
-mod own_log;
 mod page;
 mod past;
 mod place;
@@ -54,7 +53,6 @@ pub use self::{
     lesson::LessonMsg,
     message::MessageMsg,
     network::NetworkMsg,
-    own_log::OwnLogMsg,
     page::PageMsg,
     past::{PastMsg, Picture},
     region::RegionMsg,
@@ -93,8 +91,6 @@ pub enum Event {
     AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, String>),
-    /// The analysis of the user's log, or why it could not be read.
-    OwnLog(Result<Box<log_check::Answer>, String>),
     /// Replies of the lab worker, or why it failed.
     Lab(Result<Vec<FromLab>, String>),
     /// The timer of [`Effect::StartLabTimer`] has expired.
@@ -156,8 +152,6 @@ pub enum Msg {
     Lesson(LessonMsg),
     /// Plays a course test.
     CourseTest(PlayTest),
-    /// An action in the dialog that analyzes the user's log.
-    OwnLog(OwnLogMsg),
     /// An action in *Run your own Raft*.
     Lab(LabMsg),
     /// An action in the search dialog.
@@ -204,10 +198,6 @@ pub enum Effect {
     StopWorker,
     /// Send a query to the symptom finder.
     Finder(Question),
-    /// Analyze these log files, or the example log if the array is empty.
-    ReadLog(Array),
-    /// Stop reading the log.
-    EndLog,
     /// Send a request to the lab worker.
     Lab(ToLab),
     /// Pass the first of these files to the lab worker.
@@ -332,10 +322,6 @@ impl State {
                 }
                 effects
             }
-            Event::OwnLog(answer) => {
-                self.on_own_log_response(answer);
-                Vec::new()
-            }
             Event::AdvancePlayback => self.advance_playback(real_ms),
             Event::Lesson(message) => self.on_lesson_message(message, real_ms),
             Event::Scenario(text) => self.on_scenario_loaded(&text),
@@ -401,7 +387,6 @@ impl State {
             Msg::Finder(msg) => self.update_finder(msg, real_ms),
             Msg::Lesson(msg) => self.update_lesson(msg),
             Msg::CourseTest(test) => self.play_test(test),
-            Msg::OwnLog(msg) => self.update_own_log(msg),
             Msg::Lab(msg) => self.update_lab(msg, real_ms),
             Msg::Search(msg) => self.update_search(msg, real_ms),
             Msg::Presenter(msg) => self.update_presenter(msg),

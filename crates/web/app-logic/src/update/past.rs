@@ -364,9 +364,7 @@ impl State {
         let opened_from = match self.overlay.take() {
             // Toggling the bug reopens the run, so remember which dialog first opened it.
             None if self.shows_recording() => self.demo.opened_from.take(),
-            overlay => {
-                overlay.filter(|overlay| matches!(overlay, Overlay::Finder | Overlay::OwnLog))
-            }
+            overlay => overlay.filter(|overlay| *overlay == Overlay::Finder),
         };
         let mut effects = self.leave_lab_page();
         effects.extend(self.close_shown_run());
@@ -385,7 +383,6 @@ impl State {
                     guesses: Vec::new(),
                     is_guessed: false,
                     is_linked: self.setup.bug.take().is_some(),
-                    proof: None,
                 })
             }
             _ => None,

@@ -28,9 +28,6 @@ pub(super) const LAB_CHOICES_KEY: &str = "raft-playground-tests";
 const MAX_RECORDING_BYTES: f64 = 64e6;
 /// The magic bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
-const WASM_MAGIC: &[u8] = b"\0asm";
-/// The magic bytes of a run saved by *Run your own Raft*.
-const SAVED_RUN_MAGIC: &[u8] = b"RPrn";
 
 #[wasm_bindgen]
 extern "C" {
@@ -311,8 +308,6 @@ pub fn run_effect(effect: &Effect) {
         | Effect::SendLinkToHost(..)
         | Effect::RejectHostRequest(..)
         | Effect::Finder(_)
-        | Effect::ReadLog(_)
-        | Effect::EndLog
         | Effect::AdvancePlayback
         | Effect::Lab(_)
         | Effect::LabFile(_)
@@ -364,10 +359,8 @@ pub enum Chosen {
     Recording(Vec<u8>),
     /// The contents of a scenario file, recognized by its `.toml` extension.
     Scenario(String),
-    /// A WebAssembly module, presumably the user's own Raft, or a saved run of one.
+    /// Any other file. The lab worker opens a program or a saved run, and rejects the rest.
     Program(Array),
-    /// Any other files, which are treated as log files.
-    Logs(Array),
 }
 
 /// The files that the user chose in a file input.
@@ -459,17 +452,13 @@ fn classify_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
         if let Ok(Some(bytes)) = read_recording(&first).await {
             return callback(Chosen::Recording(bytes));
         }
-        let is_program = |start: Vec<u8>| start == WASM_MAGIC || start == SAVED_RUN_MAGIC;
-        if read_magic_bytes(&first).await.is_ok_and(is_program) {
-            return callback(Chosen::Program(files));
-        }
         let name = property(&first, "name").as_string();
         if name.is_some_and(|name| name.ends_with(".toml"))
             && let Ok(text) = JsFuture::from(first.text()).await
         {
             return callback(Chosen::Scenario(text.as_string().unwrap_or_default()));
         }
-        callback(Chosen::Logs(files));
+        callback(Chosen::Program(files));
     });
 }
 

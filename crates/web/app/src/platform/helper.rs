@@ -53,12 +53,6 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
         self.is_busy = next.is_some() && self.client.is_some();
     }
 
-    /// Terminates the worker and sends `message` to a new one.
-    pub fn restart(&mut self, message: &JsValue) {
-        self.terminate();
-        self.send_value(message);
-    }
-
     /// Terminates the worker.
     pub fn terminate(&mut self) {
         self.client = None;

@@ -152,11 +152,10 @@ impl Assets {
     }
 }
 
-/// Moves the focus to the page heading after navigation, and to each new *Why?* answer.
+/// Moves the focus to the page heading after navigation.
 #[derive(Default)]
 pub struct Focus {
     page: Option<&'static str>,
-    answer: Option<u32>,
 }
 
 impl Focus {
@@ -165,12 +164,6 @@ impl Focus {
         let page = is_shown.then(|| state.lab.page_name());
         if std::mem::replace(&mut self.page, page) != page {
             focus::focus_first_match("#own-raft h1");
-        }
-        let answer = state.lab.answer_number();
-        if std::mem::replace(&mut self.answer, answer) != answer
-            && let Some(answer) = focus::focus_first_match(".own-answer[tabindex]")
-        {
-            answer.scroll_into_view();
         }
     }
 }

@@ -34,7 +34,7 @@ use crate::{
     view::{
         context::{Ui, ViewContext},
         embed,
-        own_log::chosen_files_handler,
+        open_file::chosen_files_handler,
         render_page,
     },
 };
@@ -101,8 +101,6 @@ pub struct App {
     locale: Rc<Locale>,
     /// Whether the deferred translations have been requested.
     has_deferred_texts: bool,
-    /// Whether the checker translations have been requested for the current language.
-    has_checker_texts: bool,
     /// The glossary, which is fetched when the user first opens an explanation.
     terms: Option<Locale>,
     /// Whether the initial locale file is still loading. The page stays empty until it arrives.
@@ -114,7 +112,6 @@ pub struct App {
     to_lesson: Callback<ToLesson>,
     link: Link,
     finder: Helper<symptoms::Question, symptoms::Answer>,
-    own_log: Helper<(), Box<log_check::Answer>>,
     lesson: Helper<ToLesson, FromLesson>,
     lab: lab::Worker,
     lab_assets: lab::Assets,
@@ -153,13 +150,11 @@ impl Component for App {
             state: State::new(setup, theme, lang),
             locale: Rc::new(app_logic::i18n::english()),
             has_deferred_texts: false,
-            has_checker_texts: false,
             terms: None,
             is_loading_locale: lang != Lang::En,
             fetched: ctx.link().callback(|(lang, text)| AppMsg::Locale(lang, text)),
             link: Link::new(page.clone(), hooks),
             finder: Helper::new("finder", page.reform(PageEvent::Finder)),
-            own_log: Helper::new("reader", page.reform(PageEvent::OwnLog)),
             lesson: Helper::new("lesson", page.reform(PageEvent::Lesson).reform(lesson)),
             lab: lab::Worker::new(page.clone()),
             lab_assets: lab::Assets::default(),
@@ -228,7 +223,7 @@ impl Component for App {
                 false
             }
             AppMsg::FetchMore => {
-                (self.has_deferred_texts, self.has_checker_texts) = (false, false);
+                self.has_deferred_texts = false;
                 true
             }
             AppMsg::LabFiles((lang, files)) => {
@@ -255,7 +250,7 @@ impl Component for App {
                 self.is_loading_locale = false;
                 if let Some(text) = text.filter(|_| lang == self.state.appearance.lang) {
                     self.locale = Rc::new(Locale::parse(lang, &text));
-                    (self.has_deferred_texts, self.has_checker_texts) = (false, false);
+                    self.has_deferred_texts = false;
                 }
                 true
             }
@@ -303,10 +298,6 @@ impl Component for App {
             self.has_deferred_texts = true;
             browser::enable_deferred_stylesheets();
             fetch_locale_file("more", self.locale.lang, ctx, AppMsg::More);
-        }
-        if !self.has_checker_texts && self.state.needs_checker_texts() {
-            self.has_checker_texts = true;
-            fetch_locale_file("checker", self.locale.lang, ctx, AppMsg::More);
         }
     }
 }
@@ -458,8 +449,6 @@ impl App {
                 Effect::StartLabTimer(reply_count) => self.lab.start_timer(*reply_count),
                 Effect::StopLabWorker => self.lab.terminate(),
                 Effect::Finder(question) => self.finder.request(question.clone()),
-                Effect::ReadLog(files) => self.own_log.restart(files),
-                Effect::EndLog => self.own_log.terminate(),
                 Effect::AdvancePlayback => {
                     let page = self.page.clone();
                     browser::set_timeout(PLAYBACK_STEP_MS, move || {
@@ -593,7 +582,7 @@ impl App {
     fn set_language(&mut self, lang: Lang) {
         if lang == Lang::En {
             self.locale = Rc::new(app_logic::i18n::english());
-            (self.has_deferred_texts, self.has_checker_texts) = (false, false);
+            self.has_deferred_texts = false;
         } else {
             let fetched = self.fetched.clone();
             let file = format!("{}.ftl", lang.tag());

@@ -16,7 +16,7 @@ pub fn render_comparison(cx: ViewContext<'_>) -> Option<Html> {
     let comparison = cx.state.demo.comparison.as_deref()?;
     let [with_bug, correct] = &comparison.runs;
     let bug = cx.state.demo.shown_bug.as_ref();
-    let title = bug.map(|bug| bug.texts(cx.locale).0);
+    let title = bug.map(|bug| bug.title.clone());
     Some(html! {
         <main class="compare" data-testid="compare">
             <h1 class="heard">{ cx.t("compare-open") }</h1>

@@ -70,10 +70,9 @@ pub fn scenario_caption(cx: ViewContext<'_>) -> Option<String> {
 
 /// The heading of a run with an injected bug, with a button to toggle the bug.
 fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
-    let (title, effect) = bug.texts(cx.locale);
     let (text, other) = match bug.has_bug {
         true => (
-            html! { <>{ bug_store_hint(cx, bug) }{ " " }{ render_code_spans(effect) }</> },
+            html! { <>{ bug_store_hint(cx, bug) }{ " " }{ render_code_spans(&bug.effect) }</> },
             "shown-bug-off",
         ),
         false => (cx.t("shown-bug-is-off").into(), "shown-bug-on"),
@@ -83,7 +82,7 @@ fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
             data-seed={bug.demo.seed.to_string()} aria-label={cx.t("run-label")}>
             <p>
                 if bug.is_guessed { <b role="status">{ cx.t("guess-right") }</b> }
-                <b>{ render_code_spans(&title) }</b><span>{ text }</span>
+                <b>{ render_code_spans(&bug.title) }</b><span>{ text }</span>
             </p>
             <div class="gd-act">
                 { back_to_dialog_button(cx) }
@@ -141,11 +140,7 @@ pub fn back_to_dialog_button(cx: ViewContext<'_>) -> Html {
     from.map_or_else(Html::default, |from| back_button(cx, from))
 }
 
-/// Renders a button that reopens the symptom finder or the log dialog with its previous content.
+/// Renders a button that reopens the symptom finder with its previous content.
 pub fn back_button(cx: ViewContext<'_>, to: &Overlay) -> Html {
-    let key = match to {
-        Overlay::OwnLog => "own-log-back",
-        _ => "guess-back",
-    };
-    button(cx, "btn sm", "bug-back", "", key, Msg::Open(to.clone()))
+    button(cx, "btn sm", "bug-back", "", "guess-back", Msg::Open(to.clone()))
 }

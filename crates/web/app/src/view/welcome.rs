@@ -13,7 +13,7 @@ use crate::{
         icons::icon,
         lab,
         memo::PureComponent,
-        own_log,
+        open_file,
     },
 };
 
@@ -56,7 +56,7 @@ fn render_card(cx: Ui<'_>, stores: usize, step: FirstStep) -> Html {
                 { render_scenario_list(cx) }
                 { row_button(cx, "welcome-lessons", "lesson",
                     ("lessons-title", "welcome-lessons-more"), Msg::Lesson(LessonMsg::List)) }
-                { own_log::open_button(cx) }
+                { open_file::render_row(cx) }
             </div>
         </aside>
     }

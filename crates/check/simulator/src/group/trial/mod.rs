@@ -20,7 +20,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use super::{GroupNode, state_lines::StateLines};
+use super::GroupNode;
 use crate::{
     FaultKind,
     soak::{SoakMetrics, first_line},
@@ -132,19 +132,6 @@ pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
     outcome.map_err(|reason| trial_run.failure(reason))
 }
 
-/// Runs the fault phase of a trial and returns a log of each peer's state after each step, in the
-/// format of `docs/reference/log-formats.md`. Invariants are not checked, so the run ends early
-/// only if a store stops.
-#[must_use]
-pub fn state_lines(trial: &Trial) -> String {
-    let mut trial_run = TrialRun::new(trial);
-    trial_run.state_lines = Some(StateLines::default());
-    // Ignore a failure, because the lines logged up to that point are still valid.
-    drop(trial_run.run_faults());
-    let lines = trial_run.state_lines.take();
-    lines.map(|lines| lines.text).unwrap_or_default()
-}
-
 /// A trial in progress.
 struct TrialRun {
     trial: Trial,
@@ -164,8 +151,6 @@ struct TrialRun {
     healed_at: Option<VirtualTime>,
     /// Number of times each kind of fault took effect before healing.
     effective_faults: BTreeMap<FaultKind, u64>,
-    /// The state log, if one is being recorded. Recording disables invariant checks.
-    state_lines: Option<StateLines>,
 }
 
 impl TrialRun {
@@ -190,7 +175,6 @@ impl TrialRun {
             chosen_steps: Vec::new(),
             healed_at: None,
             effective_faults: BTreeMap::new(),
-            state_lines: None,
             plan,
             sim,
             checker,
@@ -325,10 +309,6 @@ impl TrialRun {
 
     fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
-        if let Some(lines) = &mut self.state_lines {
-            lines.record(&self.sim, &observed);
-            return observed.iter().find_map(failure_reason_if_stopped).map_or(Ok(()), Err);
-        }
         self.metrics.record(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut last = None;

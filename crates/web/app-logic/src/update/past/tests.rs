@@ -335,7 +335,6 @@ fn playback_does_not_close_comparison() {
         guesses: Vec::new(),
         is_guessed: false,
         is_linked: false,
-        proof: None,
     });
     state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
     let sent = dispatch(&mut state, Msg::Past(PastMsg::Compare));

@@ -1,8 +1,8 @@
 //! The detail panels shown next to a run's summary card.
 
 use lab_protocol::{
-    Command, Topic,
-    view::{Answer, Field, Fields, Guess, Listing, Output, Panel, SourceLine, Step, Story},
+    Command,
+    view::{Field, Fields, Guess, Listing, Output, Panel, SourceLine, Step, Story},
 };
 use yew::prelude::*;
 
@@ -14,28 +14,16 @@ use super::{
 use crate::{
     i18n::format::{format_seconds, truncate},
     update::{LabMsg, PastMsg},
-    view::{
-        button::{button, icon_button},
-        context::ViewContext,
-        finder::render_code_spans,
-        icons::icon,
-    },
+    view::{button::button, context::ViewContext, finder::render_code_spans, icons::icon},
 };
 
 /// Maximum number of characters displayed for a log entry's command.
 const MAX_COMMAND_CHARS: usize = 7;
-/// The *Why?* topics, each with its `data-topic` value and its locale key.
-const WHY_TOPICS: [(Topic, &str, &str); 3] = [
-    (Topic::Role, "role", "ask-role"),
-    (Topic::Vote, "vote", "ask-vote"),
-    (Topic::Commit, "commit", "ask-commit"),
-];
 
 /// Renders a detail panel. A Yew key preserves its focus and scroll position when other panels
 /// appear.
 pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> Html {
     let (key, content) = match panel {
-        Panel::Answer(one) => ("answer", render_why_answer(cx, one)),
         Panel::Client(client) => ("client", stores::render_client_panel(cx, client)),
         Panel::Disk(disk) => ("disk", stores::render_disk_panel(cx, disk)),
         Panel::Fields(one) => ("fields", render_fields(cx, one, now_us)),
@@ -47,36 +35,6 @@ pub(super) fn render_panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u6
         Panel::Story(story) => ("story", render_story(cx, story)),
     };
     html! { <key={key}>{ content }</> }
-}
-
-/// The *Why?* buttons. They stay visible while the panels scroll.
-pub(super) fn render_why_buttons(cx: ViewContext<'_>, server: u32) -> Html {
-    let question = |&(topic, name, key): &(Topic, &'static str, &str)| {
-        html! {
-            <button type="button" class="btn sm" data-testid="own-why" data-topic={name}
-                onclick={cx.on(Command::Why(Some(topic)))}>{ cx.t(key) }</button>
-        }
-    };
-    let title = cx.tr("ask-title", [("server", format!("S{server}").into())]);
-    html! {
-        <div class="own-ask" role="group" aria-label={title.clone()}>
-            { text_element("b", title) }{ render_each(&WHY_TOPICS, &question) }
-        </div>
-    }
-}
-
-fn render_why_answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
-    let close = cx.t("ask-close");
-    html! {
-        <section class="own-answer" data-testid="own-answer-why" tabindex="-1">
-            <header>
-                { text_element("p", cx.tr("ask-at", [("time", format_seconds(answer.us).into())])) }
-                { translated_element(cx, "h2", &answer.summary) }
-                { icon_button(cx, "ib sm", "own-why-close", "x", close, Command::Why(None)) }
-            </header>
-            { render_events(cx, Some("own-reason"), &answer.reasons) }
-        </section>
-    }
 }
 
 fn render_faults(cx: ViewContext<'_>, faults: &[Step]) -> Html {
@@ -113,14 +71,6 @@ fn render_events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) 
                 { seek_button(cx, (None, id), step, false,
                     translated_element(cx, "span", &step.title)) }
                 { step.quote.as_ref().map(|one| render_source_excerpt(cx, one)) }
-                if !step.lines.is_empty() {
-                    <details>
-                        <summary data-testid="own-evidence">
-                            { cx.tr("ask-evidence", [("count", step.lines.len().into())]) }
-                        </summary>
-                        { text_element("pre", step.lines.join("\n")) }
-                    </details>
-                }
             </li>
         }
     };

@@ -20,7 +20,6 @@ pub(super) fn render_run_page(cx: ViewContext<'_>, run: &Run) -> Html {
     let (id, back) = match run.kind {
         RunKind::Test => ("own-run", "run-back"),
         RunKind::Servers => ("own-live", "run-back"),
-        RunKind::Log => ("own-logged", "logged-back"),
         RunKind::Lesson => ("own-lesson", "start-title"),
     };
     let label = (run.kind == RunKind::Test).then(|| cx.t("run-label"));
@@ -39,7 +38,6 @@ pub(super) fn render_run_page(cx: ViewContext<'_>, run: &Run) -> Html {
                     { render_each(&run.panels, &|panel|
                         panels::render_panel(cx, panel, run.now_us)) }
                 </div>
-                { run.why_server.map(|server| panels::render_why_buttons(cx, server)) }
             </div>
         </>
     }
@@ -83,15 +81,11 @@ fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
             </>
         };
         let names = (Some("own-moment"), Some("own-moment"));
-        let line = |line: &String| {
-            html! { <p class="own-said">{ text_element("code", line.clone()) }</p> }
-        };
         html! {
             <li class={step_css_classes(step, step.is_selected.then_some("is-selected"))}>
                 { seek_button(cx, names, step, step.is_selected, head) }
                 { evidence::render_step_evidence(cx, step) }
                 { step.quote.as_ref().map(|one| render_source_excerpt(cx, one)) }
-                { render_each(&step.lines, &line) }
             </li>
         }
     };

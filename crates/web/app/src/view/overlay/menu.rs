@@ -12,9 +12,8 @@ use crate::{
         command_buttons,
         context::{ViewContext, bool_attr, term_pill},
         icons::icon,
-        injected_bugs,
+        injected_bugs, open_file,
         overlay::region,
-        own_log,
         stage::store_card::{role_label, store_icon},
         welcome,
     },
@@ -139,7 +138,7 @@ pub fn render_cluster_menu(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("brand-name")}>
             { for commands::CLUSTER_MENU.iter().map(group) }
-            { own_log::open_button(cx) }
+            { open_file::render_row(cx) }
             { welcome::render_scenario_list(cx) }
         </div>
     }

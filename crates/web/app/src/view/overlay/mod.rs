@@ -21,7 +21,7 @@ use yew::prelude::*;
 use crate::{
     state::page::Overlay,
     update::Msg,
-    view::{context::ViewContext, finder, lesson, own_log, search},
+    view::{context::ViewContext, finder, lesson, search},
 };
 
 /// Renders the open dialog or menu. The cluster menu is rendered next to its button instead.
@@ -52,7 +52,6 @@ pub fn render_overlay(cx: ViewContext<'_>) -> Html {
         Some(Overlay::Share) => share::render_dialog(cx),
         Some(Overlay::Shortcuts) => shortcuts::render_dialog(cx),
         Some(Overlay::Finder) => finder::render_finder(cx),
-        Some(Overlay::OwnLog) => own_log::render_dialog(cx),
         Some(Overlay::Lessons) => lesson::render_lesson_list(cx),
         Some(Overlay::Search) => search::render_dialog(cx),
     };

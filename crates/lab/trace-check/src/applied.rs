@@ -1,0 +1,198 @@
+//! Checks that servers deliver the same entries to their services, in order and exactly once.
+
+use trace::Applied;
+
+use crate::anomaly::Anomaly;
+
+use crate::cluster::Cluster;
+
+/// Maximum number of applied commands kept for comparison.
+const MAX_COMMANDS: usize = 200_000;
+
+impl Cluster {
+    pub(crate) fn on_applied(&mut self, id: usize, message: Applied, text: &[u8]) {
+        let step = self.record_step(id, None, text);
+        match message {
+            Applied::Command { index, hash } if index > 0 => {
+                self.check_apply_order(id, index, step);
+                self.check_same_command(id, (index, hash), step);
+                self.check_rollback_on_apply(id, index);
+                self.defer_commit_check(id, index, step);
+                self.progress.on_applied(id, index, self.now);
+            }
+            Applied::Snapshot { index } => {
+                self.progress.on_applied(id, index.unwrap_or(0), self.now);
+                let service = &mut self.servers[id].service;
+                service.reordered = None;
+                if let Some((snapshot, last)) =
+                    index.zip(service.last.max(service.delivered_snapshot))
+                    && last > snapshot
+                    && service.step > 0
+                {
+                    // The snapshot is stale rather than reordered if the service already had it, or
+                    // if the server received it after applying the entry.
+                    let is_known = service.newest_snapshot >= snapshot;
+                    let (anomaly, second) = if is_known || service.snapshot_at_apply < snapshot {
+                        let (index, commit) = (snapshot, last);
+                        (Anomaly::OldSnapshot { index, commit }, step)
+                    } else {
+                        let index = last;
+                        (Anomaly::AppliedBeforeSnapshot { index, snapshot }, service.step)
+                    };
+                    let steps = (service.step, second);
+                    service.reordered = Some((anomaly, steps));
+                }
+                service.delivered_snapshot = index;
+                service.step = step;
+                service.snapshot = service.snapshot.max(index.unwrap_or(0));
+                service.newest_snapshot = service.newest_snapshot.max(index.unwrap_or(0));
+                if index.is_none() {
+                    service.last = None;
+                }
+            }
+            Applied::Other => self.servers[id].service.has_unknown = true,
+            Applied::Command { .. } => {}
+        }
+    }
+
+    fn check_apply_order(&mut self, id: usize, index: u64, step: u32) {
+        let starts_at_one = self.servers[id]
+            .current()
+            .is_some_and(|now| now.log.is_known() && now.log.first() == 0);
+        let snapshot = self.servers[id].snapshot_index();
+        let service = &mut self.servers[id].service;
+        let old = *service;
+        service.snapshot_at_apply = snapshot;
+        (service.last, service.step) = (Some(index), step);
+        service.delivered_snapshot.take_if(|delivered_snapshot| index > *delivered_snapshot);
+        if std::mem::take(&mut service.has_unknown) && !starts_at_one {
+            return;
+        }
+        let steps = (if old.step > 0 { old.step } else { step }, step);
+        if let Some(snapshot) = old.delivered_snapshot {
+            let anomaly = match index <= snapshot {
+                true => Anomaly::AppliedAfterSnapshot { index, snapshot },
+                false => self.classify_gap(id, snapshot.saturating_add(1), index),
+            };
+            if let Some((stale, steps)) = old.reordered
+                && old.last > Some(snapshot)
+                && index > snapshot.saturating_add(1)
+            {
+                let violation = self.new_violation(stale, steps, (id, id));
+                self.stale_delivery.get_or_insert(violation);
+            }
+            let reordered = &mut self.servers[id].service.reordered;
+            if index == snapshot.saturating_add(1) {
+                *reordered = None;
+            } else {
+                reordered.get_or_insert((anomaly, steps));
+            }
+            return;
+        }
+        // After a restart, all entries after the snapshot are applied again.
+        let is_new = old.snapshot == 0 && starts_at_one && !old.is_restored;
+        let Some(last) = old.last.or(is_new.then_some(0)) else {
+            return;
+        };
+        let next = last.saturating_add(1);
+        if index <= last {
+            self.report_violation(Anomaly::AppliedAgain { index, last }, steps, (id, id));
+        } else if index > next {
+            self.report_violation(self.classify_gap(id, next, index), steps, (id, id));
+        }
+    }
+
+    /// Returns the anomaly for a server that applied entry `index` when entry `next` was expected.
+    /// If the server has a snapshot that covers `next`, the bug is that the snapshot was not
+    /// delivered to the service first.
+    fn classify_gap(&self, id: usize, next: u64, index: u64) -> Anomaly {
+        let snapshot = self.servers[id].snapshot_index();
+        match snapshot >= next && snapshot < index {
+            true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
+            false => Anomaly::AppliedGap { index: next, next: index },
+        }
+    }
+
+    /// Handles a tester message about out-of-order applies, such as "server 2 apply out of order,
+    /// expected index 300, got 310" or "server 2 applies 310 after 299".
+    pub(crate) fn on_out_of_order_apply(&mut self, text: &str) {
+        let after = |prefix: &str| {
+            let (_, rest) = text.split_once(prefix)?;
+            let digits = rest.split(|ch: char| !ch.is_ascii_digit()).next()?;
+            digits.parse::<u64>().ok()
+        };
+        let server = after("server ");
+        let is_named = |id: usize| server.is_none_or(|server| server == id as u64);
+        let named = (0..self.servers.len()).filter(|id| is_named(*id));
+        let reordered = named.filter_map(|id| Some((id, self.servers[id].service.reordered?)));
+        if let Some((id, (anomaly, steps))) = reordered.max_by_key(|(_, (_, steps))| *steps) {
+            self.report_violation(anomaly, steps, (id, id));
+            return;
+        }
+        let numbers = (server, after("expected index "), after("got "));
+        let (Some(id), Some(next), Some(index)) = numbers else {
+            return;
+        };
+        let id = usize::try_from(id).unwrap_or(usize::MAX);
+        let service = self.servers.get(id).map(|server| server.service);
+        let Some(service) = service.filter(|service| service.last == Some(index)) else {
+            return;
+        };
+        // Ignore an apparent duplicate: the tester's apply goroutine from before a restart can
+        // overwrite the expected index. `check_apply_order` already detects real duplicates.
+        let snapshot = self.servers[id].snapshot_index().max(service.snapshot);
+        if index < next && next > snapshot.saturating_add(1) {
+            return;
+        }
+        let anomaly = match index > next {
+            true => self.classify_gap(id, next, index),
+            false => Anomaly::AppliedAgain { index, last: next.saturating_sub(1) },
+        };
+        self.report_violation(anomaly, (service.step, service.step), (id, id));
+    }
+
+    fn check_same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
+        match self.commands.get(&index).copied() {
+            Some((other, server, first)) if other != hash => {
+                self.report_violation(
+                    Anomaly::CommandsDiffer { index },
+                    (first, step),
+                    (server, id),
+                );
+            }
+            Some(_) => {}
+            None if self.commands.len() < MAX_COMMANDS => {
+                self.commands.insert(index, (hash, id, step));
+            }
+            None => {}
+        }
+    }
+
+    /// Schedules a check for an entry that appears to have been applied before it was committed.
+    /// The check waits for the next state line, because a server that applies entries while holding
+    /// its lock reports its new commit index only afterward.
+    fn defer_commit_check(&mut self, id: usize, index: u64, step: u32) {
+        let server = &mut self.servers[id];
+        let commit = server.current().and_then(|now| now.commit);
+        if commit.is_some_and(|commit| commit < index) && server.early.is_none() {
+            server.early = Some((index, step));
+        }
+    }
+
+    /// Checks an applied entry that is still uncommitted in the server's next state. Reports a
+    /// violation only if the entry is not replicated on a majority.
+    pub(crate) fn check_early_apply(
+        &mut self,
+        id: usize,
+        (applied, commit): (u64, u64),
+        steps: (u32, u32),
+    ) {
+        let term = self.servers[id].current().and_then(|now| now.log.term(applied));
+        if let Some(term) = term
+            && self.replica_count_if_minority(id, applied, term).is_some()
+        {
+            let anomaly = Anomaly::AppliedBeyondCommit { applied, commit };
+            self.report_violation(anomaly, steps, (id, id));
+        }
+    }
+}

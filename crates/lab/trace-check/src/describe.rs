@@ -1,0 +1,199 @@
+//! Builds the localizable messages that describe trace events and stalls.
+
+use i18n::{Arg, Message};
+use trace::Kind;
+
+use crate::text::message;
+
+use crate::outcome::{Cause, Event, Moment, Stall, StallKind, server_name};
+
+impl Moment {
+    /// Describes the action, such as "S3 votes for S0".
+    #[must_use]
+    pub fn title(&self) -> Message {
+        let id = self.server;
+        let subject = |by: Option<Cause>| by.map_or_else(|| server_name(id).into(), Cause::title);
+        let message = match self.event {
+            Event::Votes { to } => message!("event-votes", to = server_name(to)),
+            Event::ClearsVote { by } => message!("event-clears-vote", subject = subject(by)),
+            Event::LostVote { term } => message!("event-lost-vote", term),
+            Event::Acknowledges { to } => message!("event-responds-unsaved", to = server_name(to)),
+            Event::Accepts { to } => message!("event-accepts", to = server_name(to)),
+            Event::Leads { term } => message!("event-leads", term),
+            Event::StaysLeader { term, by: None } => message!("event-still-leads", term),
+            Event::StaysLeader { term, by } => {
+                message!("event-ignores-newer-term", subject = subject(by), term)
+            }
+            Event::StepsDown { by: None } => message!("event-steps-down"),
+            Event::StepsDown { by } => message!("event-deposes", subject = subject(by)),
+            Event::Sends { term } => message!("event-sends", term),
+            Event::HasAnswer { from, term } => match term {
+                Some(term) => message!("event-has-response-of", from = server_name(from), term),
+                None => message!("event-has-response", from = server_name(from)),
+            },
+            Event::SetsMatchIndex { of, index } => {
+                message!("event-sets-match-index", of = server_name(of), index)
+            }
+            Event::RefusesVote { to } => message!("event-rejects-vote", to = server_name(to)),
+            Event::EntersTerm { term, by } => {
+                message!("event-enters-term", subject = subject(by), term)
+            }
+            Event::HasOwnTerm { term } => message!("event-has-own-term", term),
+            Event::Rejoins { term } => message!("event-rejoins", term),
+            Event::RestartsTimer => message!("event-restarts-timer"),
+            Event::Restarts => message!("event-restarts"),
+            Event::Loses { index, by: None } => message!("event-loses", index),
+            Event::Loses { index, by } => message!("event-removes", subject = subject(by), index),
+            Event::LogEnds { index: 0, .. } => message!("event-log-empty"),
+            Event::LogEnds { term, index } => message!("event-log-ends", index, term),
+            Event::LogEndsAt { last } => message!("event-log-ends-at", index = last),
+            Event::HasTerm { term } => message!("event-has-term", term),
+            Event::HasEntry { index, term } => message!("event-has-entry", index, term),
+            Event::LowersCommit { to: 0 } => message!("event-commit-decreases-to-none"),
+            Event::LowersCommit { to } => message!("event-commit-decreases", to),
+            Event::LowersApplied { to } => message!("event-applied-decreases", to),
+            Event::ResumesAt { applied } => message!("event-resumes-at", applied),
+            Event::TakesSnapshot { index } => message!("event-takes-snapshot", index),
+            Event::Commits { index } => message!("event-commits", index),
+            Event::Applies { index } => message!("event-applies", index),
+            Event::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
+            Event::Refuses { from, previous } => match previous.map(|index| index.to_string()) {
+                Some(previous) => {
+                    message!("event-rejects-after", from = server_name(from), previous)
+                }
+                None => message!("event-rejects", from = server_name(from)),
+            },
+            Event::Saves { violation, is_first } => violation.event_title(is_first),
+            Event::Client(ref exchange) => return exchange.title(id),
+            Event::Shard(step) => return step.title(id),
+        };
+        message.with("server", server_name(id))
+    }
+}
+
+impl Cause {
+    /// Describes the message that triggered an event, such as a heartbeat from S0.
+    fn title(self) -> Arg {
+        let key = match self.kind {
+            Kind::Vote => "trigger-vote-request",
+            Kind::Append if self.is_empty => "trigger-heartbeat",
+            Kind::Append => "trigger-append",
+            Kind::Snapshot => "trigger-snapshot",
+            Kind::Other => "trigger-message",
+        };
+        message!(key, from = server_name(self.from)).into()
+    }
+}
+
+impl Stall {
+    /// Returns a summary that is the same for every run with this bug.
+    #[must_use]
+    pub fn summary(&self) -> Message {
+        Message::new(match &self.kind {
+            StallKind::NoCandidate => "summary-stall-no-candidate",
+            StallKind::VotersNeverCampaign { .. } => "summary-stall-voters-never-campaign",
+            StallKind::NoWinner { .. } => "summary-stall-no-winner",
+            StallKind::WinnerInactive { .. } => "summary-stall-winner-inactive",
+            StallKind::LeadersChange { .. } => "summary-stall-leaders-change",
+            StallKind::LeaderRefused { .. } => "summary-stall-leader-rejected",
+            StallKind::NoResponses { .. } => "summary-stall-no-responses",
+            StallKind::NothingCommitted { .. } => "summary-stall-nothing-committed",
+            StallKind::NotApplied { .. } => "summary-stall-not-applied",
+            StallKind::WorkerWaits { .. } => "summary-stall-worker-blocked",
+            StallKind::Unserved(outage) => outage.summary_key(),
+            StallKind::Lagging(_) => "summary-stall-lagging",
+            StallKind::NeedsRemoved { .. } => "summary-stall-needs-removed",
+        })
+    }
+
+    /// Describes this specific stall, for example that leader S2 commits no entries.
+    #[must_use]
+    pub fn title(&self) -> Message {
+        match self.kind {
+            StallKind::NoCandidate
+            | StallKind::VotersNeverCampaign { .. }
+            | StallKind::NoWinner { .. }
+            | StallKind::NeedsRemoved { .. } => message!("stall-no-leader"),
+            StallKind::LeadersChange { count } => message!("stall-leaders-change", count),
+            StallKind::LeaderRefused { leader, .. }
+            | StallKind::NoResponses { leader }
+            | StallKind::NothingCommitted { leader, .. } => {
+                message!("stall-commits-nothing", leader = server_name(leader))
+            }
+            StallKind::NotApplied { server, .. } => {
+                message!("stall-not-applied", server = server_name(server))
+            }
+            StallKind::WorkerWaits { store, .. } => {
+                message!("stall-worker-blocked", store = server_name(store))
+            }
+            StallKind::WinnerInactive { candidate, term } => {
+                message!("stall-winner-inactive", candidate = server_name(candidate), term)
+            }
+            StallKind::Unserved(ref outage) => outage.title(),
+            StallKind::Lagging(ref lagging) => lagging.title(),
+        }
+    }
+
+    /// Returns the details of the stall, such as the servers involved and how often a request was
+    /// rejected.
+    #[must_use]
+    pub fn detail(&self) -> Message {
+        let with_servers = |key: &'static str, ids: &[u32]| {
+            let servers = Arg::join("text-list", ids.iter().copied().map(server_name));
+            message!(key, servers, count = ids.len())
+        };
+        match self.kind {
+            StallKind::NoCandidate => message!("stall-no-candidate"),
+            StallKind::VotersNeverCampaign { candidate, times, ref voters } => {
+                with_servers("stall-voters-never-campaign", voters)
+                    .with("candidate", server_name(candidate))
+                    .with("times", times)
+            }
+            StallKind::NoWinner { ref by, terms } => {
+                with_servers("stall-no-winner", by).with("terms", terms)
+            }
+            StallKind::LeadersChange { .. } => message!("stall-leaders-detail"),
+            StallKind::LeaderRefused { ref by, previous, times, .. } => match previous {
+                Some(index) => {
+                    with_servers("stall-same-previous", by).with("previous", index.to_string())
+                }
+                None => with_servers("stall-same-entries", by),
+            }
+            .with("times", times),
+            StallKind::NoResponses { leader } => {
+                message!("stall-no-responses", leader = server_name(leader))
+            }
+            StallKind::NothingCommitted { ref by, commit, .. } => match by.is_empty() {
+                true => message!("stall-commit-stays", commit),
+                false => with_servers("stall-accepted-only", by).with("commit", commit),
+            },
+            StallKind::NotApplied { applied, commit, .. } => {
+                message!("stall-not-applied-detail", commit, applied)
+            }
+            StallKind::WorkerWaits { ref state, ref calls, .. } => {
+                message!(blocked_worker_message_key(state, calls), state = state.as_str())
+            }
+            StallKind::WinnerInactive { candidate, term } => {
+                message!("stall-sends-nothing", candidate = server_name(candidate), term)
+            }
+            StallKind::NeedsRemoved { candidate, removed } => {
+                let (candidate, removed) = (server_name(candidate), server_name(removed));
+                message!("stall-needs-removed", candidate, removed)
+            }
+            StallKind::Unserved(ref outage) => outage.detail(),
+            StallKind::Lagging(ref lagging) => lagging.detail(),
+        }
+    }
+}
+
+/// Returns the message key that describes a blocked worker, based on its goroutine state and the
+/// TinyKV function that it called.
+fn blocked_worker_message_key(state: &str, calls: &str) -> &'static str {
+    match (calls, state) {
+        ("Done", "chan send") => "stall-done-twice",
+        (_, "chan send") => "stall-channel-send",
+        (_, "chan receive") => "stall-channel-receive",
+        _ if state.contains("Lock") || state.starts_with("semacquire") => "stall-lock",
+        _ => "stall-waits",
+    }
+}

@@ -1,0 +1,587 @@
+//! Checks based on messages: vote requests, leader activity, and acknowledged state.
+
+use trace::{Code, Fields, Kind, Request, Step};
+
+use crate::anomaly::Anomaly;
+
+use crate::cluster::Cluster;
+use crate::conformance::Receiver;
+use crate::server::{Observation, StaleResponse};
+use crate::steps::HandledRpc;
+
+/// Maximum number of in-flight requests tracked. Most complete within milliseconds.
+const MAX_IN_FLIGHT_REQUESTS: usize = 50_000;
+
+/// The function that handles all messages in TinyKV.
+const TINYKV_HANDLER: &str = "Step";
+
+/// An in-flight request.
+#[derive(Debug, Default)]
+pub(crate) struct Message {
+    pub(crate) from: usize,
+    pub(crate) to: usize,
+    pub(crate) kind: Kind,
+    pub(crate) call: Box<str>,
+    /// The term in the request, if known.
+    pub(crate) term: Option<u64>,
+    pub(crate) is_empty: bool,
+    /// The request's `prevLogIndex`, if known.
+    pub(crate) previous: Option<i64>,
+    /// The index of the last entry in the request, if known.
+    pub(crate) last: Option<u64>,
+    /// The request's `prevLogTerm` or `lastLogTerm`.
+    pub(crate) log_term: Option<u64>,
+    /// The term of the request's last entry.
+    pub(crate) entry_term: Option<u64>,
+    pub(crate) leader_commit: Option<u64>,
+    pub(crate) last_log_index: Option<u64>,
+    pub(crate) sent_us: u64,
+    /// The sender's state when it sent the request.
+    pub(crate) sender_step: u32,
+    /// The source location that sent the request.
+    pub(crate) code: Option<Code>,
+    /// Whether the request has a Boolean field. A vote request with such a field may be a pre-vote.
+    pub(crate) has_boolean_field: bool,
+    /// The candidate's last `(term, index)`, and the step at which it entered its term.
+    pub(crate) candidate: (Option<(u64, u64)>, u32),
+    /// The step at which the receiver voted for the sender.
+    vote: u32,
+    /// The receiver's term when it voted. The term may change before the response is sent.
+    vote_term: Option<u64>,
+    /// The step at which the receiver reset its election timer while handling the request.
+    restart: u32,
+    /// The violation to report if the receiver voted for a candidate with a less up-to-date log.
+    older: Option<Anomaly>,
+    /// The last entry that the receiver accepted, as `(index, term, step)`.
+    pub(crate) accepted: Option<(u64, u64, u32)>,
+    /// Whether the receiver has not yet persisted the vote or entry that it accepted from this
+    /// request.
+    pub(crate) is_unsaved: bool,
+    /// The receiver's state when the request arrived, and when it responded.
+    pub(crate) at_arrival: Option<Receiver>,
+    pub(crate) at_response: Option<Receiver>,
+    /// The step of the response, or 0 if it was not recorded.
+    response_step: u32,
+}
+
+impl Message {
+    const fn to_handled_rpc(&self) -> HandledRpc {
+        HandledRpc { from: self.from, kind: self.kind, is_empty: self.is_empty, term: self.term }
+    }
+}
+
+impl Cluster {
+    pub(crate) fn on_request(
+        &mut self,
+        (from, to): (usize, usize),
+        request: &Request<'_>,
+        text: &[u8],
+    ) {
+        let fields = &request.fields;
+        let kind = match Kind::from_method(request.call) {
+            Kind::Vote if fields.is_pre_vote() => Kind::Other,
+            kind => kind,
+        };
+        let (term, entries) = (fields.term(), fields.entries());
+        if kind == Kind::Vote {
+            self.confirm_last_index(from, fields.last_log_index());
+        }
+        let server = &self.servers[from];
+        let count: u64 = entries.iter().map(|(count, _)| *count).fold(0, u64::saturating_add);
+        let previous = fields.prev_log_index();
+        let before = previous.and_then(|previous| u64::try_from(previous).ok());
+        // A request can be sent after its sender has entered a newer term and changed its log.
+        let is_current = term.is_none() || term == server.current().map(|now| now.term);
+        let message = Message {
+            from,
+            to,
+            kind,
+            call: request.call.into(),
+            term,
+            is_empty: entries.is_empty(),
+            previous,
+            last: before.map(|before| before.saturating_add(count)),
+            log_term: fields.log_term(),
+            entry_term: entries.last().map(|(_, term)| *term),
+            leader_commit: fields.leader_commit(),
+            last_log_index: fields.last_log_index(),
+            sent_us: self.now,
+            sender_step: server.current().map_or(0, |now| now.step),
+            code: request.causes.location(),
+            has_boolean_field: fields.has_boolean_field(),
+            candidate: (server.log_end.filter(|_| is_current), server.term_step),
+            ..Message::default()
+        };
+        self.check_sent_request(&message);
+        if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {
+            self.messages.pop_first();
+        }
+        self.messages.insert(request.rpc, message);
+        let now = self.servers[from].current();
+        let now = now.map(|now| (now.term, now.leads, now.step));
+        let Some((own, leads, state)) = now else {
+            return;
+        };
+        if kind == Kind::Vote {
+            self.progress.on_campaign(from, own, self.now);
+            if term.is_none_or(|term| term == own) && leads == Some(false) {
+                self.on_campaign(from, own);
+            }
+        } else if let Some(term) = term {
+            self.on_leader_request(from, kind, term, text);
+            let newest = entries.iter().map(|(_, term)| *term).max();
+            if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
+                let step = self.record_step(from, None, text);
+                let anomaly = Anomaly::SentNewerEntry { term, of };
+                self.report_violation(anomaly, (state, step), (from, from));
+            }
+        }
+    }
+
+    /// Handles a non-vote request, which implies that the sender acts as leader of `term`.
+    fn on_leader_request(&mut self, from: usize, kind: Kind, term: u64, text: &[u8]) {
+        let server = &self.servers[from];
+        let Some(now) = server.current() else {
+            return;
+        };
+        if now.is_leader() && term == now.term {
+            self.knows_terms |= kind != Kind::Other;
+            self.confirm_leader(from, term);
+        } else if matches!(kind, Kind::Append | Kind::Snapshot)
+            && server.never_led
+            && term == now.term
+            && server.suspect_send.is_none()
+        {
+            let step = self.record_step(from, None, text);
+            self.servers[from].suspect_send = Some((term, step));
+        }
+    }
+
+    /// Records the implicit self-vote of a candidate that requests votes.
+    fn on_campaign(&mut self, id: usize, term: u64) {
+        self.learn_vote_encoding(id);
+        self.servers[id].add_voter(term, id);
+        if self.current_vote(id) == Some(id) {
+            let step = self.servers[id].vote_step;
+            self.record_granted_vote(id, term, id, step);
+        }
+    }
+
+    /// Handles an event in the life cycle of request `rpc`, such as its delivery, response or loss.
+    pub(crate) fn on_rpc_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
+        match step {
+            Step::Delivered => {
+                self.observe_receiver(rpc, false);
+                if let Some(message) = self.messages.get(&rpc) {
+                    let server = &mut self.servers[message.to];
+                    server.open.push(rpc);
+                    if let Some(term) = message.term.filter(|_| message.kind == Kind::Vote) {
+                        server.add_vote_request(term, message.from);
+                    }
+                    if message.kind == Kind::Snapshot {
+                        server.snapshot_handler.clone_from(&message.call);
+                    }
+                }
+            }
+            Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
+            Step::Responded => self.on_response_sent(rpc, text),
+            Step::Unsaved => {
+                if let Some(message) = self.messages.get_mut(&rpc) {
+                    message.is_unsaved = true;
+                }
+            }
+            Step::Returned(reply) => {
+                if let Some(message) = self.messages.remove(&rpc) {
+                    self.servers[message.to].open.retain(|open| *open != rpc);
+                    self.check_exchange(&message, reply);
+                    self.on_response(&message, reply, text);
+                }
+            }
+            Step::Lost => self.on_message_lost(rpc),
+        }
+    }
+
+    fn on_response_sent(&mut self, rpc: u64, text: &[u8]) {
+        self.observe_receiver(rpc, true);
+        let Some(message) = self.messages.get(&rpc) else {
+            return;
+        };
+        let (to, handled) = (message.to, Some(message.to_handled_rpc()));
+        // Store the line now, because explanations need the time at which the response was sent.
+        // Its contents are only traced when it arrives.
+        let step = match message.kind == Kind::Vote || message.is_unsaved {
+            true => self.record_step(to, handled, text),
+            false => 0,
+        };
+        self.servers[to].open.retain(|open| *open != rpc);
+        if let Some(message) = self.messages.get_mut(&rpc) {
+            message.response_step = step;
+        }
+    }
+
+    /// Returns the step at which the response to `message` was sent. If that step was not recorded,
+    /// stores the current line (the arrival of the response) and returns its step instead.
+    fn get_or_record_response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
+        if message.response_step > 0 {
+            return message.response_step;
+        }
+        let handled = Some(message.to_handled_rpc());
+        self.steps.push((self.now, message.to), 0, handled, text)
+    }
+
+    /// Handles a lost request or response. A vote that appears in the voter's state is still
+    /// recorded.
+    fn on_message_lost(&mut self, rpc: u64) {
+        if let Some(message) = self.messages.remove(&rpc) {
+            self.servers[message.to].open.retain(|open| *open != rpc);
+            if message.vote > 0 {
+                self.record_vote(&message, message.vote);
+            }
+        }
+    }
+
+    fn record_vote(&mut self, message: &Message, step: u32) {
+        let Some(response) = message.at_response else {
+            return;
+        };
+        let term = message.term.or(message.vote_term);
+        let (voter, term) = (message.to, term.unwrap_or(response.term));
+        if response.incarnation == self.servers[voter].incarnation && response.term == term {
+            self.record_granted_vote(voter, term, message.from, step);
+        }
+    }
+
+    /// Handles the arrival of a response at the request's sender.
+    fn on_response(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
+        let (sender, receiver) = (message.from, message.to);
+        let success = reply.is_success(message.kind);
+        self.progress.on_response(message, success, self.now);
+        let own = self.servers[sender].current().map_or(0, |now| now.term);
+        let is_late = message.term.is_some_and(|term| term < own);
+        let is_ack = message.kind != Kind::Snapshot && success == Some(true);
+        if message.kind == Kind::Vote || is_late && is_ack {
+            // Record the response as a message that the original sender receives from the
+            // responder.
+            let handled = Some(HandledRpc { from: receiver, ..message.to_handled_rpc() });
+            let step = self.record_step(sender, handled, text);
+            let server = &mut self.servers[sender];
+            if message.kind == Kind::Vote {
+                // Ignore votes that arrive after the election is won. TinyKV may handle them before
+                // it sends its first message as leader.
+                if !server.current().is_some_and(|now| now.is_leader()) {
+                    server.vote_response = step;
+                }
+            } else {
+                server.stale_responses.push(StaleResponse {
+                    from: receiver,
+                    of: message.term.unwrap_or(0),
+                    last: message.last,
+                    step,
+                });
+            }
+        } else if success == Some(true) {
+            let late = &mut self.servers[sender].stale_responses;
+            late.retain(|response| response.from != receiver);
+        }
+        if message.kind == Kind::Vote && success != Some(false) {
+            let term = message.term.unwrap_or(own);
+            self.servers[sender].add_voter(term, receiver);
+            self.on_vote_response(message, success);
+        }
+        if message.kind == Kind::Vote && success == Some(false) {
+            self.servers[receiver].remove_vote_request(sender, message.term.unwrap_or(own));
+            if message.restart > 0 {
+                self.check_timer_reset(message, text);
+            }
+        }
+        if success == Some(true) && message.is_unsaved {
+            self.report_unpersisted_ack(message, text);
+        }
+        self.record_acknowledged_state(message, success, reply);
+    }
+
+    /// Checks that a server does not reset its election timer when it rejects a candidate
+    /// (invariant R17). A reset on entering a new term is allowed, because it is common and mostly
+    /// harmless.
+    fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
+        let voted = message.at_response.and_then(|response| response.voted);
+        let is_newer = message.at_arrival.is_none_or(|it| message.term > Some(it.term));
+        let may_reset = is_newer || voted == Some(message.from);
+        if let Some(term) = message.term.filter(|_| !may_reset) {
+            let step = self.get_or_record_response_step(message, text);
+            let anomaly = Anomaly::TimerRestarted { term };
+            self.report_violation(anomaly, (message.restart, step), (message.to, message.from));
+        }
+    }
+
+    /// Records an election timer reset inside a vote request handler.
+    pub(crate) fn on_timer_reset(&mut self, id: usize, function: &str, text: &[u8]) {
+        let open = self.servers[id].open.iter().copied();
+        let mut open = open.filter(|rpc| {
+            let message = self.messages.get(rpc);
+            message.is_some_and(|message| *message.call == *function)
+        });
+        if let (Some(rpc), None) = (open.next(), open.next()) {
+            let step = self.record_step(id, None, text);
+            if let Some(message) = self.messages.get_mut(&rpc) {
+                message.restart = step;
+            }
+        }
+    }
+
+    /// Reports that a leader updated a follower's match index based on the response to a request
+    /// from an earlier term (invariant R6).
+    pub(crate) fn on_stale_match(
+        &mut self,
+        (leader, follower): (usize, usize),
+        (term, of): (u64, u64),
+        text: &[u8],
+    ) {
+        let step = self.record_step(leader, None, text);
+        let late = self.servers[leader].stale_responses.iter();
+        let mut late = late.filter(|response| (response.from, response.of) == (follower, of));
+        // If no stale response was recorded, the leader handled a snapshot response. That is
+        // harmless, because snapshots only contain committed entries.
+        if let Some(response) = late.next_back().map(|response| response.step) {
+            let anomaly = Anomaly::OutdatedAnswer { term, of };
+            self.report_violation(anomaly, (response, step), (leader, follower));
+        }
+    }
+
+    /// Reports a vote or entry that was acknowledged before it was persisted (invariant R12).
+    fn report_unpersisted_ack(&mut self, message: &Message, text: &[u8]) {
+        let is_vote = message.kind == Kind::Vote && message.vote > 0;
+        let (anomaly, first) = match (message.kind, message.accepted, message.term) {
+            (Kind::Vote, _, Some(term)) if is_vote => {
+                let to = message.from;
+                (Anomaly::VoteUnsaved { term, to }, message.vote)
+            }
+            (Kind::Append, Some((index, term, step)), _) => {
+                (Anomaly::EntryUnsaved { index, term }, step)
+            }
+            _ => return,
+        };
+        let step = self.get_or_record_response_step(message, text);
+        self.report_violation(anomaly, (first, step), (message.to, message.to));
+    }
+
+    /// Handles a vote response that is not a rejection.
+    fn on_vote_response(&mut self, message: &Message, success: Option<bool>) {
+        self.knows_grants |= success == Some(true);
+        if message.vote > 0 {
+            self.record_vote(message, message.vote);
+            if let Some(older) = message.older.filter(|_| success == Some(true)) {
+                let steps = (message.candidate.1, message.vote);
+                self.report_violation(older, steps, (message.to, message.from));
+            }
+        } else if success == Some(true)
+            && !message.has_boolean_field
+            && let Some(response) = message.at_response
+            && response.voted != Some(message.from)
+            && message.term == Some(response.term)
+        {
+            // The voter granted the vote without recording it.
+            self.record_vote(message, message.response_step);
+        }
+    }
+
+    /// Records the state that a response acknowledges, which must survive a restart.
+    fn record_acknowledged_state(
+        &mut self,
+        message: &Message,
+        success: Option<bool>,
+        reply: &Fields<'_>,
+    ) {
+        let Some(response) = message.at_response else {
+            return;
+        };
+        let server = &mut self.servers[message.to];
+        if server.incarnation != response.incarnation {
+            return;
+        }
+        // The server may have cleared its vote while the response was in flight.
+        let still_votes = server.vote_step <= message.vote;
+        let promises = &mut server.promises;
+        if reply.term() == Some(response.term)
+            && promises.term.is_none_or(|(term, _)| term < response.term)
+        {
+            promises.term = Some((response.term, response.term_step));
+        }
+        if success != Some(true) {
+            return;
+        }
+        if message.kind == Kind::Vote {
+            if message.vote > 0 && still_votes && message.term == Some(response.term) {
+                promises.vote = Some((response.term, message.from, message.vote));
+            }
+        } else if let Some((index, term, step)) = message.accepted
+            && server.state.as_ref().is_some_and(|now| now.has_entry(index, term))
+        {
+            server.promises.entry = Some((index, term, step));
+        }
+    }
+
+    /// Returns the request that server `id` is handling in `function`, or `None` unless exactly one
+    /// request matches.
+    pub(crate) fn request_being_handled(&self, id: usize, function: &str) -> Option<HandledRpc> {
+        let open = self.servers[id].open.iter();
+        let open = open.filter_map(|rpc| self.messages.get(rpc));
+        let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
+        let mut open = open.filter(|message| is_called(&message.call));
+        match (open.next(), open.next()) {
+            (Some(message), None) => Some(message.to_handled_rpc()),
+            _ => None,
+        }
+    }
+
+    /// Drops the in-flight requests of a stopped server.
+    pub(crate) fn drop_in_flight_requests(&mut self, id: usize) {
+        self.servers[id].open.clear();
+        let sent = self.messages.iter().filter(|(_, message)| message.from == id);
+        let sent: Vec<u64> = sent.map(|(rpc, _)| *rpc).collect();
+        for rpc in sent {
+            self.on_message_lost(rpc);
+        }
+    }
+
+    /// Handles a change to the vote field of server `id`. The change only counts as a vote if the
+    /// candidate requested it in this term. `old` is the previous state.
+    pub(crate) fn on_vote_change(
+        &mut self,
+        id: usize,
+        voted: Option<usize>,
+        old: Option<&Observation>,
+    ) {
+        let server = &self.servers[id];
+        let (Some(now), Some(to)) = (server.current(), voted) else {
+            return;
+        };
+        let (term, step, end) = (now.term, now.step, now.log_end());
+        let handled = self.steps.handled(step);
+        let is_from_leader = |by: HandledRpc| matches!(by.kind, Kind::Append | Kind::Snapshot);
+        if handled.is_some_and(|by| by.from == to && is_from_leader(by)) {
+            // Some implementations store the leader in their vote field, and later grant that
+            // leader's delayed vote request.
+            self.servers[to].add_voter(term, id);
+            return;
+        }
+        let had_term = old.is_some_and(|old| old.term == term);
+        let own = end.zip(old.and_then(Observation::log_end));
+        let own = own.map(|(now, before)| now.min(before));
+        let disk = server.disk.filter(|_| now.members.is_none());
+        let disk = disk.map(|disk| (disk.term, disk.vote));
+        let is_unsaved = disk.is_some_and(|disk| disk != (term, now.vote));
+        let mut is_open = false;
+        for rpc in &server.open {
+            let Some(message) = self.messages.get_mut(rpc) else {
+                continue;
+            };
+            let is_requested = message.kind == Kind::Vote && message.from == to;
+            if !is_requested || message.term.is_some_and(|requested| requested != term) {
+                continue;
+            }
+            (message.vote, message.vote_term, is_open) = (step, Some(term), true);
+            message.is_unsaved = is_unsaved;
+            let ends = own.zip(message.candidate.0);
+            let older = ends.filter(|(own, candidate)| candidate < own);
+            message.older =
+                older.map(|(own, candidate)| Anomaly::VotedForOlderLog { own, candidate });
+        }
+        let was_requested = server.has_vote_request_from(to, term);
+        let candidate = &mut self.servers[to];
+        candidate.add_voter(term, id);
+        // Some implementations send the vote in a separate RPC after the handler returns, so record
+        // the vote below even if no request is open. Skip it if the candidate is already leader,
+        // because its heartbeats may have set the vote field.
+        self.votes_in_known_terms |= is_open && had_term;
+        if !is_open && was_requested && candidate.last_led_term < term {
+            self.record_granted_vote(id, term, to, step);
+        }
+    }
+
+    /// Records that a server has acted as leader of `term` by sending a message or accepting a
+    /// command, and checks that it won a majority.
+    pub(crate) fn confirm_leader(&mut self, id: usize, term: u64) {
+        if self.servers[id].leads == Some(term) {
+            return;
+        }
+        let server = &mut self.servers[id];
+        server.leads = Some(term);
+        server.last_led_term = server.last_led_term.max(term);
+        let others = server.voters(term);
+        let voters = u64::from((others | 1 << id).count_ones());
+        let (enter, response) = (server.term_step, server.vote_response);
+        let led_before = server.led_before.take();
+        let state = server.current().map_or(enter, |now| now.step);
+        let size = self.min_group_size(id) as u64;
+        if size > 0 && self.knows_grants && voters * 2 <= size {
+            if let Some(from) = led_before {
+                let anomaly = Anomaly::StaysLeader { from, term };
+                self.report_violation(anomaly, (enter, state), (id, id));
+            } else {
+                let anomaly = Anomaly::LeadsWithoutVotes { term, votes: voters, size };
+                let first = if response > 0 { response } else { state };
+                self.report_violation(anomaly, (first, state), (id, id));
+            }
+        }
+        self.check_state(id);
+        self.progress.on_leader(id, term, state, self.now);
+    }
+
+    /// Runs the checks that were deferred until the server's next state.
+    pub(crate) fn run_deferred_checks(&mut self, id: usize) {
+        let server = &mut self.servers[id];
+        let Some(now) = &server.state else {
+            return;
+        };
+        let (own, commit, step) = (now.term, now.commit, now.step);
+        let (suspect_send, early) = (server.suspect_send.take(), server.early.take());
+        if let Some((term, sent)) = suspect_send
+            && (own != term || server.never_led)
+            && self.knows_terms
+        {
+            let state = self.steps.get(sent).map_or(step, |sent| sent.before);
+            let anomaly = Anomaly::SendsWithoutLeading { term };
+            self.report_violation(anomaly, (state, sent), (id, id));
+        }
+        if let Some((applied, sent)) = early
+            && let Some(commit) = commit.filter(|commit| *commit < applied)
+        {
+            self.check_early_apply(id, (applied, commit), (sent, step));
+        }
+    }
+
+    /// Checks that a restarted server still has the term, vote and entry that it acknowledged
+    /// before the restart.
+    pub(crate) fn check_state_after_restart(&mut self, id: usize) {
+        let server = &mut self.servers[id];
+        if !server.has_reported || server.unverified.is_empty() {
+            return;
+        }
+        let unverified = std::mem::take(&mut server.unverified);
+        server.promises = super::server::Promises::default();
+        let Some((step, to)) = server.state.as_ref().map(|now| (now.step, now.term)) else {
+            return;
+        };
+        let saved_term = unverified.saved_term;
+        let persisted = unverified.term.filter(|(term, _)| saved_term >= *term);
+        let (anomaly, first) = if let Some((from, entered)) = persisted {
+            (Anomaly::TermNotRestored { from, to }, entered)
+        } else if let Some((term, to, voted)) = unverified.vote {
+            match unverified.is_vote_saved {
+                true => (Anomaly::VoteNotRestored { term, to }, voted),
+                false => (Anomaly::VoteNotSaved { term, to }, voted),
+            }
+        } else if let Some((from, entered)) = unverified.term {
+            (Anomaly::TermNotSaved { from, to }, entered)
+        } else if let Some((index, term, accepted)) = unverified.entry {
+            match unverified.is_entry_saved {
+                true => (Anomaly::EntryNotRestored { index, term }, accepted),
+                false => (Anomaly::EntryNotSaved { index, term }, accepted),
+            }
+        } else {
+            return;
+        };
+        self.report_violation(anomaly, (first, step), (id, id));
+    }
+}

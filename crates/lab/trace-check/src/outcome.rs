@@ -1,0 +1,624 @@
+//! The outcome of a run as structured data. Messages are localized when they are displayed.
+
+use i18n::Message;
+use serde::{Deserialize, Serialize};
+use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
+use types::verdict::Invariant;
+
+use crate::anomaly::{Anomaly, tinykv_advice};
+use crate::text::message;
+
+use crate::answers::{Exchange, InvalidResponse};
+use crate::deviation::Deviation;
+use crate::lagging::Lagging;
+use crate::landmarks;
+use crate::outages::Outage;
+use crate::shards::{ShardStep, ShardViolation, group_name};
+use crate::sources::{self, SourceFiles};
+use crate::stores::StoreViolation;
+
+/// The result of checking a run.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outcome {
+    /// The first proven violation, if any.
+    pub broken: Option<TraceViolation>,
+    /// The stall at the end of the run. Only meaningful if the test failed without a violation.
+    pub standstill: Option<Stall>,
+    /// The other kinds of violations that followed `broken`, oldest first.
+    pub consequences: Vec<TraceViolation>,
+    /// A deviation from the paper that may explain why the test failed without a violation.
+    pub deviation: Option<TraceViolation>,
+    /// A lowered applied index, which is the root cause if the program crashed while applying.
+    pub(crate) rollback: Option<TraceViolation>,
+    /// A stale snapshot that a service received, which may explain a wrong response to a client.
+    pub(crate) stale_delivery: Option<TraceViolation>,
+}
+
+/// The first violation in a run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TraceViolation {
+    /// The violated invariant.
+    pub rule: Invariant,
+    /// The events that prove the violation and those that led up to it, in chronological order.
+    /// Never empty.
+    pub moments: Vec<Moment>,
+    #[serde(rename = "what")]
+    pub(crate) kind: ViolationKind,
+    /// The index in `moments` of the event that most likely caused the violation.
+    pub(crate) blamed: Option<u32>,
+    /// The RPC method of the blamed request, or empty if no request is blamed.
+    pub(crate) call: String,
+}
+
+/// The kind of violation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum ViolationKind {
+    /// A violation by one or two servers.
+    Servers(Anomaly, (u32, u32)),
+    /// An incorrect response to a client.
+    Answer(InvalidResponse),
+    /// A violation by one or two TinyKV peers.
+    Peers(Anomaly, (u32, u32)),
+    /// A violation by one or two servers of this Raft group in `shardkv`.
+    Group(Anomaly, (u32, u32), u32),
+    Shard(ShardViolation),
+    /// A deviation of the first server in its exchange with the second.
+    Deviation(Deviation, (u32, u32)),
+}
+
+impl TraceViolation {
+    /// Creates a violation that blames none of its `moments`.
+    pub(crate) const fn new(kind: ViolationKind, moments: Vec<Moment>) -> Self {
+        let rule = match kind {
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => anomaly.invariant(),
+            ViolationKind::Answer(_) => Invariant::Linearizable,
+            ViolationKind::Shard(violation) => violation.invariant(),
+            ViolationKind::Deviation(Deviation::UnsavedSnapshot { .. }, _) => {
+                Invariant::PersistBeforePromise
+            }
+            ViolationKind::Deviation(it, _) if it.corrupts_logs() => Invariant::LogMatching,
+            ViolationKind::Deviation(..) => Invariant::Liveness,
+        };
+        Self { rule, moments, kind, blamed: None, call: String::new() }
+    }
+
+    /// Describes this specific violation, for example that S3 voted for both S0 and S4 in term 1.
+    #[must_use]
+    pub fn title(&self) -> Message {
+        let (anomaly, servers) = match &self.kind {
+            ViolationKind::Servers(anomaly, servers)
+            | ViolationKind::Peers(anomaly, servers)
+            | ViolationKind::Group(anomaly, servers, _) => (*anomaly, servers),
+            ViolationKind::Answer(response) => return response.title(),
+            ViolationKind::Shard(violation) => return violation.title(),
+            ViolationKind::Deviation(deviation, (server, other)) => {
+                let title = deviation.title().with("server", server_name(*server));
+                return title.with("other", server_name(*other));
+            }
+        };
+        let mut title = anomaly.title(|id| server_name(id as u32));
+        match anomaly {
+            Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
+                title.key = "rule-term-twice-in-log".into();
+            }
+            // Use a message without the new index, because a traced 0 may stand for a negative
+            // index.
+            Anomaly::CommitDecreased { to: 0, .. } => {
+                title.key = "rule-commit-decreased-to-none".into();
+            }
+            _ => {}
+        }
+        let title =
+            title.with("server", server_name(servers.0)).with("other", server_name(servers.1));
+        match self.group() {
+            Some(group) => message!("rule-in-group", group = group_name(group), title),
+            None => title,
+        }
+    }
+
+    /// The Raft group that caused the violation, if the lab is `shardkv` and the group is known.
+    #[must_use]
+    pub const fn group(&self) -> Option<u32> {
+        match self.kind {
+            ViolationKind::Group(.., group) => Some(group),
+            ViolationKind::Shard(violation) => Some(violation.group()),
+            _ => None,
+        }
+    }
+
+    /// Returns a summary that is the same for every run with this bug.
+    #[must_use]
+    pub fn summary(&self) -> Message {
+        self.summary_and_advice().0
+    }
+
+    /// Whether the violation is minor, so that the test's own failure may be more informative.
+    #[must_use]
+    pub const fn is_minor(&self) -> bool {
+        const DUPLICATE_RESPONSE: Anomaly =
+            Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
+        matches!(self.anomaly(), Some(Anomaly::TimerRestarted { .. } | DUPLICATE_RESPONSE))
+    }
+
+    /// Whether many runs with this violation show no further damage.
+    #[must_use]
+    pub fn is_often_harmless(&self) -> bool {
+        self.anomaly().is_some_and(|it| it.severity_rank() > 0)
+    }
+
+    /// How far the violation is from the bug: 0 for a mistake of one server, 1 for a disagreement
+    /// between servers, and 2 for a wrong response to a client.
+    #[must_use]
+    pub fn distance(&self) -> u8 {
+        match self.anomaly() {
+            Some(anomaly) => anomaly.is_disagreement().into(),
+            None if matches!(self.kind, ViolationKind::Deviation(..)) => 0,
+            None => 1 + u8::from(self.is_client_visible()),
+        }
+    }
+
+    /// Whether the violation does lasting harm only by damaging the logs, which would be another
+    /// violation.
+    pub(crate) const fn is_transient(&self) -> bool {
+        use Anomaly::{CommitDecreased, EntryUnsaved, OutdatedAnswer, VoteUnsaved};
+        use Invariant::{CurrentTermCommit, ElectionSafety, OneVotePerTerm};
+        matches!(self.rule, ElectionSafety | OneVotePerTerm | CurrentTermCommit)
+            || matches!(
+                self.anomaly(),
+                Some(
+                    CommitDecreased { .. }
+                        | OutdatedAnswer { .. }
+                        | VoteUnsaved { .. }
+                        | EntryUnsaved { .. }
+                )
+            )
+    }
+
+    pub(crate) const fn is_needless_election(&self) -> bool {
+        matches!(self.kind, ViolationKind::Deviation(it, _) if it.is_needless_election())
+    }
+
+    /// Whether a server has not persisted state that it needs after a restart.
+    #[must_use]
+    pub fn loses_state(&self) -> bool {
+        self.rule == Invariant::PersistBeforePromise
+    }
+
+    /// Whether this deviation, which corrupts logs or states, can have caused `damage`.
+    pub(crate) fn explains(&self, damage: &Self) -> bool {
+        let is_state_damage = damage.rule == Invariant::StateMachineSafety;
+        self.end_us() <= damage.end_us()
+            && if self.loses_state() { is_state_damage } else { damage.is_log_damage() }
+    }
+
+    /// Whether the logs, or the entries committed or applied from them, are wrong.
+    fn is_log_damage(&self) -> bool {
+        use Invariant::{CommittedImmutable, CommittedOnQuorum, LeaderCompleteness, LogMatching};
+        match self.anomaly() {
+            Some(Anomaly::SentNewerEntry { .. } | Anomaly::OutdatedAnswer { .. }) | None => false,
+            Some(Anomaly::CommandsDiffer { .. } | Anomaly::CommitBeyondLog { .. }) => true,
+            _ => matches!(
+                self.rule,
+                LogMatching | LeaderCompleteness | CommittedImmutable | CommittedOnQuorum
+            ),
+        }
+    }
+
+    pub(crate) const fn is_client_visible(&self) -> bool {
+        matches!(self.kind, ViolationKind::Answer(_))
+    }
+
+    /// The time of the last event, in virtual microseconds.
+    pub(crate) fn end_us(&self) -> u64 {
+        self.moments.iter().map(|it| it.us).max().unwrap_or(0)
+    }
+
+    const fn anomaly(&self) -> Option<Anomaly> {
+        match self.kind {
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => Some(anomaly),
+            ViolationKind::Answer(_) | ViolationKind::Shard(_) | ViolationKind::Deviation(..) => {
+                None
+            }
+        }
+    }
+
+    const fn is_tinykv(&self) -> bool {
+        matches!(self.kind, ViolationKind::Peers(..))
+    }
+
+    /// Returns advice on how to fix the bug.
+    #[must_use]
+    pub fn advice(&self) -> Message {
+        self.summary_and_advice().1
+    }
+
+    fn summary_and_advice(&self) -> (Message, Message) {
+        let messages = |(summary, advice)| (Message::new(summary), Message::new(advice));
+        let anomaly = match &self.kind {
+            ViolationKind::Servers(anomaly, _)
+            | ViolationKind::Peers(anomaly, _)
+            | ViolationKind::Group(anomaly, ..) => *anomaly,
+            ViolationKind::Answer(response) => return messages(response.summary_keys()),
+            ViolationKind::Shard(violation) => return messages(violation.summary_keys()),
+            ViolationKind::Deviation(deviation, _) => return deviation.summary_and_advice(),
+        };
+        let (kind, default_advice) = anomaly.summary_keys();
+        let advice = match (anomaly, self.blamed_moment().map(|moment| &moment.event)) {
+            // The leader counted the replicas correctly, but a follower removed an entry that it
+            // had accepted.
+            (Anomaly::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
+                "advice-truncate-conflicts"
+            }
+            // The server never cleared its first vote, so it granted the second without checking.
+            (Anomaly::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
+            (Anomaly::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
+                "advice-vote-for-self"
+            }
+            (Anomaly::AppliedAgain { .. }, Some(Event::LowersCommit { .. })) => {
+                "advice-take-larger"
+            }
+            _ => default_advice,
+        };
+        match self.is_tinykv() {
+            true => messages((kind, tinykv_advice(advice))),
+            false => messages((kind, advice)),
+        }
+    }
+
+    /// Returns the source location that most likely contains the bug. Violations of the same kind
+    /// at the same location are treated as the same bug.
+    #[must_use]
+    pub fn location(&self) -> Option<&Code> {
+        self.blamed_moment()?.code.as_ref()
+    }
+
+    /// Returns the event that most likely caused the violation.
+    #[must_use]
+    pub fn blamed_moment(&self) -> Option<&Moment> {
+        self.moments.get(usize::try_from(self.blamed?).ok()?)
+    }
+
+    /// Refines the source locations using the student's `files`.
+    pub fn resolve_locations(&mut self, files: &SourceFiles) {
+        for moment in &mut self.moments {
+            sources::complete_location(moment.code.as_mut(), files);
+        }
+        if let (ViolationKind::Deviation(deviation, _), [moment]) = (&self.kind, &mut *self.moments)
+        {
+            let code = moment.code.take();
+            let code = match self.call.as_str() {
+                "" => code.filter(|code| code.line > 0),
+                call => sources::locate_sender(code, call, files),
+            };
+            moment.code = deviation.locate(code, files);
+        }
+        let Some(anomaly) = self.anomaly() else {
+            return;
+        };
+        if let Some(code) = landmarks::locate_lost_state(anomaly, self.is_tinykv(), files)
+            && let Some(last) = self.moments.last_mut()
+        {
+            last.code = Some(code);
+            self.blamed = u32::try_from(self.moments.len() - 1).ok();
+            return;
+        }
+        let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
+        let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
+            return;
+        };
+        if !self.call.is_empty() {
+            sources::blame_request_builder(&mut moment.code, &self.call, files);
+        }
+        if moment.event == Event::Restarts {
+            moment.code = landmarks::find_function("newRaft", files);
+            return;
+        }
+        let Some(code) = &mut moment.code else {
+            return;
+        };
+        sources::blame_deferred_call(code, files);
+        match (anomaly, &moment.event) {
+            (Anomaly::LeadsWithoutVotes { .. }, _) => {
+                sources::blame_deciding_caller(code, files);
+                sources::blame_vote_check(code, files);
+            }
+            (
+                Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. },
+                Event::Votes { .. },
+            )
+            | (Anomaly::LeadsWithoutRegion { .. }, _)
+            | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
+            (Anomaly::VotedTwice { .. }, _) => {
+                sources::blame_caller_of_setter(code, files);
+                sources::blame_guard_condition(code, files);
+            }
+            (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
+                sources::blame_value_origin(code, files);
+            }
+            (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
+            (Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)), _) => {
+                sources::blame_value_origin(code, files);
+            }
+            (Anomaly::SendsWithoutLeading { .. }, _) => {
+                sources::blame_unguarded_sender(code, files);
+            }
+            (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
+            (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
+                sources::blame_apply_sender(code, files);
+            }
+            _ => sources::blame_caller_of_setter(code, files),
+        }
+    }
+}
+
+/// Returns a server's display name, such as "S2". A TinyKV peer is named after its store.
+pub(crate) fn server_name(server: u32) -> String {
+    format!("S{}", store_of(server))
+}
+
+/// An action of a server or client at a point in time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Moment {
+    /// Virtual microseconds since the start of the run.
+    pub us: u64,
+    /// The ID of the server or client.
+    pub server: u32,
+    /// Whether this event proves the violation, rather than providing context.
+    pub is_proof: bool,
+    /// The source location in the student's code, if known.
+    pub code: Option<Code>,
+    pub(crate) event: Event,
+}
+
+/// The message that triggered an event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Cause {
+    pub(crate) from: u32,
+    pub(crate) kind: Kind,
+    /// Whether the message had no entries.
+    pub(crate) is_empty: bool,
+}
+
+/// An action of a server or client.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Event {
+    Votes {
+        to: u32,
+    },
+    ClearsVote {
+        by: Option<Cause>,
+    },
+    #[serde(rename = "ForgotVote")]
+    LostVote {
+        term: u64,
+    },
+    #[serde(rename = "SaysYes")]
+    Acknowledges {
+        to: u32,
+    },
+    Leads {
+        term: u64,
+    },
+    StaysLeader {
+        term: u64,
+        by: Option<Cause>,
+    },
+    StepsDown {
+        by: Option<Cause>,
+    },
+    Sends {
+        term: u64,
+    },
+    HasAnswer {
+        from: u32,
+        term: Option<u64>,
+    },
+    /// A leader updates a follower's match index.
+    #[serde(rename = "Believes")]
+    SetsMatchIndex {
+        of: u32,
+        index: u64,
+    },
+    RestartsTimer,
+    RefusesVote {
+        to: u32,
+    },
+    EntersTerm {
+        term: u64,
+        by: Option<Cause>,
+    },
+    HasOwnTerm {
+        term: u64,
+    },
+    #[serde(rename = "ComesBack")]
+    Rejoins {
+        term: u64,
+    },
+    Restarts,
+    LogEnds {
+        term: u64,
+        index: u64,
+    },
+    LogEndsAt {
+        last: u64,
+    },
+    HasTerm {
+        term: u64,
+    },
+    HasEntry {
+        index: u64,
+        term: u64,
+    },
+    Loses {
+        index: u64,
+        by: Option<Cause>,
+    },
+    TakesSnapshot {
+        index: u64,
+    },
+    Commits {
+        index: u64,
+    },
+    #[serde(rename = "CommitFalls")]
+    LowersCommit {
+        to: u64,
+    },
+    #[serde(rename = "AppliedFalls")]
+    LowersApplied {
+        to: u64,
+    },
+    Applies {
+        index: u64,
+    },
+    AppliesSnapshot {
+        index: u64,
+    },
+    Refuses {
+        from: u32,
+        previous: Option<i64>,
+    },
+    Saves {
+        violation: StoreViolation,
+        is_first: bool,
+    },
+    Client(Exchange),
+    /// A restarted server reports this applied index.
+    ResumesAt {
+        applied: u64,
+    },
+    Shard(ShardStep),
+    /// A follower responds to an append with success.
+    Accepts {
+        to: u32,
+    },
+}
+
+impl Moment {
+    /// Creates an event that proves a violation.
+    pub(crate) const fn proof(us: u64, server: u32, code: Option<Code>, event: Event) -> Self {
+        Self { us, server, is_proof: true, code, event }
+    }
+
+    /// Marks the event as one that provides context instead of proof.
+    pub(crate) fn into_context(mut self) -> Self {
+        self.is_proof = false;
+        self
+    }
+
+    /// Returns the server ID (the store ID in TinyKV), or `None` if the event belongs to a client.
+    #[must_use]
+    pub const fn store(&self) -> Option<u32> {
+        match self.event {
+            Event::Client(_) | Event::Shard(_) => None,
+            _ => Some(store_of(self.server)),
+        }
+    }
+}
+
+/// A period without progress, which may explain why a test failed although no invariant was
+/// violated.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stall {
+    /// When the stall began, in virtual microseconds since the start of the run.
+    pub since_us: u64,
+    /// The events leading up to the stall, in chronological order. May be empty.
+    pub moments: Vec<Moment>,
+    #[serde(rename = "still")]
+    pub(crate) kind: StallKind,
+    pub(crate) code: Option<Code>,
+}
+
+/// The kind of stall.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum StallKind {
+    /// There is no leader, and no server that can reach a majority is campaigning.
+    #[serde(rename = "NobodyAsks")]
+    NoCandidate,
+    /// One server campaigns repeatedly, and the servers that reject it never campaign.
+    #[serde(rename = "VotersNeverAsk")]
+    VotersNeverCampaign { candidate: u32, times: u64, voters: Vec<u32> },
+    /// Servers campaign, but none wins a majority.
+    #[serde(rename = "NobodyWins")]
+    NoWinner { by: Vec<u32>, terms: u64 },
+    /// Leadership keeps changing.
+    LeadersChange { count: u64 },
+    /// Followers keep rejecting the same entries.
+    LeaderRefused { leader: u32, by: Vec<u32>, previous: Option<i64>, times: u64 },
+    /// The leader receives no responses.
+    #[serde(rename = "LeaderUnheard")]
+    NoResponses { leader: u32 },
+    /// Followers accept the entries, but the leader does not commit them.
+    NothingCommitted { leader: u32, by: Vec<u32>, commit: u64 },
+    /// A server does not apply its committed entries.
+    NotApplied { server: u32, applied: u64, commit: u64 },
+    /// A store's worker goroutine is blocked. `calls` is the name of the function that it called.
+    WorkerWaits { store: u32, state: String, calls: String },
+    /// No request to a region succeeds, although its Raft group is not stalled.
+    Unserved(Outage),
+    /// A candidate needs the vote of a peer that has left the region.
+    NeedsRemoved { candidate: u32, removed: u32 },
+    /// A candidate wins a majority but never sends a message as leader.
+    #[serde(rename = "WinsInVain")]
+    WinnerInactive { candidate: u32, term: u64 },
+    /// A TinyKV leader cannot commit its next entry because too many followers lack it.
+    Lagging(Lagging),
+}
+
+impl Stall {
+    /// Creates a stall without events or a source location.
+    pub(crate) const fn new(since_us: u64, kind: StallKind) -> Self {
+        Self { since_us, moments: Vec::new(), kind, code: None }
+    }
+
+    /// Creates a stall for a blocked store worker.
+    pub(crate) fn from_blocked_worker(us: u64, worker: &WaitingWorker<'_>) -> Self {
+        let kind = StallKind::WorkerWaits {
+            store: worker.store,
+            state: worker.state.to_owned(),
+            calls: worker.calls.to_owned(),
+        };
+        let mut stall = Self::new(us.saturating_sub(worker.since), kind);
+        stall.code = worker.causes.location();
+        stall
+    }
+
+    /// Whether this stall is certainly a bug, because no message delay could cause it in a correct
+    /// implementation.
+    #[must_use]
+    pub const fn is_certain(&self) -> bool {
+        matches!(self.kind, StallKind::WorkerWaits { .. })
+    }
+
+    /// Whether no server campaigns, or the winner of an election does not act on it.
+    #[must_use]
+    pub const fn is_election_stuck(&self) -> bool {
+        matches!(self.kind, StallKind::NoCandidate | StallKind::WinnerInactive { .. })
+    }
+
+    /// Returns the source location associated with the stall, if known.
+    #[must_use]
+    pub fn location(&self) -> Option<&Code> {
+        self.code.as_ref()
+    }
+
+    /// Refines the source locations using the student's `files`.
+    pub fn resolve_locations(&mut self, files: &SourceFiles) {
+        // Requests are sent by a helper from the lab skeleton, so blame the student's code that
+        // builds the request instead.
+        let refusal = self.moments.iter().find_map(|moment| match moment.event {
+            Event::Refuses { .. } => moment.code.as_ref(),
+            _ => None,
+        });
+        sources::complete_location(self.code.as_mut(), files);
+        if let Some(handler) = refusal {
+            self.code = sources::locate_sender(self.code.take(), &handler.function, files);
+        }
+        for moment in &mut self.moments {
+            sources::complete_location(moment.code.as_mut(), files);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Chooses the root cause among the violations of a run, and lists the others as its consequences.
+
+use trace::Code;
+
+use crate::anomaly::Anomaly;
+
+use crate::TraceChecker;
+use crate::cluster::{Cluster, Violation};
+use crate::landmarks;
+use crate::outcome::{Outcome, TraceViolation};
+use crate::sources::SourceFiles;
+
+/// Maximum number of later violations that are reported with a root cause.
+const MAX_CONSEQUENCES: usize = 4;
+/// Time after which a transient violation no longer explains a failure, in microseconds.
+const RECOVERY_US: u64 = 3_000_000;
+
+impl Cluster {
+    /// Whether a violation is proved. It is not if it depends on unconfirmed log indexes.
+    pub(crate) const fn is_certain(&self, violation: &Violation) -> bool {
+        let uses_indexes = match violation.anomaly {
+            // The up-to-date check only compares indexes if the last terms are equal.
+            Anomaly::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
+            anomaly => anomaly.depends_on_indexes(),
+        };
+        !uses_indexes || self.is_confirmed[0] && (!violation.has_snapshot || self.is_confirmed[1])
+    }
+
+    fn certain_violations(&self) -> impl Iterator<Item = &Violation> {
+        let unsaved = self.unsaved_vote.iter();
+        let unsaved = unsaved.filter(|_| self.votes_in_known_terms);
+        let all = self.violations.iter().chain(unsaved);
+        all.filter(|violation| self.is_certain(violation))
+    }
+
+    /// Returns the earliest violation. One that is often harmless is returned only if there is no
+    /// other, so that it cannot hide an unrelated bug.
+    pub(crate) fn root_violation(&self) -> Option<&Violation> {
+        self.certain_violations().min_by_key(|violation| {
+            let (first, second) = violation.steps;
+            (violation.anomaly.severity_rank(), first.max(second))
+        })
+    }
+}
+
+impl TraceChecker {
+    /// Adds the violations that follow the root cause to `outcome`, and the possible causes that
+    /// [`Outcome::diagnose`] can confirm.
+    pub(crate) fn add_related_violations(&mut self, outcome: &mut Outcome) {
+        let groups = self.groups.values();
+        let explain_first = |find: fn(&Cluster) -> Option<Violation>| {
+            let mut groups = groups.clone();
+            groups.find_map(|group| Some(group.explain(&find(group)?)))
+        };
+        outcome.rollback = explain_first(Cluster::pending_rollback);
+        outcome.stale_delivery = explain_first(|group| group.stale_delivery);
+        let deviation = |damage: Option<&TraceViolation>| {
+            let mut groups = groups.clone();
+            groups.find_map(|it| it.suspect_deviation(damage)).cloned()
+        };
+        outcome.deviation = deviation(None);
+        // A stored violation is either about the clients, or from servers that no longer exist.
+        let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
+            return;
+        };
+        let all =
+            groups.clone().flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
+        let all = all.chain(self.shards.violation.clone());
+        let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
+        later.sort_by_key(TraceViolation::end_us);
+        let client = self.requests.check_linearizability();
+        if root.is_minor() && client.is_some() {
+            outcome.broken = client;
+            return;
+        }
+        for violation in later.into_iter().chain(client) {
+            let is_same = |known: &TraceViolation| known.summary() == violation.summary();
+            let is_new = !is_same(root) && !outcome.consequences.iter().any(is_same);
+            if is_new && outcome.consequences.len() < MAX_CONSEQUENCES {
+                outcome.consequences.push(violation);
+            }
+        }
+        if let Some(cause) = deviation(Some(root)) {
+            let damage = outcome.broken.replace(cause);
+            outcome.consequences.splice(..0, damage);
+        }
+    }
+}
+
+impl Outcome {
+    /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
+    /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the
+    /// test. `is_stuck` is true if the run ended without progress, rather than with a failed check.
+    pub fn blame_failure(&mut self, crash_us: Option<u64>, is_stuck: bool) {
+        let deviation_us = self.deviation.as_ref().map(TraceViolation::end_us);
+        let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {
+            return;
+        };
+        let is_over = |it: &TraceViolation| {
+            it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
+        };
+        // A transient violation cannot keep a cluster stuck, except by causing more elections.
+        let blocks_progress = (self.deviation.as_ref())
+            .is_some_and(|it| !it.is_needless_election())
+            && is_stuck
+            && self.consequences.iter().all(TraceViolation::is_transient);
+        let is_earlier = deviation_us.is_some_and(|us| us < root.end_us());
+        if root.is_transient() && (is_earlier || blocks_progress) {
+            let root = std::mem::replace(&mut self.broken, self.deviation.take());
+            self.consequences.splice(..0, root);
+        } else if is_over(root) && self.consequences.iter().all(is_over) {
+            (self.broken, self.consequences) = (None, Vec::new());
+        }
+    }
+
+    /// Completes the outcome using the student's `files`: confirms a suspected cause, and refines
+    /// the source locations. `crash` is the student's line at which the program crashed, if it did,
+    /// and the message of the panic.
+    pub fn diagnose(&mut self, files: &SourceFiles, crash: Option<(&Code, &str)>) {
+        let (rollback, delivery) = (self.rollback.take(), self.stale_delivery.take());
+        match &self.broken {
+            // A trace does not show whether the service installed the snapshot that it received.
+            Some(client) if client.is_client_visible() => {
+                let is_cause = |it: &TraceViolation| {
+                    it.end_us() <= client.end_us() && !landmarks::checks_snapshot_index(files)
+                };
+                if let Some(cause) = delivery.filter(is_cause) {
+                    self.consequences.extend(self.broken.replace(cause));
+                }
+            }
+            Some(broken) if !broken.is_minor() => {}
+            _ if crash.is_some_and(|crash| landmarks::is_applying_entries(crash, files)) => {
+                self.broken = rollback.or(self.broken.take());
+            }
+            _ => {}
+        }
+        let all = self.broken.iter_mut().chain(&mut self.consequences);
+        for violation in all.chain(&mut self.deviation) {
+            violation.resolve_locations(files);
+        }
+        if let Some(stall) = &mut self.standstill {
+            stall.resolve_locations(files);
+        }
+    }
+}

@@ -1,0 +1,260 @@
+//! Violations of TinyKV store invariants.
+
+use i18n::Message;
+use serde::{Deserialize, Serialize};
+use trace::ResponseFlaw;
+use types::verdict::Invariant;
+
+use crate::text::message;
+
+/// A violation of a store invariant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum StoreViolation {
+    /// Two regions on one store have overlapping key ranges. `other` is the one that was persisted
+    /// first.
+    RegionsOverlap { region: u32, other: u32 },
+    /// Two stores disagree about the keys or the members of a region in the same epoch.
+    RegionsDiffer { version: u64, conf: u64 },
+    /// A region's epoch `(version, conf_ver)` decreases on a store.
+    #[serde(rename = "EpochFell")]
+    EpochDecreased { from: (u64, u64), to: (u64, u64) },
+    /// A store persists an applied index above the commit index.
+    AppliedEarly { index: u64, commit: u64 },
+    /// The persisted applied index decreases.
+    #[serde(rename = "IndexFell")]
+    IndexDecreased { from: u64, to: u64 },
+    /// An entry is marked as applied on disk before its data is written.
+    DataAfterIndex { index: u64 },
+    /// A removed peer keeps applying entries.
+    RemovedApplies,
+    /// Two stores applied the same entries but have different data. `keys` holds their key counts.
+    DataDiffer { index: u64, keys: (u64, u64) },
+    /// After a restart, a store writes the data of entries that it had already marked as applied.
+    AppliedAgain { index: u64 },
+    /// A peer writes a key that another region owns.
+    StrayKey { region: u32 },
+    /// Two stores applied the same entries but persisted different epochs.
+    EpochsDiffer { index: u64, epochs: [(u64, u64); 2] },
+    /// A store sends an invalid response to a client.
+    Responds(ResponseFlaw),
+    /// `conf_ver` increases by one to `conf`, but nothing else changes.
+    EpochWithoutChange { conf: u64 },
+    /// A region has two peers on one store.
+    PeersShareStore { region: u32 },
+    /// A region's end key is not greater than its start key.
+    EmptyRegion { region: u32 },
+    /// The number of Raft members differs from that of the persisted region.
+    MembersDiffer { counted: u64, saved: u64, source: MembersSource },
+    /// After a snapshot, the persisted last index is below the applied index.
+    LogBeforeSnapshot { index: u64, last: u64 },
+    /// A snapshot lowers the persisted applied index.
+    OldSnapshot { from: u64, to: u64 },
+    /// `Advance` marks an entry as applied that no `Ready` contained.
+    Skipped { index: u64 },
+}
+
+/// The kind of event that most recently required an update of the Raft membership.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum MembersSource {
+    #[default]
+    Start,
+    Snapshot,
+    Change,
+}
+
+impl StoreViolation {
+    /// Returns the name of the TinyKV function that is likely incomplete, or an empty string if a
+    /// specific line is blamed instead.
+    pub(crate) const fn suspect_function(self) -> &'static str {
+        match self {
+            Self::MembersDiffer { source, .. } => match source {
+                MembersSource::Start => "newRaft",
+                MembersSource::Snapshot => "handleSnapshot",
+                MembersSource::Change => "",
+            },
+            Self::LogBeforeSnapshot { .. } => "ApplySnapshot",
+            Self::OldSnapshot { .. } => "handleSnapshot",
+            Self::Skipped { .. } => "Advance",
+            _ => "",
+        }
+    }
+
+    pub(crate) const fn invariant(self) -> Invariant {
+        match self {
+            Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::DisjointRanges,
+            Self::RegionsDiffer { .. } | Self::EpochWithoutChange { .. } => {
+                Invariant::EpochConsistency
+            }
+            Self::Responds(_) => Invariant::Linearizable,
+            Self::PeersShareStore { .. } | Self::MembersDiffer { .. } => Invariant::Membership,
+            Self::EmptyRegion { .. } => Invariant::SplitCoverage,
+            Self::LogBeforeSnapshot { .. } => Invariant::AtomicSnapshot,
+            Self::EpochDecreased { .. }
+            | Self::IndexDecreased { .. }
+            | Self::OldSnapshot { .. } => Invariant::Monotonic,
+            Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } | Self::Skipped { .. } => {
+                Invariant::Order
+            }
+            Self::RemovedApplies => Invariant::RemovalPermanent,
+            Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
+                Invariant::StateMachineSafety
+            }
+        }
+    }
+
+    /// Describes this violation. The caller adds the two stores as `$server` and `$other`.
+    pub(crate) fn title(self) -> Message {
+        let id = |region: u32| u64::from(region);
+        match self {
+            Self::RegionsOverlap { region, other } => {
+                message!("rule-store-overlap", region = id(region), second = id(other))
+            }
+            Self::RegionsDiffer { version, conf } => message!("rule-store-mismatch", version, conf),
+            Self::EpochDecreased { from, to } => message!(
+                "rule-store-epoch",
+                version = from.0,
+                conf = from.1,
+                new_version = to.0,
+                new_conf = to.1
+            ),
+            Self::AppliedEarly { index, commit } => message!("rule-store-early", index, commit),
+            Self::IndexDecreased { from, to } => message!("rule-store-index", index = from, to),
+            Self::OldSnapshot { from, to } => {
+                message!("rule-store-stale-snapshot", index = from, to)
+            }
+            Self::DataAfterIndex { index } => message!("rule-store-late-data", index),
+            Self::Skipped { index } => message!("rule-store-skipped", index),
+            Self::RemovedApplies => message!("rule-store-removed"),
+            Self::DataDiffer { index, keys } => {
+                message!("rule-store-other-data", index, keys = keys.0, other_keys = keys.1)
+            }
+            Self::AppliedAgain { index } => message!("rule-store-again", index),
+            Self::StrayKey { region } => {
+                message!("rule-store-key-outside-region", region = id(region))
+            }
+            Self::EpochsDiffer { index, epochs } => message!(
+                "rule-store-other-epoch",
+                index,
+                version = epochs[0].0,
+                conf = epochs[0].1,
+                other_version = epochs[1].0,
+                other_conf = epochs[1].1
+            ),
+            Self::Responds(ResponseFlaw::Second) => message!("rule-store-twice"),
+            Self::Responds(ResponseFlaw::NoHeader) => message!("rule-store-no-header"),
+            Self::Responds(ResponseFlaw::OtherResults) => message!("rule-store-other-results"),
+            Self::Responds(ResponseFlaw::NoTxn) => message!("rule-store-no-txn"),
+            Self::EpochWithoutChange { conf } => message!("rule-store-no-change", conf),
+            Self::PeersShareStore { region } => {
+                message!("rule-store-two-peers", region = id(region))
+            }
+            Self::EmptyRegion { region } => message!("rule-store-empty", region = id(region)),
+            Self::LogBeforeSnapshot { index, last } => {
+                message!("rule-store-stale-log", index, last)
+            }
+            Self::MembersDiffer { counted, saved, .. } => {
+                message!("rule-store-other-members", counted, saved)
+            }
+        }
+    }
+
+    /// Returns the message keys for a generic summary of this kind of violation and for advice on
+    /// fixing it.
+    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
+        match self {
+            Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
+            Self::RegionsDiffer { .. } => ("summary-store-mismatch", "advice-store-same-on-all"),
+            Self::EpochDecreased { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
+            Self::AppliedEarly { .. } => ("summary-store-early", "advice-store-apply-committed"),
+            Self::IndexDecreased { .. } => ("summary-store-index", "advice-store-apply-once"),
+            Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
+            Self::DataAfterIndex { .. } => {
+                ("summary-store-late-data", "advice-store-save-together")
+            }
+            Self::Skipped { .. } => ("summary-applied-gap", "advice-store-advance"),
+            Self::RemovedApplies => ("summary-store-removed", "advice-store-stop-removed"),
+            Self::DataDiffer { .. } => ("summary-store-other-data", "advice-store-same-data"),
+            Self::AppliedAgain { .. } => ("summary-store-again", "advice-store-start-at-applied"),
+            Self::StrayKey { .. } => ("summary-store-key-outside-region", "advice-store-check-key"),
+            Self::EpochsDiffer { .. } => ("summary-store-other-epoch", "advice-store-same-changes"),
+            Self::Responds(ResponseFlaw::Second) => {
+                ("summary-store-twice", "advice-store-respond-once")
+            }
+            Self::Responds(ResponseFlaw::NoHeader) => {
+                ("summary-store-incomplete", "advice-store-set-header")
+            }
+            Self::Responds(ResponseFlaw::OtherResults) => {
+                ("summary-store-other-results", "advice-store-match-proposal")
+            }
+            Self::Responds(ResponseFlaw::NoTxn) => {
+                ("summary-store-incomplete", "advice-store-set-txn")
+            }
+            Self::EpochWithoutChange { .. } => {
+                ("summary-store-no-change", "advice-store-skip-repeated")
+            }
+            Self::PeersShareStore { .. } => {
+                ("summary-store-two-peers", "advice-store-skip-repeated")
+            }
+            Self::EmptyRegion { .. } => ("summary-store-empty", "advice-store-check-split"),
+            Self::LogBeforeSnapshot { .. } => ("summary-store-stale-log", "advice-store-set-last"),
+            Self::MembersDiffer { source, .. } => match source {
+                MembersSource::Start => {
+                    ("summary-store-other-members", "advice-store-members-of-disk")
+                }
+                MembersSource::Snapshot => {
+                    ("summary-store-other-members", "advice-store-members-of-snapshot")
+                }
+                MembersSource::Change => {
+                    ("summary-store-other-members", "advice-store-change-both")
+                }
+            },
+        }
+    }
+
+    /// Describes the first or second of the two conflicting events. The message has the same
+    /// arguments as [`Self::title`].
+    pub(crate) fn event_title(self, is_first: bool) -> Message {
+        let key = self.event_message_key(is_first).into();
+        Message { key, ..self.title() }
+    }
+
+    const fn event_message_key(self, is_first: bool) -> &'static str {
+        match (self, is_first) {
+            (Self::RegionsOverlap { .. }, true) => "event-store-owns-other",
+            (Self::RegionsOverlap { .. }, false) => "event-store-owns",
+            (Self::RegionsDiffer { .. }, _) => "event-store-saves-region",
+            (Self::EpochDecreased { .. }, true) => "event-store-has-epoch",
+            (Self::EpochDecreased { .. }, false) => "event-store-has-stale-epoch",
+            (Self::AppliedEarly { .. } | Self::LogBeforeSnapshot { .. }, _) => {
+                "event-store-saves-index"
+            }
+            (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, true) => {
+                "event-store-saves-index"
+            }
+            (Self::IndexDecreased { .. } | Self::OldSnapshot { .. }, false) => {
+                "event-store-saves-stale-index"
+            }
+            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => {
+                "event-store-saves-index"
+            }
+            (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, false) => {
+                "event-store-saves-data"
+            }
+            (Self::Skipped { .. }, _) => "rule-store-skipped",
+            (Self::RemovedApplies, true) => "event-store-is-removed",
+            (Self::RemovedApplies, false) => "event-store-still-saves",
+            (Self::DataDiffer { .. }, true) => "event-store-holds",
+            (Self::DataDiffer { .. }, false) => "event-store-holds-others",
+            (Self::StrayKey { .. }, _) => "event-store-saves-data",
+            (Self::EpochsDiffer { .. }, true) => "event-store-is-in-epoch",
+            (Self::EpochsDiffer { .. }, false) => "event-store-is-in-other-epoch",
+            (Self::Responds(ResponseFlaw::Second), false) => "event-store-responds-again",
+            (Self::Responds(_), _) => "event-store-responds",
+            (Self::EpochWithoutChange { .. }, true) => "event-store-saves-region",
+            (Self::EpochWithoutChange { .. }, false) => "event-store-saves-same-peers",
+            (Self::PeersShareStore { .. } | Self::EmptyRegion { .. }, _) => "event-store-owns",
+            (Self::MembersDiffer { .. }, true) => "event-store-has-peers",
+            (Self::MembersDiffer { .. }, false) => "event-store-counts-peers",
+        }
+    }
+}

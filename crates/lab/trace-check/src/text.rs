@@ -1,0 +1,22 @@
+//! The checker's translated text, which is in `www/locales/checker.*.ftl`.
+
+use i18n::{Lang, Locale};
+
+/// Builds a [`i18n::Message`]: `message!("key", term, to = name(to))` sets `$term` and `$to`.
+macro_rules! message {
+    (@value $name:ident) => { $name };
+    (@value $name:ident $value:expr) => { $value };
+    ($key:expr $(, $name:ident $(= $value:expr)?)* $(,)?) => {
+        i18n::Message::new($key)$(.with(stringify!($name), message!(@value $name $($value)?)))*
+    };
+}
+pub(crate) use message;
+
+/// Returns the checker's translations, which are embedded in native binaries. The web app fetches
+/// them instead.
+#[must_use]
+pub fn locale(lang: Lang) -> Locale {
+    let en = include_str!("../../../../www/locales/checker.en.ftl");
+    let zh = include_str!("../../../../www/locales/checker.zh-CN.ftl");
+    Locale::parse(lang, lang.pick(en, zh))
+}

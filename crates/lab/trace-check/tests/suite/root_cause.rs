@@ -1,0 +1,326 @@
+//! Tests for the choice of the root cause, and for rollbacks of the applied index.
+
+use trace_check::{Code, Outcome};
+
+use crate::support::en;
+use crate::support::{Trace, line_number, new_cluster, source_files};
+
+const NOT_RESTORED: &str = "A server does not restore its applied index";
+const STALE_SNAPSHOT: &str = "A server installs a stale snapshot";
+
+const RAFT: &str = "func (rf *Raft) readPersist(data []byte) {
+}
+func (rf *Raft) applier() {
+    rf.lastApplied++
+    command := rf.log[rf.lastApplied-rf.base]
+}
+func (rf *Raft) lazyApplier() {
+    rf.lastApplied = max(rf.lastApplied, rf.base)
+    entry := rf.log[rf.lastApplied+1]
+}
+func (rf *Raft) AppendEntries() {
+    DPrintf(\"applied %d\", rf.lastApplied)
+    term := rf.log[args.PrevLogIndex-rf.base].Term
+}
+";
+const TINYKV: &str = "func newRaft(c *Config) *Raft {
+}
+func (r *Raft) handleSnapshot(m pb.Message) {
+}
+func (d *peerMsgHandler) HandleRaftReady() {
+    for _, entry := range rd.CommittedEntries {
+        d.process(entry)
+    }
+}
+";
+
+/// Returns the summaries of the root cause and its consequences.
+fn summaries(outcome: &Outcome) -> Vec<String> {
+    let all = outcome.broken.iter().chain(&outcome.consequences);
+    all.map(|violation| en(&violation.summary())).collect()
+}
+
+/// Returns a trace in which S0 leads, and S1 has applied all five entries.
+fn five_applied_entries() -> Trace {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    for index in 1..=5 {
+        trace.commit_new_entry(0, &[1, 2]);
+        trace.update_server(1, ("raft.go:4", "applier"), |it| it.applied = Some(index));
+        trace.apply_command(1, index, 100);
+    }
+    trace
+}
+
+/// Returns a trace in which S1 takes a snapshot at entry 3 and restarts with this applied index.
+fn restart_after_snapshot(applied: usize) -> Trace {
+    let mut trace = five_applied_entries();
+    trace.emit_event(r#""snapshot":3,"by":1"#);
+    for id in 0..3 {
+        trace.update_server(id, ("raft.go:400", "Snapshot"), |it| it.snapshot = 3);
+    }
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.restart(1, |it| it.applied = Some(applied));
+    trace.exchange_append(0, 1);
+    trace
+}
+
+#[test]
+fn discarded_entry_applied_after_restart_blames_read_persist() {
+    let mut trace = restart_after_snapshot(0);
+    trace.apply_command(1, 1, 104);
+    let (title, _, moments) = trace.explanation();
+    assert_eq!(title, "S1 had applied up to 3 but restarts with applied index 0");
+    assert_eq!(moments, ["S1 restarts", "S1 resumes with applied index 0"]);
+    assert!(trace.blamed_line(RAFT).contains("readPersist"));
+    let differ = "Two servers apply different commands at the same index";
+    assert_eq!(summaries(&trace.outcome()), [NOT_RESTORED, differ]);
+}
+
+#[test]
+fn allows_applied_index_to_be_raised_late() {
+    // The service reads the snapshot itself.
+    let mut lazy = restart_after_snapshot(0);
+    lazy.apply_command(1, 4, 100);
+    let mut delivered = restart_after_snapshot(0);
+    delivered.apply_snapshot(1, 3);
+    delivered.apply_command(1, 4, 100);
+    let mut delivered_as_entry = restart_after_snapshot(0);
+    delivered_as_entry.apply_command(1, 3, 100);
+    for trace in [restart_after_snapshot(0), lazy, delivered, delivered_as_entry] {
+        trace.assert_no_violation();
+    }
+}
+
+#[test]
+fn allows_replay_of_entries_that_are_still_in_the_log() {
+    let mut trace = five_applied_entries();
+    trace.emit_event(r#""snapshot":3,"by":1"#);
+    trace.restart(1, |it| it.applied = Some(0));
+    trace.exchange_append(0, 1);
+    trace.apply_command(1, 1, 100);
+    trace.assert_no_violation();
+}
+
+#[test]
+fn only_a_crash_while_applying_is_blamed_on_the_restart() {
+    let blamed = |trace: &Trace, line| summaries(&trace.diagnose(RAFT, Some(line)));
+    let mut trace = restart_after_snapshot(0);
+    assert_eq!(blamed(&trace, "command :="), [NOT_RESTORED]);
+    assert!(blamed(&trace, "entry :=").is_empty(), "the index is raised first");
+    assert!(blamed(&trace, "term :=").is_empty(), "nothing is applied");
+    for (index, is_blamed) in [("[-1]", false), ("[-2]", true), ("[9] with length 2", false)] {
+        let code = Code {
+            file: "raft.go".to_owned(),
+            line: line_number(RAFT, "entry :="),
+            ..Code::default()
+        };
+        let mut outcome = trace.outcome();
+        outcome.diagnose(&source_files(RAFT), Some((&code, index)));
+        assert_eq!(outcome.broken.is_some(), is_blamed, "{index}");
+    }
+    assert!(blamed(&restart_after_snapshot(3), "command :=").is_empty());
+    trace.apply_command(1, 4, 100);
+    assert!(blamed(&trace, "command :=").is_empty(), "the server has recovered");
+}
+
+/// Returns a trace in which `function` of S1 installs a snapshot at entry 2, and keeps the commit
+/// index and the later entries.
+fn stale_install(function: &str, applied: usize) -> Trace {
+    let mut trace = five_applied_entries();
+    let rpc = trace.send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
+    trace.update_server(1, ("raft.go:520", function), |it| {
+        (it.snapshot, it.applied) = (2, Some(applied));
+    });
+    trace.respond(rpc, r#""Term":1"#);
+    trace
+}
+
+#[test]
+fn duplicate_apply_after_stale_snapshot_blames_the_install() {
+    for function in ["InstallSnapshot", "CondInstallSnapshot"] {
+        let mut trace = stale_install(function, 2);
+        trace.apply_command(1, 3, 100);
+        let (title, line, moments) = trace.explanation();
+        assert_eq!(title, "S1 rolls back to a snapshot that ends at 2 after reaching entry 5");
+        assert_eq!(line, format!("raft.go:520 {function}"));
+        assert_eq!(moments[1], "S1 replaces its log with a snapshot that ends at 2");
+        let again = "A server applies an entry twice";
+        assert_eq!(summaries(&trace.outcome()), [STALE_SNAPSHOT, again]);
+    }
+}
+
+#[test]
+fn allows_stale_snapshot_that_does_no_harm() {
+    let mut replayed = stale_install("InstallSnapshot", 2);
+    replayed.apply_snapshot(1, 2);
+    (3..=5).for_each(|index| replayed.apply_command(1, index, 100));
+    replayed.assert_no_violation();
+    // A snapshot that only compacts the log does not explain a later duplicate.
+    let mut compacted = stale_install("InstallSnapshot", 5);
+    compacted.apply_command(1, 5, 100);
+    assert_eq!(summaries(&compacted.outcome()), ["A server applies an entry twice"]);
+}
+
+/// Appends a put, and a later get that misses it.
+fn add_stale_read(trace: &mut Trace) {
+    for line in [
+        r#""ask":1,"client":1,"call":"Put","key":"x","value":"a""#,
+        r#""answer":1"#,
+        r#""ask":2,"client":2,"call":"Get","key":"x""#,
+        r#""answer":2,"value":"""#,
+    ] {
+        trace.wait(1).emit_event(line);
+    }
+}
+
+#[test]
+fn stale_read_is_blamed_on_snapshot_unless_service_checks_it() {
+    let mut trace = five_applied_entries();
+    trace.apply_snapshot(1, 2);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.apply_command(1, 6, 100);
+    let service = |line: &str| format!("func (kv *KVServer) applier() {{\n\t{line}\n}}\n");
+    let blamed = |trace: &Trace, line| summaries(&trace.diagnose(&service(line), None));
+    assert!(blamed(&trace, "kv.restore(m.Snapshot)").is_empty());
+    add_stale_read(&mut trace);
+    let stale_read = "A client reads stale data";
+    assert_eq!(blamed(&trace, "kv.restore(m.Snapshot)"), [STALE_SNAPSHOT, stale_read]);
+    for check in [
+        "if m.SnapshotIndex > kv.applied {",
+        "if kv.rf.CondInstallSnapshot(term, index, data) {",
+        "kv.restore(m.Snapshot, m.SnapshotIndex)",
+    ] {
+        assert_eq!(blamed(&trace, check), [stale_read], "{check}");
+    }
+}
+
+#[test]
+fn earliest_violation_is_reported_with_each_later_kind_once() {
+    let mut trace = five_applied_entries();
+    trace.wait(5).apply_command(1, 5, 100);
+    for id in [1, 2] {
+        trace.wait(5).update_server(id, ("raft.go:9", "ticker"), |it| it.term = 0);
+    }
+    add_stale_read(&mut trace);
+    let expected =
+        ["A server applies an entry twice", "A term decreases", "A client reads stale data"];
+    assert_eq!(summaries(&trace.outcome()), expected);
+}
+
+#[test]
+fn minor_violation_does_not_hide_stale_read() {
+    let mut trace = new_cluster(3);
+    trace.emit_event(r#""responds":1,"flaw":"second""#);
+    add_stale_read(&mut trace);
+    assert_eq!(summaries(&trace.outcome()), ["A client reads stale data"]);
+}
+
+fn save_applied(trace: &mut Trace, index: usize, commit: &str) {
+    let line = format!(r#""wrote":1,"life":1,"index":{index},{commit}"rows":1"#);
+    trace.wait(1).emit_event(&line);
+}
+
+fn save_epoch(trace: &mut Trace, conf: u32) {
+    trace.emit_event(&format!(
+        r#""region":1,"life":1,"version":1,"conf":{conf},"members":[1,2],"removed":false"#
+    ));
+}
+
+/// Returns a TinyKV trace in which S2 leads, and store 1 has applied all five entries.
+fn store_with_five_entries() -> Trace {
+    let mut trace = new_cluster(3);
+    trace.members = Some(vec![1, 2]);
+    trace.elect(2, &[1]);
+    (0..5).for_each(|_| trace.commit_new_entry(2, &[1]));
+    save_epoch(&mut trace, 3);
+    save_applied(&mut trace, 5, r#""commit":5,"#);
+    trace
+}
+
+fn restarted_store(applied: usize) -> Trace {
+    let mut trace = store_with_five_entries();
+    trace.restart(1, |it| (it.commit, it.applied) = (5, Some(applied)));
+    trace
+}
+
+#[test]
+fn every_symptom_of_ignored_config_applied_blames_new_raft() {
+    let symptoms: [fn(&mut Trace); 4] = [
+        |trace| save_applied(trace, 1, r#""commit":5,"#),
+        |trace| trace.emit_event(r#""wrote":1,"life":1,"commit":5,"rows":1"#),
+        |trace| save_epoch(trace, 2),
+        |trace| save_epoch(trace, 4),
+    ];
+    for symptom in symptoms {
+        let mut trace = restarted_store(0);
+        symptom(&mut trace);
+        let outcome = trace.outcome();
+        assert_eq!((&*summaries(&outcome)[0], outcome.consequences.len()), (NOT_RESTORED, 1));
+        assert!(trace.blamed_line(TINYKV).contains("newRaft"));
+        let advice = en(&outcome.broken.expect("expected a violation").advice());
+        assert!(advice.contains("`Config.Applied`"), "{advice}");
+
+        let mut restored = restarted_store(5);
+        symptom(&mut restored);
+        assert_ne!(summaries(&restored.outcome())[0], NOT_RESTORED);
+    }
+    let crashed = restarted_store(0).diagnose(TINYKV, Some("d.process"));
+    assert_eq!(summaries(&crashed), [NOT_RESTORED]);
+}
+
+#[test]
+fn replayed_membership_change_blames_the_restart() {
+    let root_cause = |applied| {
+        let mut trace = store_with_five_entries();
+        let region = r#""version":1,"conf":5,"members":[1,2],"stores":[1,2],"removed":false"#;
+        trace.emit_event(&format!(r#""region":1,"life":1,{region}"#));
+        trace.restart(1, |it| (it.commit, it.applied) = (5, Some(applied)));
+        trace.members = Some(vec![1]);
+        trace.campaign(1);
+        trace.wait(3_000).campaign(1);
+        summaries(&trace.outcome()).remove(0)
+    };
+    assert_eq!(root_cause(0), NOT_RESTORED);
+    assert_eq!(root_cause(5), "Raft and the region disagree on the members");
+}
+
+#[test]
+fn allows_store_to_skip_applied_entries_itself() {
+    let mut trace = restarted_store(0);
+    trace.assert_no_violation();
+    trace.commit_new_entry(2, &[1]);
+    assert!(trace.diagnose(TINYKV, Some("d.process")).broken.is_none());
+    save_epoch(&mut trace, 4);
+    let own_bug = "An epoch increases without a membership change";
+    assert_eq!(summaries(&trace.outcome()), [own_bug]);
+}
+
+#[test]
+fn snapshot_that_lowers_saved_index_blames_handle_snapshot() {
+    let install = |index, conf| {
+        let mut trace = store_with_five_entries();
+        trace.send_request((2, 1), "MsgSnapshot", r#""Term":1"#);
+        save_epoch(trace.wait(1), conf);
+        trace.emit_event(&format!(r#""wrote":1,"life":1,"index":{index},"rows":0"#));
+        trace
+    };
+    let stale = install(3, 2);
+    assert_eq!(summaries(&stale.outcome()), [STALE_SNAPSHOT]);
+    assert!(stale.blamed_line(TINYKV).contains("handleSnapshot"));
+    install(5, 3).assert_no_violation();
+    install(9, 5).assert_no_violation();
+}
+
+#[test]
+fn advice_mentions_locks_only_in_the_mit_labs() {
+    let advice = |members| {
+        let mut trace = new_cluster(3);
+        trace.members = members;
+        trace.campaign(1);
+        trace.wait(5).update_server(1, ("raft.go:9", "Step"), |it| it.term = 0);
+        en(&trace.violation().expect("expected a violation").advice())
+    };
+    assert!(advice(None).contains("lock"));
+    assert!(advice(Some(vec![1, 2])).contains("`becomeFollower`"));
+}

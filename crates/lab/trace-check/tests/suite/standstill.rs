@@ -1,0 +1,251 @@
+//! Tests stall detection in runs without a violation.
+
+use crate::support::en;
+use crate::support::{Trace, new_cluster};
+
+const NO_CANDIDATE_DETAIL: &str = "No server that can reach a majority starts an election.";
+
+fn describe_stall(trace: &Trace) -> (String, String) {
+    trace.assert_no_violation();
+    let stall = trace.outcome().standstill.expect("expected a stall");
+    (en(&stall.title()), en(&stall.detail()))
+}
+
+#[test]
+fn reports_voters_that_never_campaign() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1]);
+    trace.wait(100).kill_server(0);
+    for _ in 0..12 {
+        trace.wait(300).campaign(2);
+        trace.request_vote(2, 1, false);
+    }
+    let (title, detail) = describe_stall(&trace);
+    assert_eq!(title, "No leader is elected");
+    assert_eq!(
+        detail,
+        "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election. A \
+         rejected vote request must not reset the election timer."
+    );
+}
+
+#[test]
+fn stall_report_omits_partitioned_candidate() {
+    let mut trace = new_cluster(5);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1]);
+    let cut = |trace: &mut Trace, id: usize| {
+        for other in (0..5).filter(|other| *other != id) {
+            trace.emit_event(&format!("\"link\":[{id},{other}],\"up\":false"));
+            trace.emit_event(&format!("\"link\":[{other},{id}],\"up\":false"));
+        }
+    };
+    trace.wait(100).kill_server(0);
+    cut(&mut trace, 4);
+    for round in 0..24 {
+        trace.wait(150).campaign(4);
+        trace.send_vote_request(4, 1);
+        if round % 2 == 0 {
+            trace.campaign(2);
+            trace.request_vote(2, 1, false);
+        }
+    }
+    // Simulate the cleanup at the end of a test, which disconnects the remaining servers.
+    (1..4).for_each(|id| cut(&mut trace, id));
+    trace.wait(20).kill_server(1);
+    let (_, detail) = describe_stall(&trace);
+    assert!(
+        detail.starts_with(
+            "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election."
+        ),
+        "{detail}"
+    );
+}
+
+fn trace_with_rejected_appends() -> Trace {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    trace.propose(0);
+    for _ in 0..20 {
+        for follower in [1, 2] {
+            let rpc = trace.send_append(0, follower, 2);
+            trace.respond(rpc, "\"Term\":1,\"Success\":false");
+        }
+        trace.wait(100);
+    }
+    trace.kill_server(0);
+    trace
+}
+
+#[test]
+fn rejected_append_blames_code_that_built_request() {
+    let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
+        func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
+    let mut stall = trace_with_rejected_appends().outcome().standstill.expect("expected a stall");
+    stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())].into());
+    let line = stall.location().map(|code| (code.line, code.function.as_str()));
+    assert_eq!(line, Some((4, "replicate")));
+}
+
+#[test]
+fn rejected_appends_report_stuck_prev_log_index() {
+    let (title, detail) = describe_stall(&trace_with_rejected_appends());
+    assert_eq!(title, "S0 is leader but commits nothing");
+    assert_eq!(
+        detail,
+        "S1, S2 reject the leader's entries 20 times. The previous log index stays at 2."
+    );
+}
+
+/// Some solutions accept heartbeats without comparing logs, and some never report success for one.
+#[test]
+fn heartbeats_do_not_reset_rejection_count() {
+    for (is_success, previous) in [(true, 0), (false, 0), (false, -1)] {
+        let mut trace = new_cluster(3);
+        trace.elect(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        (0..2).for_each(|_| trace.propose(0));
+        for _ in 0..20 {
+            let rpc = trace.wait(50).send_append(0, 1, 2);
+            trace.respond(rpc, r#""Term":1,"Success":false"#);
+            let heartbeat = &format!(r#""Term":1,"PrevLogIndex":{previous},"Entries":[]"#);
+            let rpc = trace.wait(50).send_request((0, 1), "AppendEntries", heartbeat);
+            trace.respond(rpc, &format!(r#""Term":1,"Success":{is_success}"#));
+        }
+        assert_eq!(
+            describe_stall(&trace).1,
+            "S1 rejects the leader's entries 20 times. The previous log index stays at 2."
+        );
+    }
+}
+
+#[test]
+fn healthy_run_has_no_stall() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    for index in 1..20 {
+        trace.wait(200).commit_new_entry(0, &[1, 2]);
+        for id in 0..3 {
+            trace.apply_command(id, index, 100 + index as u64);
+        }
+    }
+    trace.assert_no_violation();
+    assert_eq!(trace.outcome().standstill, None);
+}
+
+#[test]
+fn reports_no_leader_stall_if_leader_is_partitioned() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    for other in [1, 2] {
+        trace.emit_event(&format!("\"link\":[0,{other}],\"up\":false"));
+    }
+    trace.propose(0);
+    trace.wait(5_000).kill_server(1);
+    let (title, detail) = describe_stall(&trace);
+    assert_eq!(title, "No leader is elected");
+    assert_eq!(detail, NO_CANDIDATE_DETAIL);
+}
+
+#[test]
+fn reports_stall_if_no_election_follows_leader_crash() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.wait(100).kill_server(0);
+    trace.wait(5_000).kill_server(1);
+    let (_, detail) = describe_stall(&trace);
+    assert_eq!(detail, NO_CANDIDATE_DETAIL);
+}
+
+#[test]
+fn reports_election_winner_that_never_becomes_leader() {
+    let mut trace = new_cluster(3);
+    for _ in 0..8 {
+        trace.wait(300).campaign(2);
+        trace.request_vote(2, 1, true);
+    }
+    assert_eq!(
+        describe_stall(&trace).0,
+        "S2 wins the election in term 1 but does not act as leader"
+    );
+}
+
+#[test]
+fn late_votes_do_not_win_election() {
+    let mut trace = new_cluster(3);
+    trace.campaign(2);
+    for term in 1..8 {
+        let late = trace.send_vote_request(2, 1);
+        trace.wait(300).campaign(2);
+        trace.send_vote_request(2, 0);
+        trace.respond(late, &format!(r#""Term":{term},"VoteGranted":true"#));
+    }
+    assert!(describe_stall(&trace).1.ends_with("no candidate wins a majority."));
+}
+
+#[test]
+fn reports_no_candidate_stall_if_candidate_is_isolated() {
+    let mut trace = new_cluster(3);
+    for other in [1, 2] {
+        trace.emit_event(&format!(r#""link":[0,{other}],"up":false"#));
+    }
+    for _ in 0..8 {
+        trace.wait(300).campaign(0);
+        trace.send_vote_request(0, 1);
+    }
+    assert_eq!(describe_stall(&trace).1, NO_CANDIDATE_DETAIL);
+}
+
+#[test]
+fn stall_report_uses_commit_index_of_current_leader() {
+    let mut trace = new_cluster(3);
+    trace.elect(0, &[1, 2]);
+    trace.commit_new_entry(0, &[1, 2]);
+    (0..3).for_each(|id| trace.restart(id, |_| {}));
+    trace.elect(1, &[0, 2]);
+    trace.propose(1);
+    for _ in 0..20 {
+        trace.wait(100).exchange_append(1, 2);
+    }
+    assert!(describe_stall(&trace).1.ends_with("the leader's commit index stays at 0."));
+}
+
+#[test]
+fn stall_report_omits_old_and_unrelated_rejections() {
+    let mut trace = new_cluster(5);
+    trace.elect(0, &[1, 2, 3]);
+    trace.commit_new_entry(0, &[1, 2, 3]);
+    trace.propose(0);
+    for round in 0..30 {
+        for (follower, previous, rounds) in [(1, 1, 30), (2, 0, 28), (3, 1, 5)] {
+            if round < rounds {
+                let rpc = trace.send_append(0, follower, previous);
+                trace.respond(rpc, r#""Term":1,"Success":false"#);
+            }
+        }
+        trace.wait(100);
+    }
+    let expected = "S1 rejects the leader's entries 30 times. The previous log index stays at 1.";
+    assert_eq!(describe_stall(&trace).1, expected);
+}
+
+#[test]
+fn stopped_server_is_not_expected_to_apply() {
+    let ends = |is_down: bool| {
+        let mut trace = new_cluster(3);
+        trace.elect(0, &[1, 2]);
+        trace.commit_new_entry(0, &[1, 2]);
+        (0..2).for_each(|id| trace.apply_command(id, 1, 100));
+        if is_down {
+            trace.kill_server(2);
+        }
+        trace.wait(3_000).exchange_append(0, 1);
+        let stall = trace.outcome().standstill;
+        stall.map(|stall| en(&stall.title()))
+    };
+    let title = "S2 does not apply its committed entries".to_owned();
+    assert_eq!((ends(false), ends(true)), (Some(title), None));
+}

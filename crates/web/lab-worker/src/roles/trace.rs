@@ -1,0 +1,243 @@
+//! The worker behind *Run your own Raft*. It opens files, runs the search in child workers, and
+//! answers the page through the [`Controller`].
+
+use std::cell::RefCell;
+
+use gloo_timers::callback::Timeout;
+use js_sys::{Date, Promise, Reflect, Uint8Array, WebAssembly::Module};
+use lab::{KitLink, RUN_MAGIC, SavedRun, kit_for_page};
+use lab_protocol::{FromLab, ToLab};
+use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{Blob, Url};
+
+use super::pool::{Event as PoolEvent, Pool};
+use super::{kit, machine};
+use crate::{Controller, Event, File, Kit, Task, UserProgram, controller::KIT_FILE, lesson};
+
+const PAGE_PORT: port::Server<ToLab, Vec<FromLab>> = port::Server::NEW;
+/// Minimum time between two progress updates, in wall-clock milliseconds.
+const PROGRESS_INTERVAL_MS: u32 = 250;
+
+#[wasm_bindgen]
+extern "C" {
+    fn fetch(url: &str, options: &JsValue) -> Promise;
+
+    /// A `Response` or a `Blob`.
+    type Body;
+
+    #[wasm_bindgen(method, js_name = arrayBuffer)]
+    fn array_buffer(this: &Body) -> Promise;
+}
+
+thread_local! {
+    static WORKER: RefCell<Worker> = RefCell::new(Worker {
+        controller: Controller::new(|replies| PAGE_PORT.send(&replies)),
+        load: 0,
+        opening: None,
+        pool: None,
+        is_progress_due: false,
+    });
+}
+
+struct Worker {
+    controller: Controller,
+    /// The ID of the latest request to open a program or a run. Older requests are ignored.
+    load: u32,
+    /// The worker pool for a program that is still being validated.
+    opening: Option<Pool>,
+    /// The worker pool of the current build, and the ID of the request that created it.
+    pool: Option<(Pool, u32)>,
+    is_progress_due: bool,
+}
+
+pub(crate) fn run() {
+    port::listen(|data| {
+        WORKER.with_borrow_mut(|worker| {
+            if let Some(module) = data.dyn_ref::<Module>() {
+                // Node supports neither file objects nor child workers, so under Node the caller
+                // sends the compiled module directly.
+                worker.set_program(module);
+            } else if let Some(file) = data.dyn_ref::<Blob>() {
+                worker.open_file(file.clone());
+            } else {
+                worker.handle_request(PAGE_PORT.decode(data)?);
+            }
+            Ok(())
+        })
+    });
+}
+
+/// Reads a response or a file. Returns no bytes on error, which is later reported as an invalid
+/// file.
+async fn read_body(body: JsValue) -> Vec<u8> {
+    let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
+    buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+}
+
+/// Returns the body of a response, or `None` if the request fails or the body is empty.
+pub(super) async fn download(url: &str, options: &JsValue) -> Option<Vec<u8>> {
+    let response = JsFuture::from(fetch(url, options)).await.ok()?;
+    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
+    Some(read_body(response).await).filter(|bytes| is_ok && !bytes.is_empty())
+}
+
+/// The URL of a file of the site.
+fn site_url(name: &str) -> String {
+    let url = Url::new_with_base(name, &port::script_url());
+    url.map(|url| url.href()).unwrap_or_default()
+}
+
+async fn fetch_from_site(name: &str) -> Vec<u8> {
+    let bytes = download(&site_url(name), &JsValue::UNDEFINED).await;
+    bytes.unwrap_or_default()
+}
+
+async fn fetch_kit() {
+    let kit = kit_for_page(&fetch_from_site(KIT_FILE).await, &site_url("./"));
+    WORKER.with_borrow_mut(|worker| worker.handle(Event::KitFetched(kit)));
+}
+
+impl Worker {
+    fn handle_request(&mut self, request: ToLab) {
+        if let ToLab::Restore { kit_link, .. } = &request
+            && let Some(link) = KitLink::parse(kit_link)
+        {
+            spawn_local(kit::follow(link, |kit, program| {
+                WORKER.with_borrow_mut(|worker| worker.on_kit_changed(kit, program));
+            }));
+        }
+        let task = self.controller.handle_request(request);
+        self.perform_task(task);
+    }
+
+    fn on_kit_changed(&mut self, kit: Kit, program: Option<(File, Vec<u8>)>) {
+        if let Some((file, bytes)) = program {
+            self.cancel_load();
+            self.handle(Event::Chosen(file));
+            self.open_program(&bytes);
+        }
+        self.handle(Event::Kit(kit));
+    }
+
+    fn handle(&mut self, event: Event) {
+        let task = self.controller.handle(event);
+        self.perform_task(task);
+    }
+
+    fn perform_task(&mut self, task: Option<Task>) {
+        match (task, &self.pool) {
+            (Some(Task::Fetch(name)), _) => self.fetch_saved_run(name),
+            (Some(Task::FetchKit), _) => spawn_local(fetch_kit()),
+            (Some(Task::Select), Some((pool, _))) => pool.select(self.controller.skipped_tests()),
+            (Some(Task::Stop), Some((pool, _))) => pool.stop(),
+            (Some(Task::Resume(more)), Some((pool, _))) => pool.resume(more),
+            (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.rerun_schedule(schedule),
+            (None, _) | (_, None) => {}
+        }
+    }
+
+    fn set_program(&mut self, module: &Module) {
+        if let Ok((machine, program)) = machine::open(module) {
+            let machine = Box::new(machine);
+            let program = UserProgram { machine, program };
+            self.controller.set_program(program);
+        }
+    }
+
+    fn cancel_load(&mut self) {
+        self.load += 1;
+        self.opening = None;
+    }
+
+    /// Starts a new load and cancels the previous one. Calls `then` when `bytes` resolves, unless
+    /// this load has been canceled in the meantime.
+    fn start_load(
+        &mut self,
+        bytes: impl Future<Output = Vec<u8>> + 'static,
+        then: impl FnOnce(&mut Self, Vec<u8>) + 'static,
+    ) {
+        self.cancel_load();
+        let load = self.load;
+        spawn_local(async move {
+            let bytes = bytes.await;
+            WORKER.with_borrow_mut(|worker| (worker.load == load).then(|| then(worker, bytes)));
+        });
+    }
+
+    fn fetch_saved_run(&mut self, name: &'static str) {
+        self.start_load(fetch_from_site(name), move |worker, bytes| {
+            let run = SavedRun::read(&bytes).map(Box::new);
+            worker.handle(match name {
+                lesson::RUN_FILE => Event::Lesson(run),
+                _ => Event::Read(run),
+            });
+        });
+    }
+
+    /// Opens a file as a saved run if it starts with the magic number, and otherwise as a program.
+    fn open_file(&mut self, file: Blob) {
+        let get = |name: &str| Reflect::get(&file, &name.into()).unwrap_or_default();
+        let name = get("name").as_string().unwrap_or_default();
+        let time = Date::new(&get("lastModified"));
+        let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
+        self.handle(Event::Chosen(File { name, time }));
+        self.start_load(read_body(file.into()), |worker, bytes| {
+            if bytes.starts_with(RUN_MAGIC) {
+                let run = SavedRun::read(&bytes).map(Box::new);
+                drop(bytes);
+                worker.handle(Event::Read(run));
+            } else {
+                worker.open_program(&bytes);
+            }
+        });
+    }
+
+    fn open_program(&mut self, bytes: &[u8]) {
+        let load = self.load;
+        // Defer each event, because the pool may emit it while `WORKER` is already borrowed.
+        let emit = move |event| {
+            spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool_event(load, event)) });
+        };
+        let earlier = self.pool.as_ref().map(|(pool, _)| pool);
+        self.opening = Some(Pool::open(bytes, earlier, emit));
+    }
+
+    fn on_pool_event(&mut self, load: u32, event: PoolEvent) {
+        let is_shown = self.pool.as_ref().is_some_and(|(_, pool_load)| *pool_load == load);
+        match event {
+            _ if load != self.load && !is_shown => {}
+            PoolEvent::Opened(program, module) => {
+                if let Some(pool) = self.opening.take() {
+                    self.pool = Some((pool, load));
+                    self.set_program(&module);
+                    self.handle(Event::Opened(program));
+                    self.perform_task(Some(Task::Select));
+                    self.report_progress();
+                }
+            }
+            PoolEvent::Refused(_) if is_shown => {}
+            PoolEvent::Refused(refusal) => {
+                self.cancel_load();
+                self.handle(Event::Refused(refusal));
+            }
+            PoolEvent::NoWorker(error) => {
+                self.cancel_load();
+                self.handle(Event::NoWorker(error));
+            }
+            PoolEvent::Shown(result) => self.handle(Event::Ran(result)),
+            PoolEvent::Progress => {
+                if !std::mem::replace(&mut self.is_progress_due, true) {
+                    let report = || WORKER.with_borrow_mut(Self::report_progress);
+                    Timeout::new(PROGRESS_INTERVAL_MS, report).forget();
+                }
+            }
+        }
+    }
+
+    fn report_progress(&mut self) {
+        self.is_progress_due = false;
+        let search = self.pool.as_ref().map(|(pool, _)| pool.search_status());
+        self.handle(Event::Searched(search.unwrap_or_default()));
+    }
+}

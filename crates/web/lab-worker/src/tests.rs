@@ -1,0 +1,534 @@
+//! Tests for loading a build, searching it for bugs and showing runs, and for locale completeness.
+
+mod edit_loop;
+mod groups;
+
+use std::{cell::RefCell, collections::BTreeSet, fs, path::Path, rc::Rc};
+
+use i18n::{Lang, Locale};
+use lab::{
+    Bug, BugTest, Cause, Crash, FailureContext, Length, Program, Refusal, RunResult, SavedRun,
+    Schedule, TestCount,
+};
+use lab_protocol::{
+    Command, Fold, FromLab, StageRequest, ToLab,
+    view::{self, Page, Panel, RunKind},
+};
+use protocol::{Goal, ReplayJob, ToConductor};
+use trace::Code;
+use trace_check::SourceFiles;
+use types::{id::RegionId, time::VirtualTime};
+
+use crate::{
+    Controller,
+    state::{Failure, File, Search, State, schedule_id},
+    update::{EXTRA_RUNS, Effect, Event, Task},
+    view::search::{format_duration, search_title},
+};
+
+const RAFT_SOURCE: &str = "package raft
+
+\tif args.Term >= rf.currentTerm {
+\t\trf.votedFor = -1
+\t}
+";
+
+pub(crate) fn sample_program() -> Program {
+    Program {
+        tests: ["TestInitialElection3A", "TestBackup3B"].map(str::to_owned).into(),
+        files: [("raft.go".to_owned(), RAFT_SOURCE.to_owned())].into(),
+        ..Program::default()
+    }
+}
+
+pub(crate) fn code_at(line: u32) -> Code {
+    Code {
+        file: "raft.go".to_owned(),
+        line,
+        function: "AppendEntries".to_owned(),
+        callers: Vec::new(),
+    }
+}
+
+const fn make_schedule(test: u16, number: u32) -> Schedule {
+    Schedule { test, number }
+}
+
+/// Returns a bug that causes a panic on `line` in the given schedules of `test`.
+fn make_panic_bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
+    Bug {
+        shrunk: None,
+        cause: Cause::Crash(Crash::Panic {
+            message: "index out of range".to_owned(),
+            code: Some(code_at(line)),
+        }),
+        reason: None,
+        first: make_schedule(test, schedules[0]),
+        shortest: (Length::default(), make_schedule(test, schedules[0])),
+        tests: vec![BugTest {
+            test,
+            runs: u32::try_from(schedules.len()).expect("count should fit in u32"),
+            passed: 0,
+            schedules: schedules.to_vec(),
+        }],
+        context: FailureContext::default(),
+    }
+}
+
+/// A search that has finished `runs` of 600 runs.
+fn make_search(runs: u32, bugs: Vec<Bug>) -> Search {
+    let mut search = Search { is_running: true, workers: 2, ..Search::default() };
+    search.progress.planned = 600;
+    search.progress.runs = runs;
+    search.progress.spent_ms = 1_000 * u64::from(runs);
+    let passed = runs / 2;
+    search.progress.tests = vec![TestCount { passed, ..TestCount::default() }; 2];
+    search.progress.bugs = bugs;
+    search
+}
+
+fn make_file(name: &str) -> File {
+    File { name: name.to_owned(), time: "23:41".to_owned() }
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum View {
+    Start,
+    Tests,
+    Run(RunKind),
+}
+
+fn current_page(state: &State) -> View {
+    match crate::view::view(state).page {
+        Page::Start => View::Start,
+        Page::Tests(_) => View::Tests,
+        Page::Run(run) => View::Run(run.kind),
+    }
+}
+
+const fn show_run_event(schedule: Schedule) -> Event {
+    Event::Command(Command::Show(schedule_id(schedule)))
+}
+
+const fn rerun_effect(schedule: Schedule) -> Effect {
+    Effect::Task(Task::Rerun(schedule))
+}
+
+fn load_build(state: &mut State, found: Search) {
+    state.update(Event::Chosen(make_file("raft.wasm")));
+    state.update(Event::Opened(Rc::new(sample_program())));
+    state.update(Event::Searched(found));
+}
+
+#[test]
+fn invalid_file_reports_error_and_keeps_state() {
+    let mut state = State::default();
+    let refuse = |state: &mut State| {
+        state.update(Event::Chosen(make_file("lab.wasm")));
+        assert!(state.opening.is_some() && state.failure.is_none());
+        state.update(Event::Refused(Refusal::NoKit));
+        let failure = Failure::Refused("lab.wasm".to_owned(), Refusal::NoKit);
+        assert_eq!(state.failure, Some(failure));
+    };
+    refuse(&mut state);
+    assert_eq!(current_page(&state), View::Start);
+    load_build(&mut state, make_search(10, vec![make_panic_bug(4, 0, &[3])]));
+    assert_eq!((current_page(&state), &state.failure), (View::Tests, &None));
+    let before = state.build.clone();
+    refuse(&mut state);
+    assert_eq!((current_page(&state), state.build), (View::Tests, before));
+}
+
+#[test]
+fn search_title_summarizes_progress() {
+    let locale = english_locale();
+    let title_for = |search: &Search| locale.translate(&search_title(search));
+    assert_eq!(title_for(&Search::default()), "Running the first schedules");
+    assert_eq!(title_for(&make_search(1, Vec::new())), "Running the first schedules");
+    assert_eq!(title_for(&make_search(90, Vec::new())), "No bugs yet");
+    assert_eq!(title_for(&make_search(600, Vec::new())), "No bugs in 600 schedules");
+    assert_eq!(title_for(&make_search(9, vec![make_panic_bug(4, 0, &[3])])), "1 bug found");
+    let two = vec![make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1])];
+    assert_eq!(title_for(&make_search(600, two)), "2 bugs found");
+    assert_eq!(make_search(100, Vec::new()).remaining_ms(), Some(250_000));
+    for (ms, text) in [
+        (900, "1 second"),
+        (119_000, "119 seconds"),
+        (250_000, "4 minutes"),
+        (46_800_000, "13 hours"),
+    ] {
+        assert_eq!(locale.translate(&format_duration(ms)), text);
+    }
+}
+
+#[test]
+fn search_title_reports_inconclusive_and_pending_tests() {
+    let locale = english_locale();
+    let title_for = |passed, unclear| {
+        let mut search = make_search(600, Vec::new());
+        search.is_running = false;
+        let second = &mut search.progress.tests[1];
+        (second.passed, second.inconclusive) = (passed, unclear);
+        locale.translate(&search_title(&search))
+    };
+    assert_eq!(title_for(0, 300), "1 test is inconclusive");
+    assert_eq!(title_for(0, 0), "1 test has not run yet");
+    assert_eq!(title_for(100, 200), "No bugs in 400 schedules");
+}
+
+#[test]
+fn bug_cards_link_causes_and_consequences() {
+    let (mut cause, effect) = (make_panic_bug(4, 0, &[3]), make_panic_bug(9, 1, &[1]));
+    cause.context.consequences.push(effect.cause.clone());
+    let hang = Bug { cause: Cause::Hang, ..make_panic_bug(0, 1, &[2]) };
+    let mut state = State::default();
+    load_build(&mut state, make_search(9, vec![cause, effect, hang]));
+    let Page::Tests(tests) = crate::view::view(&state).page else {
+        panic!("expected the test results")
+    };
+    let text = |text: &view::Text| {
+        let message = i18n::Message::new("text-verbatim").with("text", text.clone());
+        english_locale().translate(&message)
+    };
+    let related = |nth: usize| text(&tests.bugs[nth].related[0]);
+    assert_eq!(related(0), "Followed by: A server panics (raft.go:9)");
+    assert!(related(1).ends_with("Fix that one first: A server panics (raft.go:4)"));
+    let label = text(&tests.bugs[2].quotes[0].label);
+    assert_eq!(label, "TestBackup3B (the test that was running)");
+}
+
+#[test]
+fn next_failed_run_cycles_through_bugs() {
+    let mut state = State::default();
+    load_build(
+        &mut state,
+        make_search(90, vec![make_panic_bug(4, 0, &[3, 5]), make_panic_bug(9, 1, &[1])]),
+    );
+    assert_eq!(
+        state.update(show_run_event(make_schedule(0, 3))),
+        [rerun_effect(make_schedule(0, 3))]
+    );
+    // The cause is known before the rerun, because the search stores it for a bug's first run.
+    assert!(state.shown.as_ref().is_some_and(|shown| shown.cause.is_some()));
+    for next in [make_schedule(1, 1), make_schedule(0, 5), make_schedule(0, 3)] {
+        assert_eq!(state.update(Event::Command(Command::Next)), [rerun_effect(next)]);
+    }
+    state.update(Event::Command(Command::Back));
+    assert_eq!(current_page(&state), View::Tests);
+    load_build(&mut state, make_search(90, vec![make_panic_bug(4, 0, &[3])]));
+    state.update(show_run_event(make_schedule(0, 3)));
+    assert_eq!(state.next_failed_run(), None);
+}
+
+#[test]
+fn offers_shorter_run_with_same_bug() {
+    let (mut state, mut bug) = (State::default(), make_panic_bug(4, 0, &[3, 5]));
+    let length = |faults| Length { faults, ms: 900 };
+    bug.shortest = (length(1), make_schedule(0, 5));
+    load_build(&mut state, make_search(90, vec![bug.clone()]));
+    for (number, faults, shorter) in [(3, 2, Some(bug.shortest)), (5, 1, None)] {
+        state.update(show_run_event(make_schedule(0, number)));
+        state.update(Event::Ran(Box::new(RunResult {
+            cause: Some(bug.cause.clone()),
+            length: length(faults),
+            ..RunResult::hung(make_schedule(0, number), 900)
+        })));
+        assert_eq!(state.shorter_run(), shorter);
+    }
+}
+
+#[test]
+fn search_pauses_while_lab_page_is_hidden() {
+    let mut state = State::default();
+    load_build(&mut state, make_search(90, Vec::new()));
+    assert_eq!(state.update(Event::Visible(false)), [Effect::Task(Task::Stop)]);
+    assert_eq!(state.update(Event::Visible(true)), [Effect::Task(Task::Resume(0))]);
+    // A search that the user stopped does not resume.
+    let mut stopped = make_search(90, Vec::new());
+    stopped.is_running = false;
+    state.update(Event::Searched(stopped));
+    assert_eq!(state.update(Event::Visible(false)), []);
+    assert_eq!(state.update(Event::Visible(true)), []);
+    assert_eq!(
+        state.update(Event::Command(Command::More)),
+        [Effect::Task(Task::Resume(EXTRA_RUNS))]
+    );
+    let fold = Fold::Tests((0, 1));
+    state.update(Event::Command(Command::Unfold(fold)));
+    assert!(state.unfolded.contains(&fold));
+}
+
+fn hung_result(schedule: Schedule) -> Box<RunResult> {
+    Box::new(RunResult::hung(schedule, 900))
+}
+
+fn saved_run(schedule: Schedule) -> Box<SavedRun> {
+    Box::new(SavedRun {
+        test: "TestSaved".to_owned(),
+        result: RunResult::hung(schedule, 5),
+        files: SourceFiles::new(),
+    })
+}
+
+/// Returns one state for each kind of run that can be played back: a test run, an interactive
+/// session, a saved run and the lesson.
+fn states_with_open_run() -> [State; 4] {
+    let scenarios = [
+        vec![show_run_event(make_schedule(0, 3)), Event::Ran(hung_result(make_schedule(0, 3)))],
+        vec![Event::Command(Command::StartServers)],
+        vec![Event::Read(Ok(saved_run(make_schedule(0, 3))))],
+        vec![Event::Lesson(Ok(saved_run(make_schedule(0, 3))))],
+    ];
+    scenarios.map(|events| {
+        let mut state = State::default();
+        load_build(&mut state, make_search(90, vec![make_panic_bug(4, 0, &[3, 5])]));
+        for event in events {
+            state.update(event);
+        }
+        state.playback_run_mut().expect("run should be staged").stage_us = Some(7);
+        state
+    })
+}
+
+#[test]
+fn loading_new_program_closes_open_run() {
+    for mut state in states_with_open_run() {
+        state.update(Event::Chosen(make_file("raft.wasm")));
+        assert_eq!(state.update(Event::Opened(Rc::new(sample_program()))), [Effect::Close]);
+        assert_eq!(current_page(&state), View::Tests);
+    }
+}
+
+#[test]
+fn failed_load_keeps_current_run_open() {
+    for mut state in states_with_open_run() {
+        state.update(Event::Chosen(make_file("notes.txt")));
+        assert_eq!(state.update(Event::Refused(Refusal::NoModule)), []);
+        assert_eq!(state.update(Event::Command(Command::Back)), [Effect::Close]);
+        state.update(Event::Command(Command::Example));
+        assert_eq!(state.failure, None);
+    }
+}
+
+#[test]
+fn new_run_ignores_events_from_previous_run() {
+    let [mut state, ..] = states_with_open_run();
+    let effects = state.update(Event::Command(Command::Next));
+    assert_eq!(effects, [Effect::Close, rerun_effect(make_schedule(0, 5))]);
+    let before = state.clone();
+    assert_eq!(state.playback_run_mut(), None);
+    state.on_stage_closed();
+    state.update(Event::Ran(hung_result(make_schedule(0, 3))));
+    assert_eq!(state, before);
+}
+
+#[test]
+fn late_result_does_not_replace_a_saved_run() {
+    let [_, _, mut state, _] = states_with_open_run();
+    let before = state.clone();
+    assert_eq!(state.update(Event::Ran(hung_result(make_schedule(0, 3)))), []);
+    assert_eq!(state, before);
+}
+
+#[test]
+fn closing_playback_ends_live_session_and_lesson() {
+    const TEST_RUN_VIEW: View = View::Run(RunKind::Test);
+    let views = states_with_open_run().map(|mut state| {
+        state.on_stage_closed();
+        current_page(&state)
+    });
+    assert_eq!(views, [TEST_RUN_VIEW, View::Tests, TEST_RUN_VIEW, View::Tests]);
+}
+
+#[test]
+fn search_pauses_if_program_loads_while_page_is_hidden() {
+    let mut state = State::default();
+    state.update(Event::Visible(false));
+    load_build(&mut state, Search::default());
+    let effects = state.update(Event::Searched(make_search(1, Vec::new())));
+    assert_eq!(effects, [Effect::Task(Task::Stop)]);
+}
+
+#[test]
+fn run_without_servers_shows_its_card_and_no_error() {
+    let mut worker = Worker::new();
+    let mut run = saved_run(make_schedule(0, 3));
+    run.result.lines = b"--- FAIL: TestVoter2AA\n".to_vec();
+    worker.0.handle(Event::Read(Ok(run)));
+    let is_watch = |reply: &FromLab| matches!(reply, FromLab::Watch(..));
+    assert!(!worker.1.borrow().iter().flatten().any(is_watch));
+    let view = worker.take_run_views().pop().expect("a run should be shown");
+    assert!(format!("{view:?}").contains("TestVoter2AA"));
+}
+
+/// A controller under test, together with the message batches that it has sent to the page.
+struct Worker(Controller, Rc<RefCell<Vec<Vec<FromLab>>>>);
+
+impl Worker {
+    fn new() -> Self {
+        let batches = Rc::new(RefCell::new(Vec::new()));
+        let sent = Rc::clone(&batches);
+        let send = move |batch| sent.borrow_mut().push(batch);
+        Self(Controller::new(send), batches)
+    }
+
+    /// Opens the example run and returns its ID.
+    fn open_example(&mut self) -> u32 {
+        let run = SavedRun::read(EXAMPLE_RUN).map(Box::new);
+        self.1.take();
+        self.0.handle(Event::Read(run));
+        match &self.1.borrow()[0][..] {
+            [FromLab::Watch(watch, _), FromLab::View(_)] => watch.run,
+            other => panic!("expected the run to open, got {other:?}"),
+        }
+    }
+
+    fn seek(&mut self, run: u32, us: u64) {
+        let job = ReplayJob::Go { to: Goal::Time(VirtualTime::new(us)), region: RegionId::new(1) };
+        let request = StageRequest::Conductor(Box::new(ToConductor::Replay { id: 1, job }));
+        self.0.handle_request(ToLab::Stage(run, request));
+    }
+
+    /// Drains the batches sent so far and returns the run view from each one.
+    fn take_run_views(&self) -> Vec<view::Run> {
+        let run = |mut batch: Vec<FromLab>| match batch.pop() {
+            Some(FromLab::View(view)) => match view.page {
+                Page::Run(run) => *run,
+                other => panic!("expected a run page, got {other:?}"),
+            },
+            other => panic!("batch should end with a view, got {other:?}"),
+        };
+        self.1.take().into_iter().map(run).collect()
+    }
+}
+
+/// The example run. `docs/internals/own-raft.md` explains how to regenerate it.
+const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
+
+#[test]
+fn run_is_shown_before_its_trace_is_indexed() {
+    let mut worker = Worker::new();
+    worker.open_example();
+    let has_fields = |run: &view::Run| run.panels.iter().any(|it| matches!(it, Panel::Fields(_)));
+    let fields: Vec<bool> = worker.take_run_views().iter().map(has_fields).collect();
+    assert_eq!(fields, [false, true]);
+}
+
+#[test]
+fn seek_for_closed_run_is_ignored() {
+    let mut worker = Worker::new();
+    let (old, new) = (worker.open_example(), worker.open_example());
+    worker.take_run_views();
+    worker.seek(new, 500_000);
+    worker.seek(old, 100_000);
+    let times: Vec<_> = worker.take_run_views().iter().map(|run| run.now_us).collect();
+    assert_eq!(times, [Some(500_000); 2]);
+}
+
+#[test]
+fn saved_file_contains_the_trace() {
+    let mut worker = Worker::new();
+    worker.open_example();
+    let save = Command::Save { with_output: true };
+    worker.0.handle_request(ToLab::Command(save));
+    let batch = worker.1.take().pop().expect("expected a reply");
+    let FromLab::Save { bytes, .. } = &batch[0] else {
+        panic!("expected a saved file, got {batch:?}");
+    };
+    let result = |bytes| SavedRun::read(bytes).expect("saved run should parse").result;
+    assert_eq!(result(bytes), result(EXAMPLE_RUN));
+}
+
+#[test]
+fn start_page_description_matches_example_run() {
+    let mut worker = Worker::new();
+    worker.open_example();
+    let card = worker.take_run_views().remove(0).card;
+    let locale = english_locale();
+    assert_eq!(locale.format_arg(&card.title), locale.t("example-title"));
+    assert_eq!(card.steps.len(), view::EXAMPLE_STEPS.len());
+    for (step, described) in card.steps.iter().zip(view::EXAMPLE_STEPS) {
+        assert_eq!(locale.format_arg(&step.title), locale.t(described.title));
+        let time = step.us.map(i18n::format::format_seconds);
+        assert_eq!(time.as_deref(), Some(described.at));
+        let quote = step.quote.as_ref().expect("step should have a quote");
+        assert!(locale.format_arg(&quote.label).starts_with(described.function));
+        let line = quote.lines.iter().find(|line| line.is_marked);
+        let line = line.map(|line| (line.number, line.text.trim()));
+        assert_eq!(line, Some((described.line, described.code)));
+    }
+}
+
+fn english_locale() -> Locale {
+    let checker = include_str!("../../../../www/locales/checker.en.ftl");
+    Locale::parse(Lang::En, &[EN, checker].join("\n"))
+}
+
+const EN: &str = include_str!("../../../../www/locales/own-raft.en.ftl");
+const ZH: &str = include_str!("../../../../www/locales/own-raft.zh-CN.ftl");
+
+/// The locale keys in a file, each with the names of its variables.
+fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
+    let mut keys = Vec::new();
+    for line in text.lines().filter(|line| !line.starts_with('#')) {
+        if line.starts_with(|ch: char| ch.is_ascii_lowercase()) {
+            let key = line.split(" =").next().unwrap_or_default();
+            keys.push((key, BTreeSet::new()));
+        }
+        let names = line.split("{ $").skip(1);
+        let names = names.filter_map(|rest| rest.split([' ', '}']).next());
+        if let Some((_, values)) = keys.last_mut() {
+            values.extend(names);
+        }
+    }
+    keys.into_iter().collect()
+}
+
+fn append_source_files(dir: &Path, text: &mut String) {
+    for entry in fs::read_dir(dir).expect("failed to read directory") {
+        let path = entry.expect("failed to read directory entry").path();
+        if path.with_extension("") == Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests") {
+            continue;
+        }
+        if path.is_dir() {
+            append_source_files(&path, text);
+        } else {
+            text.push_str(&fs::read_to_string(&path).expect("failed to read file"));
+        }
+    }
+}
+
+#[test]
+fn locales_have_no_missing_or_unused_keys() {
+    assert_eq!(locale_keys(EN), locale_keys(ZH));
+    for text in [EN, ZH] {
+        assert!(
+            !text.contains('!') && !text.contains('！'),
+            "UI text should not contain exclamation marks"
+        );
+    }
+    let mut sources = String::new();
+    for dir in ["src", "../lab-protocol/src", "../app/src/view/lab"] {
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+        append_source_files(&dir, &mut sources);
+    }
+    sources += include_str!("../../app-logic/src/update/lab.rs");
+    let mut known: BTreeSet<&str> = locale_keys(EN).into_iter().map(|(key, _)| key).collect();
+    let is_quoted = |key: &str| sources.contains(&format!("\"{key}\""));
+    let named = |key: &&str| is_quoted(key) || is_quoted(key.trim_end_matches("-more"));
+    let unused: Vec<_> = known.iter().filter(|key| !named(key)).collect();
+    assert_eq!(unused, Vec::<&&str>::new());
+    // The lab's views also use keys from the app's main locale files.
+    let page = locale_keys(include_str!("../../../../www/locales/en.ftl"));
+    let more = locale_keys(include_str!("../../../../www/locales/more.en.ftl"));
+    known.extend(page.into_iter().chain(more).map(|(key, _)| key));
+    let sources = sources.replace(char::is_whitespace, "");
+    let calls = ["t(\"", "tr(\""].into_iter();
+    let calls = calls.flat_map(|call| [".", "(", ">", ","].map(|before| [before, call].concat()));
+    for start in calls.chain(["Message::new(\"".to_owned()]) {
+        for rest in sources.split(&start).skip(1) {
+            let key = rest.split('"').next().unwrap_or_default();
+            assert!(known.contains(key), "missing locale key {key}");
+        }
+    }
+}

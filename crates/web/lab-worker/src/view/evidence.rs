@@ -1,0 +1,223 @@
+//! Builds the evidence shown for an explanation step: what a server received, changed, persisted
+//! and sent.
+
+use i18n::{Arg, format::format_seconds};
+use lab_protocol::view::{self, Fact, Span, Text};
+use trace_check::{
+    Applied, Change, Effect, Evidence, SavedDifference, Subject, TermRuns, TracedMessage,
+};
+
+use super::{server_name, t, tr};
+
+/// A server's log is shown as its entries from at most this many recent terms. The entries in a
+/// message are shown with one more term.
+const MAX_TERMS_SHOWN: usize = 2;
+/// If a request was sent at least this many microseconds ago, the view also shows its send time.
+const LATE_MESSAGE_US: u64 = 100_000;
+
+pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
+    view::Evidence {
+        role: evidence.role.map(|(term, leads)| (term, leads.map(role_label))),
+        label: main_fact_label(evidence),
+        facts: build_facts(evidence, us),
+    }
+}
+
+fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    let mut add = |key, subjects: &[Subject], spans: Vec<Span>| {
+        if !spans.is_empty() {
+            facts.push(Fact {
+                name: t(key),
+                is_subject: subjects.contains(&evidence.subject),
+                spans,
+            });
+        }
+    };
+    if let Some(item) = &evidence.received {
+        let spans = message_spans(item, "fact-from", us);
+        add("fact-gets", &[Subject::Received], spans);
+    }
+    let new_role = |(led, leads)| Span::Role(role_label(led), role_label(leads));
+    let changes = evidence.leads.map(new_role).into_iter();
+    let changes = changes.chain(evidence.changes.iter().map(change_span));
+    let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
+    add("fact-changes", &subjects, changes.collect());
+    let log = match (&evidence.old_log, &evidence.log) {
+        (Some(old), Some(new)) => {
+            let arrow = Span::Plain("→".into());
+            vec![entries_span(old, MAX_TERMS_SHOWN), arrow, entries_span(new, MAX_TERMS_SHOWN)]
+        }
+        (None, Some(log)) if *log != TermRuns::default() => {
+            vec![entries_span(log, MAX_TERMS_SHOWN)]
+        }
+        _ => Vec::new(),
+    };
+    add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
+    let persisted = evidence.saved.iter().map(persisted_span);
+    add("fact-saved", &[], persisted.collect());
+    let subjects = [Subject::Effect];
+    match &evidence.effect {
+        Some(Effect::Applies(all, nth)) => {
+            add("fact-applies", &subjects, apply_msg_spans(all, *nth));
+        }
+        Some(item) => add("fact-does", &subjects, vec![Span::Plain(effect_label(item))]),
+        None => {}
+    }
+    if let Some(item) = &evidence.sent {
+        add("fact-sends", &[Subject::Sent], message_spans(item, "fact-to", us));
+    }
+    facts
+}
+
+/// Prefixes `text` with the label that has the locale key `key`.
+fn with_label_prefix(key: &'static str, text: Text) -> Text {
+    Arg::join("pair-space", [t(key), text])
+}
+
+/// Returns a short summary of the step's main fact.
+fn main_fact_label(evidence: &Evidence) -> Option<Text> {
+    let name = |message: &TracedMessage| match message.is_response {
+        true => t("fact-answer"),
+        false => message.call.as_str().into(),
+    };
+    Some(match evidence.subject {
+        Subject::Change | Subject::VoteAndLog => {
+            let item = evidence.changes.iter().find(|change| change.is_subject)?;
+            format!("{} {} → {}", item.name, item.from, item.to).into()
+        }
+        Subject::Role => match evidence.leads? {
+            (_, true) => t("fact-wins"),
+            (_, false) => t("fact-steps-down"),
+        },
+        Subject::Log => {
+            let last = evidence.log.as_ref()?.last();
+            let text = match &evidence.old_log {
+                Some(old) => format!("{} → {last}", old.last()),
+                None => last.to_string(),
+            };
+            with_label_prefix("fact-last", text.into())
+        }
+        Subject::Received => with_label_prefix("fact-gets", name(evidence.received.as_ref()?)),
+        Subject::Sent => with_label_prefix("fact-sends", name(evidence.sent.as_ref()?)),
+        Subject::Effect => effect_label(evidence.effect.as_ref()?),
+    })
+}
+
+/// Returns the label for a role. The trace reports only whether a server is the leader.
+fn role_label(leads: bool) -> Text {
+    match leads {
+        true => t("fact-leader"),
+        false => t("fact-no-leader"),
+    }
+}
+
+fn field_span(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
+    Span::Field {
+        name: name.to_owned(),
+        old: old.map(str::to_owned),
+        value: value.to_owned(),
+        is_persisted,
+    }
+}
+
+fn change_span(change: &Change) -> Span {
+    field_span(&change.name, Some(&change.from), &change.to, false)
+}
+
+/// Builds the span for a persisted value that differs from the value in memory.
+pub(super) fn persisted_span(difference: &SavedDifference) -> Span {
+    field_span(&difference.name, None, &difference.value, true)
+}
+
+/// Builds the spans for a message and its fields. `direction` is the locale key of the heading.
+fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
+    let mut name = Text::from(message.call.as_str());
+    if message.is_response {
+        name = tr("fact-answer-to", [("call", name)]);
+    }
+    let server = server_name(message.other).into();
+    let heading = tr(direction, [("message", name), ("server", server)]);
+    let mut spans = vec![Span::Strong(heading)];
+    let time = |key, us| Span::Plain(tr(key, [("time", format_seconds(us).into())]));
+    if now_us.saturating_sub(message.requested_us) >= LATE_MESSAGE_US {
+        spans.push(time("fact-asked", message.requested_us));
+    }
+    let responded = message.responded_us;
+    let responded = responded.filter(|us| format_seconds(*us) != format_seconds(now_us));
+    spans.extend(responded.map(|us| time("fact-left", us)));
+    let fields = message.fields.iter();
+    spans.extend(fields.map(|(name, value)| field_span(name, None, value, false)));
+    spans.extend(message.entries.iter().map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)));
+    spans
+}
+
+/// Builds a span that shows the entries of the last `terms` terms of `log`.
+fn entries_span(log: &TermRuns, terms: usize) -> Span {
+    let older = log.runs.len().saturating_sub(terms);
+    let before = if older > 0 {
+        Some("…".into())
+    } else if log.snapshot > 0 {
+        Some(snapshot_label(Some(log.snapshot)))
+    } else {
+        log.runs.is_empty().then(|| t("fact-no-entries"))
+    };
+    let range = |&(first, last, term): &(u64, u64, u64)| match first == last {
+        true => (first.to_string(), term),
+        false => (format!("{first}–{last}"), term),
+    };
+    Span::Entries(before, log.runs[older..].iter().map(range).collect())
+}
+
+fn snapshot_label(index: Option<u64>) -> Text {
+    let index = index.map_or_else(|| "?".into(), Arg::Number);
+    tr("fact-snapshot", [("index", index)])
+}
+
+fn apply_msg_label(message: Option<&Applied>) -> Text {
+    match message {
+        Some(Applied::Command { index, .. }) => {
+            tr("fact-entry", [("index", index.to_string().into())])
+        }
+        Some(Applied::Snapshot { index }) => snapshot_label(*index),
+        Some(Applied::Other) | None => "".into(),
+    }
+}
+
+/// Builds the spans for the `ApplyMsg` at `all[now]`, and for the messages before and after it.
+fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
+    let group = |key, some: Option<&[Applied]>| {
+        let names = some.filter(|some| !some.is_empty())?.iter();
+        let names = Arg::join("pair-comma", names.map(Some).map(apply_msg_label));
+        Some(Span::Plain(tr(key, [("messages", names)])))
+    };
+    let spans = [
+        Some(Span::Strong(apply_msg_label(all.get(now)))),
+        group("fact-earlier", all.get(..now)),
+        group("fact-next", all.get(now + 1..)),
+    ];
+    spans.into_iter().flatten().collect()
+}
+
+fn effect_label(effect: &Effect) -> Text {
+    let number = |number: &u64| Arg::Number(*number);
+    match effect {
+        Effect::Starts => t("fact-starts"),
+        Effect::RestartsTimer => t("fact-timer"),
+        Effect::HasNotSaved => t("fact-not-saved"),
+        Effect::Counts(server, index) => {
+            let server = server_name(*server).into();
+            tr("fact-counts", [("server", server), ("index", number(index))])
+        }
+        Effect::Applies(all, nth) => {
+            with_label_prefix("fact-applies", apply_msg_label(all.get(*nth)))
+        }
+        Effect::Writes(Some(index), rows) => {
+            tr("fact-writes", [("index", number(index)), ("rows", number(rows))])
+        }
+        Effect::Writes(None, rows) => tr("fact-writes-rows", [("rows", number(rows))]),
+        Effect::SavesRegion(conf, version) => {
+            tr("fact-region", [("conf", number(conf)), ("version", number(version))])
+        }
+    }
+}

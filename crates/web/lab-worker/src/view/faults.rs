@@ -1,0 +1,69 @@
+//! The panel that lists the faults that the test injected up to the current playback time.
+
+use std::collections::BTreeSet;
+
+use lab::Program;
+use lab_protocol::view::{Panel, Step, Text};
+use trace_check::{Fault, TestAction};
+
+use super::{new_step, quote_source, server_name, t, tr};
+use crate::state::ShownRun;
+
+/// Maximum number of faults shown.
+const MAX_FAULTS_SHOWN: usize = 4;
+
+pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel> {
+    let all = shown.actions.actions_until(shown.stage_us.unwrap_or(0));
+    let step = |action: &TestAction| Step {
+        quote: action.code.as_ref().map(|code| quote_source(program, code, "", 0)),
+        ..new_step(describe_fault(&action.fault), Some(action.us), None)
+    };
+    let newest = all[all.len().saturating_sub(MAX_FAULTS_SHOWN)..].iter();
+    (!all.is_empty()).then(|| Panel::Faults(newest.map(step).collect()))
+}
+
+fn describe_fault(fault: &Fault) -> Text {
+    let (key, servers_text) = match fault {
+        Fault::Crash(servers) => ("fault-crash", format_servers(servers.iter().copied())),
+        Fault::Restart(servers) => ("fault-restart", format_servers(servers.iter().copied())),
+        Fault::Cut(links) => ("fault-cut", format_links(links)),
+        Fault::Heal(links) => ("fault-heal", format_links(links)),
+        Fault::Unreliable(true) => return t("fault-unreliable"),
+        Fault::Unreliable(false) => return t("fault-reliable"),
+    };
+    tr(key, [("servers", servers_text.into())])
+}
+
+fn format_servers(servers: impl Iterator<Item = u32>) -> String {
+    let names: Vec<String> = servers.map(server_name).collect();
+    names.join(" ")
+}
+
+/// Formats links compactly, starting with the server that has the most links: `S1 – S0 S2, S3 –
+/// S4`.
+fn format_links(links: &BTreeSet<(u32, u32)>) -> String {
+    let (mut links, mut parts) = (links.clone(), Vec::new());
+    let has = |link: &(u32, u32), server: u32| link.0 == server || link.1 == server;
+    loop {
+        let count = |server: &u32| links.iter().filter(|link| has(link, *server)).count();
+        let ends = links.iter().flat_map(|link| [link.0, link.1]);
+        let Some(server) = ends.rev().max_by_key(count) else {
+            return parts.join(", ");
+        };
+        let own = links.iter().filter(|link| has(link, server));
+        let others = own.map(|link| if link.0 == server { link.1 } else { link.0 });
+        parts.push(format!("S{server} – {}", format_servers(others)));
+        links.retain(|link| !has(link, server));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_are_grouped_by_most_connected_server() {
+        let links = [(0, 1), (1, 2), (3, 4)].into();
+        assert_eq!(format_links(&links), "S1 – S0 S2, S3 – S4");
+    }
+}

@@ -1,0 +1,122 @@
+//! Derives the [`View`] that the page draws from the [`State`].
+
+mod client;
+mod disk;
+mod evidence;
+mod faults;
+mod lesson;
+mod run;
+pub(crate) mod search;
+mod selection;
+mod server;
+mod story;
+
+use i18n::{Arg, Message, format::truncate};
+use lab::{Program, ReadRunError, Refusal};
+use lab_protocol::{
+    Command,
+    view::{Button, FileStatus, Page, Quote, Status, Step, Text, View},
+};
+use trace::Code;
+
+use crate::{
+    source,
+    state::{Failure, Kit, State},
+};
+
+const MAX_BUILD_OUTPUT_CHARS: usize = 4_000;
+
+pub(crate) fn view(state: &State) -> View {
+    let page = match (&state.build, &state.shown) {
+        (_, Some(shown)) => Page::Run(Box::new(run::run_view(state, shown))),
+        (Some(build), None) => Page::Tests(Box::new(search::tests_view(state, build))),
+        (None, None) => Page::Start,
+    };
+    let file = match &state.opening {
+        Some(file) => Some(FileStatus::Opening(file.name.clone())),
+        None => state.failure.as_ref().map(failure_status),
+    };
+    let file = file.or_else(|| kit_status(state.kit.as_ref()?));
+    View { file, page }
+}
+
+fn kit_status(kit: &Kit) -> Option<FileStatus> {
+    Some(match kit {
+        Kit::Connecting => FileStatus::Waiting(t("kit-connecting")),
+        Kit::Building => FileStatus::Waiting(t("kit-building")),
+        Kit::Disconnected => FileStatus::Failed(t("kit-offline"), t("kit-offline-more")),
+        Kit::Failed(output) => {
+            // The page formats the text between backquotes as code.
+            let output = truncate(output, MAX_BUILD_OUTPUT_CHARS).replace('`', "'");
+            FileStatus::Failed(t("kit-failed"), format!("`{output}`").into())
+        }
+        Kit::Ready => return None,
+    })
+}
+
+fn failure_status(failure: &Failure) -> FileStatus {
+    let with_file = |key, file: &String| tr(key, [("file", file.as_str().into())]);
+    let (title, advice) = match failure {
+        Failure::Refused(file, refusal) => match refusal {
+            Refusal::NoModule => (with_file("refused-no-module", file), t("refused-steps")),
+            Refusal::NoKit => (with_file("refused-no-kit", file), t("refused-steps")),
+            Refusal::OtherKit => (with_file("refused-other-kit", file), t("refused-again")),
+            Refusal::Forbidden(name) => (
+                with_file("refused-forbidden", file),
+                tr("refused-import", [("name", name.as_str().into())]),
+            ),
+        },
+        Failure::BadRun(file, unreadable) => {
+            let advice = match unreadable {
+                ReadRunError::OtherVersion => "bad-run-version",
+                ReadRunError::Corrupt => "bad-run-damaged",
+            };
+            (with_file("bad-run", file), t(advice))
+        }
+        Failure::NoKit => (t("kit-missing"), t("kit-missing-more")),
+        Failure::NoWorker(reason) => {
+            (t("no-worker"), tr("no-worker-more", [("reason", reason.as_str().into())]))
+        }
+    };
+    FileStatus::Failed(title, advice)
+}
+
+/// Returns the translatable text with the locale key `key`.
+fn t(key: &'static str) -> Text {
+    Message::new(key).into()
+}
+
+/// Returns the translatable text with the locale key `key` and the named arguments `args`.
+fn tr<const N: usize>(key: &'static str, args: [(&'static str, Arg); N]) -> Text {
+    let with = |message: Message, (name, value)| message.with(name, value);
+    args.into_iter().fold(Message::new(key), with).into()
+}
+
+fn count_arg(count: u32) -> Arg {
+    Arg::Count(count.into())
+}
+
+fn server_name(server: u32) -> String {
+    format!("S{server}")
+}
+
+fn new_button(id: &'static str, icon: &'static str, label: Text, command: Command) -> Button {
+    Button { id: id.into(), icon: icon.into(), label, command }
+}
+
+fn new_status((state, icon): (&'static str, &'static str), name: Text, summary: Text) -> Status {
+    Status { state: state.into(), icon: icon.into(), name, summary }
+}
+
+fn new_step(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
+    Step { title, us, server, is_proof: false, is_selected: false, evidence: None, quote: None }
+}
+
+/// Quotes the source line at `code`, with `around` lines of context on each side.
+fn quote_source(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
+    Quote {
+        location: code.known_place(),
+        label: label.into(),
+        lines: source::source_excerpt(program, code, around),
+    }
+}
