@@ -362,7 +362,7 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
     run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
         page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
@@ -404,7 +404,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
 async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
     let (session, _) = start_chromium(fixture).await?;
-    let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1")));
+    let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1")));
     page.open().await?;
     page.find(&by("own-file")).await?;
     page.eval_async::<Value>(MEASURE_RUN_LOAD, &[]).await?;

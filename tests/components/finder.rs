@@ -81,7 +81,7 @@ async fn unknown_bug_link_shows_error_and_cluster_runs() {
 }
 
 #[wasm_bindgen_test]
-async fn unknown_symptom_suggests_catalog_and_running_own_raft() {
+async fn unknown_symptom_suggests_catalog_and_lab() {
     let mut page = Page::mount("symptom=nothing works today&lang=zh").await;
     answer_query(&mut page).await;
     assert!(page.has_element(&by("finder-none")) && !page.has_element(&by("finder-symptom")));
@@ -97,6 +97,6 @@ async fn unknown_symptom_suggests_catalog_and_running_own_raft() {
     page.click(&symptom_selector("too-slow")).await;
     assert_eq!(page.data_attr(&by("finder-found"), "symptom"), "too-slow");
 
-    page.click(&by("finder-own-raft")).await;
-    assert!(page.has_element(&by("own-raft-leave")));
+    page.click(&by("finder-lab")).await;
+    assert!(page.has_element(&by("lab-leave")));
 }

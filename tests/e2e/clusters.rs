@@ -174,7 +174,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
         // Each action triggers an immediate save, which must be rejected.
         page.put("late", "1").await?;
         page.put("later", "2").await?;
-        crate::own_raft::wait_for_text(&page, "notice", "cannot be saved now").await?;
+        crate::lab::wait_for_text(&page, "notice", "cannot be saved now").await?;
         let (segment, _): (u32, Value) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
         ensure!(segment == 99, "segment {segment} is saved");
         Ok(())

@@ -10,7 +10,7 @@ use types::{
 };
 
 use crate::{
-    own_raft::wait_for_text,
+    lab::wait_for_text,
     rows::{press, select_store},
 };
 

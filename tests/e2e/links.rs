@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use tests::harness::{Page, by, run_parallel};
 use types::frame::Frame;
 
-use crate::own_raft::wait_for_text;
+use crate::lab::wait_for_text;
 
 #[tokio::test]
 async fn url_with_different_settings_offers_to_reset_cluster() -> Result<()> {

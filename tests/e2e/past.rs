@@ -18,7 +18,7 @@ use types::{
 use crate::{
     clusters::{LONG_TIMEOUTS, create_branch, elect_leader, wait_until_saved},
     forms::select_option,
-    own_raft::wait_for_text,
+    lab::wait_for_text,
     rows::{SPLIT_KEY, press, select_store},
 };
 

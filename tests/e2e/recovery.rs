@@ -6,7 +6,7 @@ use tests::harness::{Page, by, run_parallel};
 use types::{action::Action, frame::ProcessStatus, id::StoreId};
 
 use crate::{
-    own_raft::wait_for_text,
+    lab::wait_for_text,
     rows::{
         MULTI_REGION, SPLIT_KEY, running_members, split_region, wait_for_key_on_disk,
         wait_for_stable_leader,

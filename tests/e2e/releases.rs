@@ -19,9 +19,7 @@ use tests::harness::{
 };
 use types::time::VirtualTime;
 
-use crate::{
-    clusters::SIMULATE_FULL_STORAGE, offline::WAIT_FOR_CACHE, own_raft::DROP_FILE, screens,
-};
+use crate::{clusters::SIMULATE_FULL_STORAGE, lab::DROP_FILE, offline::WAIT_FOR_CACHE, screens};
 
 const OLD_ENGINE: u32 = ENGINE_VERSION;
 const NEW_ENGINE: u32 = ENGINE_VERSION + 1;

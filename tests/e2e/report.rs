@@ -7,7 +7,7 @@ use types::id::StoreId;
 
 use crate::{
     clusters::{LONG_TIMEOUTS, elect_leader},
-    own_raft::wait_for_text,
+    lab::wait_for_text,
     rows::{press, read_rows},
     screens::audit_page,
 };

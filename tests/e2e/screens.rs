@@ -14,7 +14,7 @@ use types::{
 };
 
 use crate::{
-    own_raft::wait_for_text,
+    lab::wait_for_text,
     recovery::{crash_all, read_from_replica, write_without_follower},
     rows::{click_store_menu, press, wait_for_stable_leader},
     scenarios::open_scenario,

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, until};
 
-use crate::{element::open_course_page, own_raft::wait_for_text, screens};
+use crate::{element::open_course_page, lab::wait_for_text, screens};
 
 /// Script that replaces the embed with the element `a[0]`, and sends it the commands `a[1]`.
 /// Returns the link if the last command requests one. Otherwise, returns the outcome and link of

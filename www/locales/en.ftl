@@ -474,9 +474,9 @@ misuse-no-such-bug = Unknown injected bug “{ $rule }”.
 open-file-title = Open a file
 open-file-more = A recording or a scenario
 finder-title = My test fails
-own-raft-offline = Could not load this page. Check your network connection.
-own-raft-title = Run your own Raft
-own-raft-more = Stress-test your 6.824 or TinyKV lab
+lab-offline = Could not load this page. Check your network connection.
+lab-title = Run your own Raft
+lab-more = Stress-test your 6.824 or TinyKV lab
 
 # Welcome
 

@@ -452,9 +452,9 @@ misuse-no-such-bug = 没有名为“{ $rule }”的缺陷。
 open-file-title = 打开文件
 open-file-more = 运行记录或场景文件
 finder-title = 测试没通过
-own-raft-offline = 无法加载这一页，它需要网络连接。
-own-raft-title = 运行自己的 Raft
-own-raft-more = 反复运行 6.824 或 TinyKV 的测试
+lab-offline = 无法加载这一页，它需要网络连接。
+lab-title = 运行自己的 Raft
+lab-more = 反复运行 6.824 或 TinyKV 的测试
 
 # 欢迎
 

@@ -1,5 +1,5 @@
 //! `cargo xtask check-raft raft.wasm`: runs the tests of a student's Raft under many schedules
-//! (`docs/guide/own-raft.md`), as the page does.
+//! (`docs/guide/lab.md`), as the page does.
 //!
 //! Exit codes: 0 all tests passed, 1 a test failed, 2 a test was inconclusive or the file cannot be
 //! run, 3 a test was not run.

@@ -47,7 +47,7 @@ const BANNED_TYPES: [&str; 6] = [
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the locale files. Each must exist in every language.
 const LOCALE_FILE_PREFIXES: [&str; 7] =
-    ["", "checker.", "more.", "own-raft.", "scripts.", "submissions.", "terms."];
+    ["", "checker.", "more.", "lab.", "scripts.", "submissions.", "terms."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &Progress) -> Result<()> {

@@ -72,7 +72,7 @@ func startWatchServer(page, dir string) (server *watchServer, link string, err e
 		status: status, changed: make(chan struct{})}
 	go (&http.Server{Handler: server, ReadHeaderTimeout: longPollTimeout}).Serve(listener)
 	query := address.Query()
-	query.Set("own_raft", "1")
+	query.Set("lab", "1")
 	address.RawQuery = query.Encode()
 	address.Fragment = fmt.Sprintf("kit=%d-%s", listener.Addr().(*net.TCPAddr).Port, secret)
 	return server, address.String(), nil

@@ -7,7 +7,7 @@
 
 pub mod view;
 
-use protocol::{FromConductor, ReplayError, ReplayResult, ToConductor, watched::WatchedMoment};
+use protocol::{FromConductor, ReplayError, ReplayResult, ToConductor, lab::KeyMoment};
 use serde::{Deserialize, Serialize};
 use types::{id::StoreId, time::VirtualTime};
 
@@ -118,7 +118,7 @@ pub struct Watch {
     /// Identifies the run in [`ToLab::Stage`].
     pub run: u32,
     /// The key events that explain the run's outcome, in chronological order.
-    pub moments: Vec<WatchedMoment>,
+    pub moments: Vec<KeyMoment>,
     /// The virtual time to show first.
     pub at: VirtualTime,
     /// The server whose event is shown at time `at`, if any.

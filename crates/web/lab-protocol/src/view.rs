@@ -386,7 +386,7 @@ const FIRST_VOTE_STEP: ExampleStep = ExampleStep {
     function: "RequestVote",
     code: "rf.votedFor = args.CandidateId",
 };
-/// The steps of the run that is recorded in `www/own-raft.example.run`.
+/// The steps of the run that is recorded in `www/lab.example.run`.
 pub const EXAMPLE_STEPS: [ExampleStep; 3] = [
     FIRST_VOTE_STEP,
     ExampleStep {

@@ -6,8 +6,8 @@ use lab_protocol::view::SourceLine;
 
 use crate::source::method_lines;
 
-/// The file name of the recorded run. `docs/internals/own-raft.md` explains how to regenerate it.
-pub(crate) const RUN_FILE: &str = "own-raft.lesson.run";
+/// The file name of the recorded run. `docs/internals/lab.md` explains how to regenerate it.
+pub(crate) const RUN_FILE: &str = "lab.lesson.run";
 /// The functions in which the user looks for the bug.
 const LISTED_FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
 /// The text that the buggy source line starts with.
@@ -70,11 +70,11 @@ mod tests {
 
     use super::*;
 
-    const RECORDED_RUN: &[u8] = include_bytes!("../../../../www/own-raft.lesson.run");
+    const RECORDED_RUN: &[u8] = include_bytes!("../../../../www/lab.lesson.run");
 
     #[test]
     fn only_buggy_line_is_accepted_as_answer() {
-        let run = SavedRun::read(RECORDED_RUN).expect("stale run; see docs/internals/own-raft.md");
+        let run = SavedRun::read(RECORDED_RUN).expect("stale run; see docs/internals/lab.md");
         let cause = run.result.cause.expect("run should have a cause");
         assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program { files: run.files, ..Program::default() };

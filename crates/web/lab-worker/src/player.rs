@@ -5,7 +5,7 @@ use lab::{Begin, Plan, Schedule, encode_order};
 use lab_protocol::Watch;
 use protocol::{
     FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, ToConductor,
-    watched::MAX_PLAYBACK_STEP_US,
+    lab::MAX_PLAYBACK_STEP_US,
 };
 use trace::Line;
 use types::{

@@ -2,7 +2,7 @@
 
 use lab::{Cause, Crash, Waiting};
 use lab_protocol::view::Text;
-use protocol::watched::WatchedMoment;
+use protocol::lab::KeyMoment;
 use trace_check::{Code, Moment};
 use types::{id::StoreId, time::VirtualTime};
 
@@ -79,9 +79,9 @@ pub(crate) fn initial_step_index(steps: &[Step], cause: &Cause) -> Option<usize>
 }
 
 /// Returns a timeline marker for each step that has a time.
-pub(crate) fn timeline_markers(steps: &[Step]) -> Vec<WatchedMoment> {
+pub(crate) fn timeline_markers(steps: &[Step]) -> Vec<KeyMoment> {
     let moment = |(number, step): (u32, &Step)| {
-        Some(WatchedMoment {
+        Some(KeyMoment {
             number,
             at: VirtualTime::try_from(step.us?).ok()?,
             server: step.server.map(|server| StoreId::new(server.into())),

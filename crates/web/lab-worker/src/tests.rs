@@ -402,8 +402,8 @@ impl Worker {
     }
 }
 
-/// The example run. `docs/internals/own-raft.md` explains how to regenerate it.
-const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/own-raft.example.run");
+/// The example run. `docs/internals/lab.md` explains how to regenerate it.
+const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/lab.example.run");
 
 #[test]
 fn run_is_shown_before_its_trace_is_indexed() {
@@ -464,8 +464,8 @@ fn english_locale() -> Locale {
     Locale::parse(Lang::En, &[EN, checker].join("\n"))
 }
 
-const EN: &str = include_str!("../../../../www/locales/own-raft.en.ftl");
-const ZH: &str = include_str!("../../../../www/locales/own-raft.zh-CN.ftl");
+const EN: &str = include_str!("../../../../www/locales/lab.en.ftl");
+const ZH: &str = include_str!("../../../../www/locales/lab.zh-CN.ftl");
 
 /// The locale keys in a file, each with the names of its variables.
 fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {

@@ -315,7 +315,7 @@ impl State {
             Command::More => return Some(Effect::Task(Task::Resume(EXTRA_RUNS))),
             Command::Show((test, number)) => return Some(self.show_run(Schedule { test, number })),
             Command::Next => return self.next_failed_run().map(|next| self.show_run(next)),
-            Command::Example => return Some(self.fetch_bundled_run("own-raft.example.run")),
+            Command::Example => return Some(self.fetch_bundled_run("lab.example.run")),
             Command::Lesson => return Some(self.fetch_bundled_run(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => self.shown = None,

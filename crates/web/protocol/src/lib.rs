@@ -5,11 +5,11 @@
 //! responses.
 
 pub mod course;
+pub mod lab;
 pub mod lesson;
 pub mod link;
 pub mod scenario;
 pub mod submissions;
-pub mod watched;
 
 use course::{CourseRun, CourseTest};
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use protocol::DiskKind;
 use types::action::{Action, MAX_STORES};
 
 use super::{
-    Definition, DisabledReason, FIND_SYMPTOM, HEAL, LESSONS, Needs, OPEN_PRESENTER_VIEW, OWN_RAFT,
+    Definition, DisabledReason, FIND_SYMPTOM, HEAL, LAB, LESSONS, Needs, OPEN_PRESENTER_VIEW,
     PARTITION, Permission, SHORTCUTS, WORKLOAD,
 };
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
 
 /// The commands of the cluster menu, grouped into sections.
 pub static CLUSTER_MENU: [&[&Definition]; 3] = [
-    &[&NEW_CLUSTER, &LESSONS, &FIND_SYMPTOM, &OWN_RAFT, &OPEN_PRESENTER_VIEW, &SHORTCUTS],
+    &[&NEW_CLUSTER, &LESSONS, &FIND_SYMPTOM, &LAB, &OPEN_PRESENTER_VIEW, &SHORTCUTS],
     &[&WORKLOAD, &PARTITION, &HEAL, &ADD_STORE, &RESET],
     &[&SAVE_RECORDING, &SAVE_DISKS],
 ];
@@ -67,7 +67,7 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     icon: "move",
     label: "past-branch",
     needs: Needs::OpenCluster,
-    ..Definition::new(|state, ()| match (&state.watched, &state.past) {
+    ..Definition::new(|state, ()| match (&state.lab_run, &state.past) {
         (Some(_), _) => Err(DisabledReason::OwnServers),
         (None, None) => Err(DisabledReason::InThePresent),
         (None, Some(_)) => Ok(Msg::Past(PastMsg::Branch)),

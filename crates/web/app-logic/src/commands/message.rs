@@ -124,7 +124,7 @@ impl State {
             (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
             // Early delivery is not supported when the cluster runs the user's own Raft
             // implementation.
-            (Handling::Deliver, None) if self.watched.is_some() => {
+            (Handling::Deliver, None) if self.lab_run.is_some() => {
                 return Err(DisabledReason::OwnServers);
             }
             (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],

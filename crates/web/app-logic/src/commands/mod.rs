@@ -46,7 +46,7 @@ use crate::{
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft
 /// implementation.
-const OWN_RAFT_COMMAND_IDS: [&str; 11] = [
+const LAB_COMMAND_IDS: [&str; 11] = [
     "crash",
     "start",
     "isolate",
@@ -61,7 +61,7 @@ const OWN_RAFT_COMMAND_IDS: [&str; 11] = [
 ];
 /// The IDs of the additional commands that are available when the user's own implementation is a
 /// TinyKV cluster with a scheduler.
-const OWN_TINYKV_COMMAND_IDS: [&str; 6] =
+const LAB_TINYKV_COMMAND_IDS: [&str; 6] =
     ["split", "compact", "lead", "add-peer", "move-peer", "remove-peer"];
 
 /// A command whose target is a `T`: `()`, a store, links or an in-flight message.
@@ -387,8 +387,8 @@ impl State {
             Needs::OpenCluster | Needs::Present if !is_open => Err(DisabledReason::NotOpen),
             Needs::Present if self.can_act_on_own_servers() => {
                 let is_for_stores = self.scheduler_status().is_some()
-                    && OWN_TINYKV_COMMAND_IDS.contains(&definition.id);
-                match is_for_stores || OWN_RAFT_COMMAND_IDS.contains(&definition.id) {
+                    && LAB_TINYKV_COMMAND_IDS.contains(&definition.id);
+                match is_for_stores || LAB_COMMAND_IDS.contains(&definition.id) {
                     true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),
                 }

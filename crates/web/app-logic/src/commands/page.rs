@@ -37,10 +37,10 @@ pub static FIND_SYMPTOM: Definition = Definition {
 };
 
 /// Opens *Run your own Raft*. Not available in embeds, which are too small for it.
-pub static OWN_RAFT: Definition = Definition {
-    id: "own-raft",
+pub static LAB: Definition = Definition {
+    id: "lab",
     icon: "play",
-    label: "own-raft-title",
+    label: "lab-title",
     needs: Needs::Nothing,
     ..Definition::new(|state, ()| match state.setup.embed {
         true => Err(DisabledReason::NotAllowed),

@@ -47,7 +47,7 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     }
     let is_search = press.modified && !press.alt && press.key.eq_ignore_ascii_case("k");
     // While the *Run your own Raft* view hides the cluster, shortcuts must not change the cluster.
-    let is_hidden = state.setup.own_raft && !state.shows_watched_run();
+    let is_hidden = state.setup.lab && !state.shows_lab_run();
     if is_hidden && state.overlay.is_none() && !is_search {
         return None;
     }

@@ -190,7 +190,7 @@ mod tests {
         }
         found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
         let mut known = message_keys(EN);
-        known.extend(message_keys(include_str!("../../../../../www/locales/own-raft.en.ftl")));
+        known.extend(message_keys(include_str!("../../../../../www/locales/lab.en.ftl")));
         let missing: Vec<_> = found.difference(&known).collect();
         assert_eq!(missing, Vec::<&String>::new());
         assert!(found.len() > 100, "only {} keys were found", found.len());

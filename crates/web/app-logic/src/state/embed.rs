@@ -218,7 +218,7 @@ impl Setup {
                 self.errors.push(SetupError::Requires(name, needed));
             }
         }
-        let others = ["bug", "own_raft", "playlist", "test"].into_iter();
+        let others = ["bug", "lab", "playlist", "test"].into_iter();
         let others = others.filter(|other| names.iter().any(|name| name == other));
         self.errors.extend(others.map(SetupError::NotEmbedded));
     }

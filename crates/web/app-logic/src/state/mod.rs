@@ -19,6 +19,7 @@ pub mod history;
 pub mod host;
 pub mod inspector;
 pub mod lab;
+pub mod lab_run;
 pub mod layer;
 pub mod lesson;
 pub mod links;
@@ -51,7 +52,6 @@ pub mod until;
 pub mod viewport;
 pub mod violation;
 pub mod voters;
-pub mod watched;
 pub mod welcome;
 pub mod why;
 
@@ -85,6 +85,7 @@ use crate::{
         geometry::{Geometry, Room},
         history::History,
         inspector::Inspector,
+        lab_run::LabRun,
         lesson::Lessons,
         page::{Dock, Overlay, Panel, Window},
         panels::{Dialogs, Findings, Stage, Storage},
@@ -96,7 +97,6 @@ use crate::{
         ring::Ring,
         setup::{Setup, SetupError},
         speed::SpeedMonitor,
-        watched::WatchedRun,
     },
 };
 
@@ -207,7 +207,7 @@ pub struct State {
     /// The playback state, if a past state is displayed instead of the present.
     pub past: Option<Past>,
     /// The run of the user's own Raft implementation, if it is shown instead of the cluster.
-    pub watched: Option<WatchedRun>,
+    pub lab_run: Option<LabRun>,
     /// The state of *Run your own Raft*, which is preserved while the cluster is shown.
     pub lab: lab::Lab,
     pub history: History,
@@ -347,7 +347,7 @@ impl State {
     #[must_use]
     pub fn geometry(&self) -> Geometry {
         let (width, height) = self.window.stage;
-        let is_bare = self.presenter.on || self.watched.is_some();
+        let is_bare = self.presenter.on || self.lab_run.is_some();
         // While a past state is shown, the playback bar covers the bottom of the stage.
         let bar = match (&self.past, self.window.small) {
             _ if is_bare => 0.0,

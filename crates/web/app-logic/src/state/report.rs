@@ -275,7 +275,7 @@ impl State {
     #[must_use]
     pub fn shown_report(&self) -> Option<&Report> {
         let (report, frame) = (self.report.as_ref()?, self.frame.as_ref()?);
-        let is_covered = self.presenter.on || self.setup.own_raft || self.shows_recording();
+        let is_covered = self.presenter.on || self.setup.lab || self.shows_recording();
         // A small window has no space for the report next to a lesson or the recovery banner.
         let has_banner = || !(self.outage_text().is_empty() && self.recovery_texts().is_empty());
         let has_space = match self.setup.embed {

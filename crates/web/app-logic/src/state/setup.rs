@@ -59,9 +59,9 @@ pub struct Setup {
     /// The name of the injected bug to demonstrate. Cleared once its run opens.
     pub bug: Option<String>,
     /// Whether the page shows *Run your own Raft* instead of the cluster.
-    pub own_raft: bool,
+    pub lab: bool,
     /// Whether *Run your own Raft* starts with its lesson.
-    pub own_raft_lesson: bool,
+    pub lab_lesson: bool,
     /// Unknown parameters that are ignored because they do not look like a typo of a known one.
     pub ignored: Vec<String>,
     /// Errors found in the URL.
@@ -106,18 +106,8 @@ impl Default for Setup {
 /// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// Parameters that are neither settings nor embed options.
-const PAGE_PARAMETERS: [&str; 10] = [
-    "bug",
-    "cluster",
-    "embed",
-    "hooks",
-    "new",
-    "own_raft",
-    "playlist",
-    "take_over",
-    "test",
-    "welcome",
-];
+const PAGE_PARAMETERS: [&str; 10] =
+    ["bug", "cluster", "embed", "hooks", "new", "lab", "playlist", "take_over", "test", "welcome"];
 
 impl Setup {
     /// Parses the URL's query parameters.
@@ -143,8 +133,8 @@ impl Setup {
             test: None,
             symptom: None,
             bug: None,
-            own_raft: false,
-            own_raft_lesson: false,
+            lab: false,
+            lab_lesson: false,
             ignored: Vec::new(),
             errors: Vec::new(),
         };
@@ -174,10 +164,10 @@ impl Setup {
                     setup.bug =
                         setup.parse(&name, &text, parse_bug_name, "commit_quorum_too_small, …")
                 }
-                "own_raft" if text == "lesson" => {
-                    (setup.own_raft, setup.own_raft_lesson) = (true, true);
+                "lab" if text == "lesson" => {
+                    (setup.lab, setup.lab_lesson) = (true, true);
                 }
-                "own_raft" => setup.own_raft = setup.parse_flag(&name, &text),
+                "lab" => setup.lab = setup.parse_flag(&name, &text),
                 "new" => setup.is_new = setup.parse_flag(&name, &text),
                 "take_over" => setup.take_over = setup.parse_flag(&name, &text),
                 "welcome" => setup.welcome = Some(setup.parse_flag(&name, &text)),
@@ -307,7 +297,7 @@ impl Setup {
     #[must_use]
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
-        let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
+        let lab = if self.lab_lesson { "lesson" } else { "1" };
         let (allow, show) = (self.options.allow_parameter(), self.options.show_parameter());
         let parameters = [
             ("embed", self.embed.then_some("1")),
@@ -315,7 +305,7 @@ impl Setup {
             ("lang", self.lang.map(Lang::tag)),
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
-            ("own_raft", self.own_raft.then_some(own_raft)),
+            ("lab", self.lab.then_some(lab)),
             ("allow", allow.as_deref()),
             ("show", show.as_deref()),
         ];

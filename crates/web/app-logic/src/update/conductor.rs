@@ -41,7 +41,7 @@ impl State {
                 let query = self.query_finder();
                 std::iter::once(Effect::StartWorker).chain(query).collect()
             }
-            _ if self.setup.own_raft => vec![Effect::StartWorker, self.first_lab_request()],
+            _ if self.setup.lab => vec![Effect::StartWorker, self.first_lab_request()],
             _ => vec![Effect::StartWorker],
         }
     }

@@ -99,7 +99,7 @@ impl State {
             }
             LabMsg::Seek(us, server) => {
                 let at = VirtualTime::try_from(us).unwrap_or_default();
-                return self.seek_watched_run(at, server.map(|server| StoreId::new(server.into())));
+                return self.seek_lab_run(at, server.map(|server| StoreId::new(server.into())));
             }
             LabMsg::Play => return self.play_key_moments(real_ms),
             LabMsg::CopyCommand => {
@@ -108,7 +108,7 @@ impl State {
             }
             LabMsg::SaveOutput(on) => self.lab.saves_output = on,
             LabMsg::TypeCommand(text) => {
-                if let Some(run) = &mut self.watched {
+                if let Some(run) = &mut self.lab_run {
                     run.command = text;
                 }
             }
@@ -124,7 +124,7 @@ impl State {
 
     /// The first request to the lab worker when the URL opens *Run your own Raft* directly.
     pub(super) const fn first_lab_request(&self) -> Effect {
-        Effect::Lab(match self.setup.own_raft_lesson {
+        Effect::Lab(match self.setup.lab_lesson {
             true => ToLab::Command(Command::Lesson),
             false => ToLab::Visible(true),
         })
@@ -149,14 +149,14 @@ impl State {
                     self.lab.selected = watch.server;
                     self.lab.form = ClientForm::default();
                     self.lab.form.limit = SCAN_LIMIT.to_string();
-                    effects.extend(self.open_watched_run(watch, *result, real_ms));
+                    effects.extend(self.open_lab_run(watch, *result, real_ms));
                 }
                 FromLab::Conductor(answer) => {
-                    effects.extend(self.on_watched_response(*answer, real_ms));
+                    effects.extend(self.on_lab_run_response(*answer, real_ms));
                 }
                 FromLab::Close => {
                     self.lab.is_staged = false;
-                    effects.extend(self.close_watched_run());
+                    effects.extend(self.close_lab_run());
                 }
                 FromLab::Save { name, bytes } => effects.push(Effect::Save { name, bytes }),
                 FromLab::Remember(choices) => effects.push(Effect::StoreLabChoices(choices)),
@@ -222,10 +222,10 @@ impl State {
         (lab.view, lab.is_staged) = (Rc::new(View { file, page }), false);
         lab.has_restarted = lab.chosen_file.is_none();
         lab.chosen_file = lab.chosen_file.take().or(lab.program_file.take());
-        let mut effects = self.close_watched_run();
+        let mut effects = self.close_lab_run();
         // Even without a file, a new worker gets the program from `raftkit.go -watch`.
         if had_run || self.lab.chosen_file.is_some() {
-            effects.push(Effect::Lab(ToLab::Visible(self.setup.own_raft)));
+            effects.push(Effect::Lab(ToLab::Visible(self.setup.lab)));
         }
         if let Some(files) = self.lab.chosen_file.clone() {
             effects.push(Effect::LabFile(files));
@@ -237,7 +237,7 @@ impl State {
     pub(super) fn sync_lab_worker(&mut self) -> Option<Effect> {
         let request = if !self.lab.is_staged {
             return None;
-        } else if !self.shows_watched_run() {
+        } else if !self.shows_lab_run() {
             self.lab.is_staged = false;
             StageRequest::Close
         } else if self.lab.selected != self.stage.selected {
@@ -259,7 +259,7 @@ impl State {
 
     fn open_lab_page(&mut self, open: Option<Effect>) -> Vec<Effect> {
         self.overlay = None;
-        (self.setup.own_raft, self.setup.own_raft_lesson) = (true, false);
+        (self.setup.lab, self.setup.lab_lesson) = (true, false);
         let mut effects = self.pause_for_lab();
         effects.extend(self.update_url());
         effects.push(Effect::Lab(ToLab::Visible(true)));
@@ -270,7 +270,7 @@ impl State {
     /// Pauses virtual time while *Run your own Raft* is open, to free the CPU for the user's
     /// program.
     pub(super) fn pause_for_lab(&mut self) -> Vec<Effect> {
-        if !self.setup.own_raft || !self.is_running() {
+        if !self.setup.lab || !self.is_running() {
             return Vec::new();
         }
         match &mut self.past {
@@ -287,11 +287,11 @@ impl State {
 
     /// Leaves *Run your own Raft*, and resumes the cluster if it was running before.
     pub(super) fn leave_lab_page(&mut self) -> Vec<Effect> {
-        if !std::mem::take(&mut self.setup.own_raft) {
+        if !std::mem::take(&mut self.setup.lab) {
             return Vec::new();
         }
-        self.setup.own_raft_lesson = false;
-        let mut effects = self.close_watched_run();
+        self.setup.lab_lesson = false;
+        let mut effects = self.close_lab_run();
         effects.push(Effect::Lab(ToLab::Visible(false)));
         if std::mem::take(&mut self.lab.resumes_cluster) {
             effects.extend(self.run(Run::Play));
@@ -334,10 +334,10 @@ mod tests {
 
     #[test]
     fn cluster_pauses_in_lab_and_resumes_after() {
-        let open = || Msg::Run(commands::OWN_RAFT.command());
+        let open = || Msg::Run(commands::LAB.command());
         let mut state = open_page(frame(1_000));
         assert_eq!(dispatch(&mut state, open()), [Run::Pause]);
-        assert!(state.setup.own_raft && !state.is_running());
+        assert!(state.setup.lab && !state.is_running());
         assert_eq!(dispatch(&mut state, open()), []);
         assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
         // The cluster stays paused if the user had paused it.
@@ -357,9 +357,9 @@ mod tests {
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
         for msg in [Msg::Open(Overlay::Search), Msg::Close, Msg::Page(PageMsg::NextTheme)] {
             dispatch(&mut state, msg);
-            assert!(state.setup.own_raft);
+            assert!(state.setup.lab);
         }
         dispatch(&mut state, Msg::Run(commands::REGION_MENU.command()));
-        assert!(!state.setup.own_raft);
+        assert!(!state.setup.lab);
     }
 }

@@ -13,6 +13,7 @@ mod files;
 mod finder;
 mod job;
 mod lab;
+mod lab_run;
 mod lesson;
 mod message;
 mod network;
@@ -30,7 +31,6 @@ mod store;
 #[cfg(test)]
 pub(crate) mod tests;
 mod time;
-mod watched;
 mod welcome;
 
 use js_sys::Array;
@@ -345,7 +345,7 @@ impl State {
     }
 
     fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
-        if requires_cluster_view(&msg) && !self.shows_watched_run() {
+        if requires_cluster_view(&msg) && !self.shows_lab_run() {
             let mut effects = self.leave_lab_page();
             effects.extend(self.handle_msg(msg, real_ms));
             return effects;

@@ -223,8 +223,8 @@ impl State {
 
     /// Returns to the present.
     pub(crate) fn go_live(&mut self) -> Vec<Effect> {
-        if self.watched.is_some() {
-            return self.close_watched_run();
+        if self.lab_run.is_some() {
+            return self.close_lab_run();
         }
         self.demo.comparison = None;
         let mut effects = match self.has_pending_view_job() {
@@ -283,11 +283,11 @@ impl State {
         // Clamp the step so that a busy computer slows playback down instead of skipping ahead.
         let elapsed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
         let next = frame.now.plus(elapsed_us as u64);
-        let end = self.watched.as_ref().and_then(|run| run.until);
+        let end = self.lab_run.as_ref().and_then(|run| run.until);
         let end = end.or(past.replay_end);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         let next = next.min(end);
-        self.go_to(match self.watched {
+        self.go_to(match self.lab_run {
             // Step through individual messages only below real-time speed.
             Some(_) if speed < 1_000.0 => Goal::Toward(next),
             _ => Goal::Time(next),
@@ -565,8 +565,8 @@ impl State {
             Err(error) => {
                 self.course.open = None;
                 self.notify(PageNotice::NoRecording(error));
-                if self.watched.is_some() {
-                    return self.close_watched_run();
+                if self.lab_run.is_some() {
+                    return self.close_lab_run();
                 }
                 return vec![Effect::send(ToConductor::EndWatch)];
             }

@@ -99,7 +99,7 @@ impl State {
         let Some(place) = self.reload.pending.take() else {
             return Vec::new();
         };
-        self.presenter.on |= place.is_presenting && !self.setup.own_raft;
+        self.presenter.on |= place.is_presenting && !self.setup.lab;
         let selected = place.selected.filter(|store| self.store(*store).is_some());
         if selected.is_some() && selected != self.stage.selected {
             self.stage.selected = selected;

@@ -76,7 +76,7 @@ impl State {
     pub(super) fn start_report(&mut self, id: RequestId, action: &Action) -> Vec<Effect> {
         use Permission::{Bugs, Client, Disks, Messages, Settings, Stores};
         self.close_report();
-        let Some(frame) = self.frame.clone().filter(|_| self.watched.is_none()) else {
+        let Some(frame) = self.frame.clone().filter(|_| self.lab_run.is_none()) else {
             return Vec::new();
         };
         let is_large =

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// The Fluent files of the lab page, without their language tag and extension.
-const LOCALE_FILES: [&str; 2] = ["own-raft", "checker"];
+const LOCALE_FILES: [&str; 2] = ["lab", "checker"];
 const KIT_LINK_KEY: &str = "raft-playground-kit";
 /// How long the worker may take to reply before it is considered hung, in real milliseconds.
 const HANG_TIMEOUT_MS: f64 = 10_000.0;
@@ -127,12 +127,12 @@ impl Assets {
     /// retried when the user opens the page again.
     pub fn fetch(&mut self, state: &State, fetched: Callback<(Lang, Option<Vec<String>>)>) {
         let lang = state.appearance.lang;
-        if !state.setup.own_raft {
+        if !state.setup.lab {
             if std::mem::take(&mut self.has_failed) {
                 self.requested = None;
             }
         } else if self.requested.replace(lang) != Some(lang) {
-            let mut files = vec!["own-raft.css".to_owned()];
+            let mut files = vec!["lab.css".to_owned()];
             files.extend(LOCALE_FILES.map(|name| format!("{name}.{}.ftl", lang.tag())));
             browser::fetch_all(files, move |texts| fetched.emit((lang, texts)));
         }
@@ -160,10 +160,10 @@ pub struct Focus {
 
 impl Focus {
     pub fn update(&mut self, state: &State, assets: &Assets) {
-        let is_shown = state.setup.own_raft && assets.locale.is_some();
+        let is_shown = state.setup.lab && assets.locale.is_some();
         let page = is_shown.then(|| state.lab.page_name());
         if std::mem::replace(&mut self.page, page) != page {
-            focus::focus_first_match("#own-raft h1");
+            focus::focus_first_match("#lab h1");
         }
     }
 }

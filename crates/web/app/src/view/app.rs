@@ -6,8 +6,8 @@ use js_sys::{ArrayBuffer, Uint8Array};
 use lab_protocol::{StageRequest, ToLab};
 use protocol::{
     FromConductor, ToConductor,
+    lab::MAX_PLAYBACK_STEP_US,
     lesson::{FromLesson, ToLesson},
-    watched::MAX_PLAYBACK_STEP_US,
 };
 use types::frame::{Frame, MAX_FRAME_ARRIVALS};
 use wasm_bindgen::{JsCast, closure::Closure};
@@ -312,14 +312,14 @@ impl App {
             PageEvent::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             _ => {}
         }
-        let is_watched = matches!(&event, PageEvent::Lab(replies)
+        let is_lab_run = matches!(&event, PageEvent::Lab(replies)
             if replies.as_deref().is_ok_and(lab::may_contain_frame));
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_glossary(ctx);
         }
-        let was_playing = self.state.shows_watched_run() && self.state.is_playing_recording();
+        let was_playing = self.state.shows_lab_run() && self.state.is_playing_recording();
         self.dispatch(event);
-        if is_watched || was_playing && !self.state.is_playing_recording() {
+        if is_lab_run || was_playing && !self.state.is_playing_recording() {
             self.animate_to_frame(ctx);
         }
         true
@@ -507,7 +507,7 @@ impl App {
     /// Sends a message to the conductor, or to the lab worker if it concerns the user's own run.
     fn send(&mut self, message: &ToConductor) {
         let is_about_run = matches!(message, ToConductor::Replay { .. } | ToConductor::Act { .. });
-        if self.state.watched.is_none() || !is_about_run {
+        if self.state.lab_run.is_none() || !is_about_run {
             self.link.send(message);
             return;
         }
@@ -658,7 +658,7 @@ impl App {
         browser::set_root_attribute("data-time", if is_running { "runs" } else { "stands" });
         let view = match self.state.presenter.on {
             true => "presenter",
-            false if self.state.setup.own_raft => "own-raft",
+            false if self.state.setup.lab => "lab",
             false => "cluster",
         };
         browser::set_root_attribute("data-view", view);

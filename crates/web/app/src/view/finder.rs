@@ -53,7 +53,7 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
                     <p class="fi-status mut" role="status">{ cx.t("finder-loading") }</p>
                 }
             </div>
-            { render_own_raft_offer(cx) }
+            { render_lab_offer(cx) }
         </>
     };
     dialog::render_modal(cx, "finder", cx.t("finder-title"), content)
@@ -61,18 +61,18 @@ pub fn render_finder(cx: ViewContext<'_>) -> Html {
 
 /// Renders a prompt to run the user's own Raft code. An embed cannot run user code, so it links to
 /// the full page instead.
-fn render_own_raft_offer(cx: ViewContext<'_>) -> Html {
+fn render_lab_offer(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dg-foot fi-own">
-            <span>{ cx.t("finder-own-raft") }</span>
+            <span>{ cx.t("finder-lab") }</span>
             if cx.state.setup.embed {
-                <a class="btn primary" data-testid="finder-own-raft" target="_blank" rel="noopener"
-                    href={format!("?own_raft=1&lang={}", cx.state.appearance.lang.tag())}>
-                    { icon("full") }{ cx.t("own-raft-title") }
+                <a class="btn primary" data-testid="finder-lab" target="_blank" rel="noopener"
+                    href={format!("?lab=1&lang={}", cx.state.appearance.lang.tag())}>
+                    { icon("full") }{ cx.t("lab-title") }
                 </a>
             } else {
-                { button(cx, "btn primary", "finder-own-raft", "play", "own-raft-title",
-                    Msg::Run(commands::OWN_RAFT.command())) }
+                { button(cx, "btn primary", "finder-lab", "play", "lab-title",
+                    Msg::Run(commands::LAB.command())) }
             }
         </div>
     }

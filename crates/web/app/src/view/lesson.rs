@@ -228,9 +228,9 @@ pub fn render_lesson_list(cx: ViewContext<'_>) -> Html {
         (Some(index), _) => html! {
             <div class="dg-body ls-list">
                 { for index.chapters.iter().map(|one| render_chapter(cx, one)) }
-                <h2>{ cx.t("own-raft-title") }</h2>
+                <h2>{ cx.t("lab-title") }</h2>
                 <ul><li>
-                    <a href={format!("{}&own_raft=lesson", cx.state.setup.lesson_url(None))}>
+                    <a href={format!("{}&lab=lesson", cx.state.setup.lesson_url(None))}>
                         <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
                         <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
                     </a>

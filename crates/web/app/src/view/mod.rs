@@ -67,7 +67,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
     };
     let content = if cx.state.presenter.on {
         presenter::render_presenter_view(cx)
-    } else if cx.state.setup.own_raft {
+    } else if cx.state.setup.lab {
         lab::render_lab_view(cx)
     } else if cx.state.setup.embed {
         embed::render_embed(cx)
@@ -104,7 +104,7 @@ pub fn render_page(cx: ViewContext<'_>) -> Html {
                 { report::announcement(cx) }
             </p>
             // *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
-            if !cx.state.setup.own_raft || cx.state.phase == Phase::BadUrl {
+            if !cx.state.setup.lab || cx.state.phase == Phase::BadUrl {
                 { overlay::blocking_screen::render_blocking_screen(cx) }
             }
             { overlay::render_overlay(cx) }

@@ -1,6 +1,6 @@
 //! Icons on the timeline that mark user actions and major cluster events.
 
-use protocol::watched::WatchedMoment;
+use protocol::lab::KeyMoment;
 use types::{
     action::Action,
     id::StoreId,
@@ -40,9 +40,9 @@ pub(super) fn render_marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
 /// Renders numbered markers for the key events in a run of the user's servers. The events that
 /// prove a violation are red.
 pub(super) fn render_key_event_markers(cx: ViewContext<'_>, view: &View<'_>) -> Html {
-    let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
+    let moments = cx.state.lab_run.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
-    let moment = |moment: &WatchedMoment| {
+    let moment = |moment: &KeyMoment| {
         let y = moment.server.map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
         // Shift the marker left so that it does not overlap the right edge or the next marker.
         let x = view.x(moment.at);
@@ -66,7 +66,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
     let frame = cx.state.frame.as_ref()?;
     let (region, (store, icon_name), text) = match &line.what {
         What::Action(action) => {
-            let text = match cx.state.watched {
+            let text = match cx.state.lab_run {
                 Some(_) => variants::describe_student_cluster_action(action),
                 None => variants::describe_action(action),
             };
@@ -78,7 +78,7 @@ fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html
             (fact.fact.affected_region(), mark, text)
         }
         What::Links { blocked, unblocked } => {
-            let text = match cx.state.watched {
+            let text = match cx.state.lab_run {
                 Some(_) => variants::describe_student_cluster_links(blocked),
                 None => variants::describe_link_change(blocked, unblocked),
             };

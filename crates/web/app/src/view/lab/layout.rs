@@ -37,23 +37,23 @@ static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
 
 /// Renders the button that opens *Run your own Raft*.
 pub fn open_button<'a>(cx: impl Into<Ui<'a>>) -> Html {
-    let keys = ("own-raft-title", "own-raft-more");
-    let open = Msg::Run(commands::OWN_RAFT.command());
-    row_button(cx, "own-raft-open", "play", keys, open)
+    let keys = ("lab-title", "lab-more");
+    let open = Msg::Run(commands::LAB.command());
+    row_button(cx, "lab-open", "play", keys, open)
 }
 
 /// Renders the *Run your own Raft* route.
 pub fn render_lab_view(cx: ViewContext<'_>) -> Html {
     let back = cx.t("past-close");
     let lab = localized_context(cx);
-    let watches = lab.is_some() && cx.state.shows_watched_run();
+    let watches = lab.is_some() && cx.state.shows_lab_run();
     let role = if watches { "complementary" } else { "main" };
-    let offline = || html! { { cx.t("own-raft-offline") } };
+    let offline = || html! { { cx.t("lab-offline") } };
     html! {
-        <div class={classes!("app", "own-raft", watches.then_some("watches"))}>
+        <div class={classes!("app", "lab", watches.then_some("watches"))}>
             <style>{ cx.lab.style.clone() }</style>
             <header class="topbar">
-                <button type="button" class="picker" data-testid="own-raft-leave"
+                <button type="button" class="picker" data-testid="lab-leave"
                     title={back.clone()} onclick={cx.on(LabMsg::Leave)}>
                     { logo() }<b class="brand">{ cx.t("brand-name") }</b>
                     <span class="heard">{ back }</span>
@@ -63,7 +63,7 @@ pub fn render_lab_view(cx: ViewContext<'_>) -> Html {
                 { search::open_button(cx) }
                 { topbar::settings_button(cx) }
             </header>
-            <div id="own-raft" {role}>
+            <div id="lab" {role}>
                 { lab.map(render_page).or_else(|| cx.lab.has_failed.then(offline)) }
             </div>
             if watches {
@@ -81,7 +81,7 @@ pub fn render_lab_view(cx: ViewContext<'_>) -> Html {
 
 /// Renders the controls for injecting faults into the user's servers and sending commands to them.
 fn render_server_controls(cx: ViewContext<'_>) -> Html {
-    let run = cx.state.watched.as_ref();
+    let run = cx.state.lab_run.as_ref();
     let Some(run) = run.filter(|_| cx.state.can_act_on_own_servers()) else {
         return Html::default();
     };

@@ -158,7 +158,7 @@ impl Link {
             (false, false) => "",
         };
         let can_change = cx.state.stage.partition.tool == Tool::Select
-            && cx.state.watched.is_none()
+            && cx.state.lab_run.is_none()
             && cx.state.setup.options.allows(Permission::Messages);
         Some(Self { stores: (a, b), ends, class, lost, is_cut: cut, can_change })
     }

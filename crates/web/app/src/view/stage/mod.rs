@@ -34,7 +34,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
     let has_gauge = !is_split && !is_partitioning;
     let is_drawing = cx.state.stage.partition.line.is_some();
     // Runs of the user's servers are always replays, so do not apply the style for past states.
-    let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
+    let is_past = cx.state.past.is_some() && cx.state.lab_run.is_none();
     html! {
         <main id="stage" class={classes!(
             "stage", cx.state.is_opening_run().then_some("is-opening"),
@@ -75,7 +75,7 @@ pub fn render_stage(cx: ViewContext<'_>) -> Html {
             if !cx.state.setup.embed { { header::render_title(cx) } }
             if is_partitioning { { partition::render_preview(cx, &geometry) } }
             if is_choosing { { joint::render_preview(cx) } }
-            if !cx.state.window.small && !cx.state.setup.embed && cx.state.watched.is_none() {
+            if !cx.state.window.small && !cx.state.setup.embed && cx.state.lab_run.is_none() {
                 { header::render_legend(cx) }
             }
             { past::render_time_travel_bar(cx) }

@@ -19,7 +19,7 @@ pub fn render_time_travel_bar(cx: ViewContext<'_>) -> Html {
         return Html::default();
     };
     // Runs of the user's servers cannot be branched, and their top bar already has these buttons.
-    if cx.state.watched.is_some() {
+    if cx.state.lab_run.is_some() {
         return Html::default();
     }
     let ago = past.live.now.since(frame.now);

@@ -38,9 +38,9 @@ use crate::{
 pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     let (state, id) = (cx.state, place.store);
     let store = state.store(id);
-    let is_watched = state.watched.is_some();
+    let is_lab_run = state.lab_run.is_some();
     let has_card = !geometry.room.small;
-    let has_chips = has_card && (!is_watched || state.scheduler_status().is_some());
+    let has_chips = has_card && (!is_lab_run || state.scheduler_status().is_some());
     let writes = &state.history.feed.writes;
     let card = StoreCard {
         place,
@@ -58,13 +58,13 @@ pub fn render_store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> H
         is_selected: state.stage.selected == Some(id),
         is_far: state.stage.partition.far_side.contains(&id),
         is_pressed: state.is_store_button_pressed(id),
-        is_watched,
+        is_lab_run,
         shows_bug: !state.is_guessing_bug(),
         is_in_memory: matches!(state.storage.disks, Some(protocol::DiskKind::Memory { .. })),
         writes: writes.get(&id).into_iter().flatten().copied().collect(),
         max_writes: writes.values().flatten().copied().fold(8, u32::max),
         chips: store.filter(|_| has_chips).map(|store| ruler::render_region_chips(cx, store)),
-        lab_notes: (is_watched || store.is_none())
+        lab_notes: (is_lab_run || store.is_none())
             .then(|| lab::render_store_notes(cx, id))
             .flatten(),
     };
@@ -95,7 +95,7 @@ pub(super) struct StoreCard {
     is_far: bool,
     is_pressed: bool,
     /// Whether this is one of the user's own servers.
-    is_watched: bool,
+    is_lab_run: bool,
     shows_bug: bool,
     is_in_memory: bool,
     /// Samples of the disk writes per second, and the value of a full bar.
@@ -285,7 +285,7 @@ fn render_card(cx: Ui<'_>, card: &StoreCard) -> Html {
                 <span class="p-idx" aria-hidden="true">
                     <span>{ cx.t("store-card-last") }{ " " }<b>{ store.last.index.get() }</b></span>
                     <span>{ cx.t("store-card-commit") }{ " " }<b>{ store.commit.get() }</b></span>
-                    if let Some(vote) = store.vote.filter(|_| card.is_watched) {
+                    if let Some(vote) = store.vote.filter(|_| card.is_lab_run) {
                         <span>{ cx.t("field-vote") }{ " " }<b>{ vote.to_string() }</b></span>
                     }
                 </span>
@@ -293,7 +293,7 @@ fn render_card(cx: Ui<'_>, card: &StoreCard) -> Html {
             <span class="p-more" aria-hidden="true">
                 { card.chips.clone() }
                 // The disks of the user's servers are not tracked.
-                if let Some(store) = frame.filter(|_| !card.is_watched) {
+                if let Some(store) = frame.filter(|_| !card.is_lab_run) {
                     { render_stop_reason(cx, store) }
                     if card.shows_bug { { injected_bugs::render_bug_badge(cx, store) } }
                     { render_disk_status(cx, card, store) }

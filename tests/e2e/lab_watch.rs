@@ -17,7 +17,7 @@ use tokio::{
 };
 
 use crate::{
-    own_raft::{stop_search, wait_for_text},
+    lab::{stop_search, wait_for_text},
     screens::audit_page,
 };
 
@@ -115,7 +115,7 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
         let correct = std::fs::read_to_string(&path)?;
         let source = Source { path, correct };
         let options = Options { downloads: Some(lab.to_owned()), ..Options::default() };
-        let url = fixture.page_url(&format!("{SIMULATED_DISKS}&own_raft=1"));
+        let url = fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1"));
         let page = Page::new(fixture.browser(&options).await?, &url);
         page.open().await?;
         page.click(&by("own-kit")).await?;

@@ -9,7 +9,7 @@ use tests::harness::{
 use tokio::process::Command;
 
 use crate::{
-    own_raft::{stop_search, wait_for_text},
+    lab::{stop_search, wait_for_text},
     screens::audit_page,
 };
 
@@ -58,7 +58,7 @@ async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
         let file = dir.path().join("raft/raft.go");
         let source = std::fs::read_to_string(&file)?;
         std::fs::write(&file, source.replace("Reject: !granted", "Reject: true"))?;
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &run_raftkit(dir.path(), "./raft").await?).await?;
         wait_for_text(&page, "own-bug", "rejects an eligible candidate").await?;
         wait_for_text(&page, "own-bug", "handleRequestVote").await?;
@@ -96,7 +96,7 @@ async fn build_and_run(module: &Path, program: &Path) -> Result<Output> {
 /// Checks that a put reaches a store's disk, and that a get returns the value after that store has
 /// crashed.
 async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> {
-    let page = fixture.page("&own_raft=1").await?;
+    let page = fixture.page("&lab=1").await?;
     choose_file(&page, program).await?;
     stop_search(&page).await?;
     page.click(&by("own-servers")).await?;

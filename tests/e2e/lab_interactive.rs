@@ -23,7 +23,7 @@ use types::{
 };
 
 use crate::{
-    own_raft::{stop_search, wait_for_text},
+    lab::{stop_search, wait_for_text},
     rows::press,
     screens::audit_page,
 };
@@ -301,7 +301,7 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         stop_search(&page).await?;
         page.click(&by("own-servers")).await?;

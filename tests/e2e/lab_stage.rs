@@ -9,7 +9,7 @@ use serde_json::json;
 use tests::harness::{by, repo_root, run_parallel};
 use types::{codec, time::VirtualTime};
 
-use crate::{own_raft::wait_for_text, screens::audit_page};
+use crate::{lab::wait_for_text, screens::audit_page};
 
 /// Script that clicks the lesson's source line that contains `a[0]`.
 const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
@@ -30,7 +30,7 @@ const HASH_WORKER_RESPONSE: &str = "
 #[tokio::test]
 async fn trace_worker_response_matches_native_replay() -> Result<()> {
     run_parallel(|fixture| async move {
-        let run = SavedRun::read(&std::fs::read(repo_root().join("www/own-raft.lesson.run"))?)?;
+        let run = SavedRun::read(&std::fs::read(repo_root().join("www/lab.lesson.run"))?)?;
         let watch = Watch { at: VirtualTime::new(2_516_747), ..Watch::default() };
         let result = Player::default().open_trace(&watch, run.result.lines.clone())?;
         ensure!(result.frame.is_some(), "{result:?}");
@@ -41,7 +41,7 @@ async fn trace_worker_response_matches_native_replay() -> Result<()> {
             FromLab::View(Box::default()),
         ]);
         let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         let hash: u32 = page.eval_async(HASH_WORKER_RESPONSE, &[json!(request)]).await?;
         ensure!(hash == native.iter().fold(2_166_136_261, fnv_step));
         Ok(())
@@ -52,7 +52,7 @@ async fn trace_worker_response_matches_native_replay() -> Result<()> {
 #[tokio::test]
 async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&own_raft=lesson").await?;
+        let page = fixture.page("&lab=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.
         let evidence = "return document.querySelector('#own-evidence').textContent";

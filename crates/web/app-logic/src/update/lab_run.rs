@@ -15,7 +15,7 @@ use types::{
 };
 
 use super::Effect;
-use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
+use crate::state::{PageNotice, Phase, Purpose, State, lab_run::LabRun};
 
 /// Minimum playback time for a run's key moments, in real seconds.
 const MIN_PLAYBACK_SECS: u64 = 5;
@@ -33,18 +33,18 @@ const INITIAL_COMMAND_TEXT: &str = "101";
 
 impl State {
     /// Opens a run that the lab worker has sent.
-    pub(super) fn open_watched_run(
+    pub(super) fn open_lab_run(
         &mut self,
         watch: Watch,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        if !self.setup.own_raft {
+        if !self.setup.lab {
             return Vec::new();
         }
         let mut effects = self.close_shown_run();
         let id = self.new_request(Purpose::OpenRun);
-        self.watched = Some(WatchedRun {
+        self.lab_run = Some(LabRun {
             request_id: id,
             can_act: watch.is_live || watch.schedule.is_some(),
             is_live: watch.is_live,
@@ -60,12 +60,8 @@ impl State {
     }
 
     /// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
-    pub(super) fn seek_watched_run(
-        &mut self,
-        at: VirtualTime,
-        server: Option<StoreId>,
-    ) -> Vec<Effect> {
-        let Some(past) = self.past.as_mut().filter(|_| self.watched.is_some()) else {
+    pub(super) fn seek_lab_run(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
+        let Some(past) = self.past.as_mut().filter(|_| self.lab_run.is_some()) else {
             return Vec::new();
         };
         past.played_ms = None;
@@ -74,7 +70,7 @@ impl State {
     }
 
     pub(super) fn play_key_moments(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (Some(run), Some(past)) = (&mut self.watched, &mut self.past) else {
+        let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past) else {
             return Vec::new();
         };
         let (begin, _) = run.span();
@@ -87,7 +83,7 @@ impl State {
     /// Pauses playback once it has reached the last key moment.
     pub(super) fn pause_after_key_moments(&mut self) {
         let now = self.frame.as_ref().map(|frame| frame.now);
-        if let (Some(run), Some(past)) = (&mut self.watched, &mut self.past)
+        if let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past)
             && run.until.take_if(|until| now >= Some(*until)).is_some()
         {
             past.played_ms = None;
@@ -95,8 +91,8 @@ impl State {
     }
 
     /// Closes the run of the user's servers.
-    pub(super) fn close_watched_run(&mut self) -> Vec<Effect> {
-        let Some(run) = self.watched.take() else {
+    pub(super) fn close_lab_run(&mut self) -> Vec<Effect> {
+        let Some(run) = self.lab_run.take() else {
             return Vec::new();
         };
         self.requests.queries.retain(|id, _| *id < run.request_id);
@@ -111,15 +107,14 @@ impl State {
     }
 
     /// Handles a response from the worker that serves the run.
-    pub(super) fn on_watched_response(
+    pub(super) fn on_lab_run_response(
         &mut self,
         answer: FromConductor,
         real_ms: f64,
     ) -> Vec<Effect> {
         // One worker serves all runs, so a response may belong to a run that is already closed.
-        let is_stale =
-            |run: &WatchedRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
-        if self.watched.as_ref().is_none_or(is_stale) {
+        let is_stale = |run: &LabRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
+        if self.lab_run.as_ref().is_none_or(is_stale) {
             return Vec::new();
         }
         let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
@@ -133,7 +128,7 @@ impl State {
     /// Requests the run's frames again, because a user action discards all frames after it.
     fn reload_frames(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
-        let run = self.watched.as_mut()?;
+        let run = self.lab_run.as_mut()?;
         (run.is_live, run.until, run.entry) = (true, None, 0);
         run.moments.retain(|moment| moment.at <= now);
         Some(self.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
@@ -188,7 +183,7 @@ impl State {
 
     /// Submits the typed command to the latest leader. A numeric command is then incremented.
     pub(super) fn send_command(&mut self) -> Vec<Effect> {
-        let Some(run) = self.watched.as_mut().filter(|run| !run.command.is_empty()) else {
+        let Some(run) = self.lab_run.as_mut().filter(|run| !run.command.is_empty()) else {
             return Vec::new();
         };
         let command = Command::Put {
@@ -212,14 +207,14 @@ impl State {
     }
 
     fn swap_cluster_phase(&mut self) {
-        if let Some(run) = &mut self.watched {
+        if let Some(run) = &mut self.lab_run {
             std::mem::swap(&mut run.phase, &mut self.phase);
         }
     }
 
     /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
     pub(super) fn fit_timeline_to_key_moments(&mut self) {
-        let Some((begin, end)) = self.watched.as_ref().map(WatchedRun::span) else {
+        let Some((begin, end)) = self.lab_run.as_ref().map(LabRun::span) else {
             return;
         };
         let is_live = self.has_live_servers();
@@ -308,10 +303,10 @@ mod tests {
     }
 
     /// A page that shows a run of the user's servers at its second key moment.
-    fn page_with_watched_run(schedule: Option<(u16, u32)>) -> State {
+    fn page_with_lab_run(schedule: Option<(u16, u32)>) -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
-        state.setup.own_raft = true;
+        state.setup.lab = true;
         let watch = Watch { at: VirtualTime::new(2_000), entry: 7, schedule, ..Watch::default() };
         open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
         state
@@ -319,7 +314,7 @@ mod tests {
 
     #[test]
     fn user_action_discards_later_frames_and_resumes_run() {
-        let mut state = page_with_watched_run(Some((3, 7)));
+        let mut state = page_with_lab_run(Some((3, 7)));
         let store = state.stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
         let requests = dispatch(&mut state, crash);
@@ -348,7 +343,7 @@ mod tests {
 
     #[test]
     fn entry_is_marked_only_near_key_moments() {
-        let mut state = page_with_watched_run(None);
+        let mut state = page_with_lab_run(None);
         Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
         assert_eq!(state.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
         state.frame = Some(Rc::new(frame(3_000_000)));
@@ -360,9 +355,9 @@ mod tests {
         let reason = |state: &State, command: commands::Command| state.availability(command).err();
         let crash = commands::CRASH.on(StoreId::new(1));
         let fill_disk = commands::FILL_DISK.on(StoreId::new(1));
-        let state = page_with_watched_run(None);
+        let state = page_with_lab_run(None);
         assert_eq!(reason(&state, crash), Some(DisabledReason::InThePast));
-        let state = page_with_watched_run(Some((3, 7)));
+        let state = page_with_lab_run(Some((3, 7)));
         assert_eq!(reason(&state, crash), None);
         assert_eq!(reason(&state, fill_disk), Some(DisabledReason::OwnServers));
         // Only TinyKV has regions.
@@ -375,7 +370,7 @@ mod tests {
 
     #[test]
     fn only_held_messages_can_be_delivered() {
-        let mut state = page_with_watched_run(Some((3, 7)));
+        let mut state = page_with_lab_run(Some((3, 7)));
         let mut deliver = |held| {
             let message =
                 types::frame::MessageFrame { held, ..crate::state::tests::message(1, 100, 2_000) };
@@ -390,7 +385,7 @@ mod tests {
 
     #[test]
     fn numeric_command_increments_after_submit() {
-        let mut state = page_with_watched_run(Some((3, 7)));
+        let mut state = page_with_lab_run(Some((3, 7)));
         let requests = dispatch(&mut state, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {
             matches!(message, ToConductor::Act { action: Action::Submit {
@@ -398,7 +393,7 @@ mod tests {
             }, .. } if key == INITIAL_COMMAND_TEXT)
         };
         assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
-        let next = state.watched.map(|run| run.command);
+        let next = state.lab_run.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
 
@@ -408,22 +403,22 @@ mod tests {
 
     #[test]
     fn late_response_for_closed_run_is_ignored() {
-        let mut state = page_with_watched_run(None);
+        let mut state = page_with_lab_run(None);
         let requests = dispatch(&mut state, LabMsg::Seek(1_000, None).into());
         let [ToConductor::Replay { id, .. }] = requests[..] else {
             panic!("expected a seek, got {requests:?}");
         };
         close_run_from_lab(&mut state);
-        assert!(!state.is_opening_run() && !state.shows_watched_run());
+        assert!(!state.is_opening_run() && !state.shows_lab_run());
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
         receive(&mut state, replay_result_message(id, &[], 1_000));
-        assert!(state.shows_watched_run());
+        assert!(state.shows_lab_run());
         assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
     }
 
     #[test]
     fn selection_is_sent_to_worker_before_seek() {
-        let mut state = page_with_watched_run(None);
+        let mut state = page_with_lab_run(None);
         state.stage.selected = None;
         state.sync_lab_worker();
         let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
@@ -433,7 +428,7 @@ mod tests {
 
     #[test]
     fn run_received_after_leaving_lab_is_closed() {
-        let mut state = page_with_watched_run(None);
+        let mut state = page_with_lab_run(None);
         dispatch(&mut state, LabMsg::Leave.into());
         let watch = Watch { run: 4, ..Watch::default() };
         let effects = open_run_from_lab(&mut state, watch, &[5_000], 5_000);
@@ -442,7 +437,7 @@ mod tests {
 
     #[test]
     fn closing_run_clears_pending_actions_and_tool() {
-        let mut state = page_with_watched_run(Some((3, 7)));
+        let mut state = page_with_lab_run(Some((3, 7)));
         let store = state.stores()[0];
         dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
         state.select_tool(Tool::Partition);
@@ -452,7 +447,7 @@ mod tests {
     }
 
     #[test]
-    fn watched_run_replaces_an_open_scenario() {
+    fn lab_run_replaces_an_open_scenario() {
         let mut state = commands::tests::open_page(frame(9_000));
         let opened = sent_messages(state.open_run(OtherRun::BuiltIn("figure-8".to_owned())));
         let [ToConductor::Watch { id, .. }] = opened[..] else {
@@ -462,7 +457,7 @@ mod tests {
         state.update(Event::Conductor(scenario), 0.0);
         dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
-        assert!(state.shows_watched_run() && !state.has_scenario());
+        assert!(state.shows_lab_run() && !state.has_scenario());
         close_run_from_lab(&mut state);
         assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
     }

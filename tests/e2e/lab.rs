@@ -105,7 +105,7 @@ pub(crate) async fn wait_for_text(page: &Page, id: &str, text: &str) -> Result<(
 #[tokio::test]
 async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
     run_parallel(|fixture| async move {
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         let cases = [
             ("notes.txt", b"S1 leads term 4".to_vec(), "notes.txt is not a WebAssembly module"),
             ("bad.wasm", b"\0asm\x01\0\0\0\xff".to_vec(), "bad.wasm is not a WebAssembly module"),
@@ -140,14 +140,14 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
         let page = fixture.page("&welcome=1").await?;
         let leader = page.wait_for_leader().await?;
         page.put("apple", "red").await?;
-        page.click(&by("own-raft-open")).await?;
+        page.click(&by("lab-open")).await?;
         page.find(&by("own-kit")).await?;
         let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
         let now = page.wait_for_frame("the cluster is paused", paused_at).await?;
         // Keyboard shortcuts must not affect the cluster while the lab view hides it.
         press(&page, " ").await?;
         ensure!(page.frame().await?.now == now);
-        page.click(&by("own-raft-leave")).await?;
+        page.click(&by("lab-leave")).await?;
         let has_advanced = |frame: &Frame| (frame.now > now).then_some(());
         page.wait_for_frame("time advances", has_advanced).await?;
         ensure!(page.wait_for_leader().await?.term == leader.term);
@@ -167,7 +167,7 @@ async fn every_failure_kind_is_reported_with_source_line() -> Result<()> {
             std::fs::copy(from, dir.path().join("failures").join(file))?;
         }
         let program = run_raftkit(dir.path(), "./failures").await?;
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         let read_cards = "return [...document.querySelectorAll('[data-testid=own-bug]')]
             .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
@@ -200,7 +200,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         );
         let page = fixture.page("&welcome=1").await?;
         page.wait_for_leader().await?;
-        page.click(&by("own-raft-open")).await?;
+        page.click(&by("lab-open")).await?;
         choose_file(&page, &bad).await?;
         page.find_within(&by("own-watch"), SEARCH_TIMEOUT).await?;
         page.click(&by("own-watch")).await?;
@@ -234,7 +234,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         stop_search(&page).await?;
         page.click(&by("own-go-on")).await?;
         page.find(&by("own-stop")).await?;
-        page.click(&by("own-raft-leave")).await?;
+        page.click(&by("lab-leave")).await?;
         page.put("apple", "red").await
     })
     .await
@@ -278,7 +278,7 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
         let skipped = format!("{signature} t.Skip()");
         let program =
             build_patched_lab(dir.path(), "mutex/test_test.go", Some((signature, &skipped)));
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program.await?).await?;
         let row = by("own-test").with("verdict", "inconclusive");
         page.find_within(&row, SEARCH_TIMEOUT).await?;

@@ -13,7 +13,7 @@ use tests::harness::{
 };
 use tokio::process::Command;
 
-use crate::own_raft::wait_for_text;
+use crate::lab::wait_for_text;
 
 const SHRINK_TIMEOUT: Duration = Duration::from_secs(180);
 /// A server that never reads its persisted state. Only a restart exposes this.
@@ -125,7 +125,7 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
     run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
-        let page = fixture.page("&own_raft=1").await?;
+        let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         page.find_within(&by("own-select"), SHRINK_TIMEOUT).await?;
         page.eval_async::<Value>(SELECT_TEST, &[]).await?;

@@ -9,7 +9,7 @@ pub const MAX_PLAYBACK_STEP_US: u64 = 300_000;
 
 /// A notable event that helps explain why a run of the user's servers passed or failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WatchedMoment {
+pub struct KeyMoment {
     /// The event's number in the list next to the cluster view.
     pub number: u32,
     /// The virtual time of the event.

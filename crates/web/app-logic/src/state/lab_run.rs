@@ -1,17 +1,17 @@
 //! State for showing a run of the user's own Raft servers in place of the built-in cluster.
 
-use protocol::{RequestId, watched::WatchedMoment};
+use protocol::{RequestId, lab::KeyMoment};
 use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
 
 use super::{Phase, State};
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct WatchedRun {
+pub struct LabRun {
     /// The id of the request that opened the run. This request and all later ones are dropped when
     /// the run closes.
     pub(crate) request_id: RequestId,
     /// The points in time that are highlighted to explain the run, called key moments.
-    pub moments: Vec<WatchedMoment>,
+    pub moments: Vec<KeyMoment>,
     /// The index of the log entry that the key moments refer to, or 0 if there is none.
     pub(crate) entry: u64,
     /// Whether the user can perform actions, such as a crash, on the servers in this run.
@@ -33,15 +33,15 @@ pub struct WatchedRun {
 impl State {
     /// The key moment at the shown time, if any.
     #[must_use]
-    pub fn shown_key_moment(&self) -> Option<&WatchedMoment> {
-        let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
+    pub fn shown_key_moment(&self) -> Option<&KeyMoment> {
+        let (run, frame) = (self.lab_run.as_ref()?, self.frame.as_ref()?);
         run.moments.iter().rfind(|moment| moment.at == frame.now)
     }
 
     /// The log index that the key moments refer to, or `None` if the shown time is not near them.
     #[must_use]
     pub fn key_moment_log_index(&self) -> Option<LogIndex> {
-        let (run, frame) = (self.watched.as_ref()?, self.frame.as_ref()?);
+        let (run, frame) = (self.lab_run.as_ref()?, self.frame.as_ref()?);
         let (begin, end) = run.span();
         (run.entry > 0 && begin <= frame.now && frame.now <= end).then(|| LogIndex::new(run.entry))
     }
@@ -54,26 +54,26 @@ impl State {
 
     /// Whether the stage shows a run of the user's own servers.
     #[must_use]
-    pub fn shows_watched_run(&self) -> bool {
-        self.watched.is_some() && self.shows_recording()
+    pub fn shows_lab_run(&self) -> bool {
+        self.lab_run.is_some() && self.shows_recording()
     }
 
     /// Whether the user can perform actions, such as a crash, on their own servers in the shown
     /// run.
     #[must_use]
     pub fn can_act_on_own_servers(&self) -> bool {
-        self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.can_act)
+        self.shows_lab_run() && self.lab_run.as_ref().is_some_and(|run| run.can_act)
     }
 
     /// Whether the user's servers are still running, so that playback continues past the last
     /// recorded frame.
     #[must_use]
     pub fn has_live_servers(&self) -> bool {
-        self.shows_watched_run() && self.watched.as_ref().is_some_and(|run| run.is_live)
+        self.shows_lab_run() && self.lab_run.as_ref().is_some_and(|run| run.is_live)
     }
 }
 
-impl WatchedRun {
+impl LabRun {
     /// The time range that covers all key moments, plus a margin.
     pub(crate) fn span(&self) -> (VirtualTime, VirtualTime) {
         let times = || self.moments.iter().map(|moment| moment.at);
