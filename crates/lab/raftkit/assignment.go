@@ -185,13 +185,15 @@ func (s *Server) detectChanges(assignment int) {
 // readNumericParts rereads the numeric state parts that the bitmask selects. The other parts keep
 // their previous values.
 func (s *Server) readNumericParts(parts uint8) numbers {
-	l, now := s.layout, s.changed.numbers
+	l := s.layout
+	now := s.changed.numbers
 	mayChange := func(which part) bool { return parts&(1<<which) != 0 }
 	if mayChange(termPart) || mayChange(leaderPart) {
 		term, isLeader, _ := s.readRole()
 		now[termPart], now[leaderPart] = term, boolToInt(isLeader)
 	}
-	if mayChange(votePart) || mayChange(termPart) && (l.votes != nil || l.voteTerm != nil) {
+	voteDependsOnTerm := l.votes != nil || l.voteTerm != nil
+	if mayChange(votePart) || mayChange(termPart) && voteDependsOnTerm {
 		now[votePart] = l.voteInTerm(now[termPart], s.raft)
 	}
 	if mayChange(commitPart) {
@@ -219,7 +221,8 @@ func (s *Server) detectLogChange(assignment int) {
 	if parts&(1<<logPart|1<<truncationPart) == 0 {
 		return
 	}
-	shape, confidence := s.layout.logFingerprint(s.raft), mayHaveChangedLog
+	shape := s.layout.logFingerprint(s.raft)
+	confidence := mayHaveChangedLog
 	if shape != s.changed.log {
 		confidence = changedLogOrNumber
 		if parts&(1<<logPart) != 0 {

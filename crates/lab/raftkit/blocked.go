@@ -35,9 +35,11 @@ func traceBlockedGoroutines() {
 // goroutines that it starts for single requests do not count: correct servers often leave them
 // blocked, for example with a vote that arrived after the election.
 func (s *Server) dependsOn(id uint64, stack string) bool {
-	return s.loops[0] <= id && id < s.loops[1] ||
-		strings.Contains(stack, fmt.Sprintf("(%p", s.raft)) &&
-			!strings.Contains(stack, "\ncreated by "+s.packagePrefix())
+	if s.loops.first <= id && id < s.loops.end {
+		return true
+	}
+	isInServer := strings.Contains(stack, fmt.Sprintf("(%p", s.raft))
+	return isInServer && !strings.Contains(stack, "\ncreated by "+s.packagePrefix())
 }
 
 func (s *Server) traceIfBlocked(stack string) {

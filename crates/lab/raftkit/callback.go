@@ -40,9 +40,11 @@ func (c *Callback) Done(response Response) {
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	stack, flaw := captureStack(2), "second"
+	stack := captureStack(2)
+	flaw := "second"
 	if c.responded.IsZero() {
-		c.responded, c.stack = time.Now(), stack
+		c.responded = time.Now()
+		c.stack = stack
 		flaw = response.invalidReason(c.command)
 	} else {
 		ago := int(time.Since(c.responded).Microseconds())

@@ -29,9 +29,10 @@ var (
 
 // InitClients is called at the start of a program that runs the service tests.
 func InitClients() {
-	requestInterval = intFromEnv("RAFTKIT_ASK", requestIntervals[randomBelow(len(requestIntervals))])
+	requestInterval = intFromEnv("RAFTKIT_REQUEST_INTERVAL", requestIntervals[randomBelow(len(requestIntervals))])
 	if yieldPercent == 0 && randomBelow(2) == 0 {
-		yieldPercent, maxPause = 10, maxLockPause
+		yieldPercent = 10
+		maxPause = maxLockPause
 	}
 }
 
@@ -94,7 +95,7 @@ func ClientRequestStarted(client any, call, key string, values ...any) int {
 	lastRequestID++
 	pendingRequests[lastRequestID] = pendingRequest{isGet: call == "Get", key: key, shard: shard}
 	l := newLine().addInt("ask", lastRequestID).addInt("client", clients[client]).addText("call", call)
-	l = append(appendPercentEncoded(append(l.addKey("key"), '"'), key), '"', ',')
+	l = l.addPercentEncoded("key", key)
 	if call == "Append" {
 		key = "" // the value is only a suffix of the key's value
 	}
@@ -135,7 +136,8 @@ func (l line) appendClientValues(requestID int, key string, hasValue bool, value
 // value.
 func (l line) appendDeltaValue(requestID int, key, value string) line {
 	text := appendPercentEncoded(nil, value)
-	last, same := tracedValues[key], 0
+	last := tracedValues[key]
+	same := 0
 	for same < len(text) && same < len(last.text) && text[same] == last.text[same] {
 		same++
 	}
@@ -146,12 +148,12 @@ func (l line) appendDeltaValue(requestID int, key, value string) line {
 		return append(l.addKey("value"), "null,"...)
 	}
 	if same > 0 {
-		l = append(appendPair(l.addKey("after"), last.requestID, same), ',')
+		l = l.addPair("after", last.requestID, same)
 	}
 	if key != "" {
 		tracedValues[key] = tracedValue{requestID, text}
 	}
-	return append(append(append(l.addKey("value"), '"'), text[same:]...), '"', ',')
+	return l.addEscaped("value", text[same:])
 }
 
 // appendPercentEncoded appends text, percent-encoding the bytes that JSON would have to escape. The

@@ -145,7 +145,8 @@ func (l line) addCallers(callers []string) line {
 
 // formatCallers returns the call sites that led to the innermost student function, nearest first.
 func formatCallers(pkgPrefix string, stack []uintptr) string {
-	all, isCaller := "", false
+	all := ""
+	isCaller := false
 	for _, pc := range stack {
 		code := resolvePC(pkgPrefix, pc)
 		if code.line == "" && !isCaller {

@@ -54,28 +54,44 @@ func reportDeadlock(h holder, server int) {
 // checkDeadlocks panics with a dump of all goroutines if a server is deadlocked. It is called after
 // each step of virtual time, so it needs neither a timer nor the clock.
 func checkDeadlocks(elapsed time.Duration) {
-	if session != nil && !isGenerated || goroutineID == nil {
+	isUserInControl := session != nil && !isGenerated
+	if isUserInControl || goroutineID == nil {
 		return
 	}
+	checkRelock(elapsed)
+	for _, s := range running {
+		if s.isMainKnown && s.isMainHeld() {
+			s.checkStall(elapsed)
+		}
+	}
+}
+
+func checkRelock(elapsed time.Duration) {
 	if relocked == nil || !relocked.mutex.IsHeld {
 		relocked = nil
-	} else if relocked.duration += elapsed; relocked.duration >= deadlockTimeout {
+		return
+	}
+	relocked.duration += elapsed
+	if relocked.duration >= deadlockTimeout {
 		reportDeadlock(relocked.mutex.holder, 0)
 	}
-	for _, s := range running {
-		m := s.main
-		if m == nil || !m.IsHeld || !s.isMainKnown {
-			continue
-		}
-		if s.delivered != m.stall.delivered || s.mayReceiveReply(map[*Server]bool{}) {
-			m.stall = stall{delivered: s.delivered}
-		} else if m.stall.duration += elapsed; m.stall.duration >= deadlockTimeout {
-			if s.isDeadlocked(goroutineStacks()) {
-				reportDeadlock(m.holder, s.id)
-			}
-			m.stall = stall{delivered: s.delivered}
-		}
+}
+
+// checkStall extends or restarts the stall of a server whose main mutex is held.
+func (s *Server) checkStall(elapsed time.Duration) {
+	m := s.main
+	if s.delivered != m.stall.delivered || s.mayReceiveReply(map[*Server]bool{}) {
+		m.stall = stall{delivered: s.delivered}
+		return
 	}
+	m.stall.duration += elapsed
+	if m.stall.duration < deadlockTimeout {
+		return
+	}
+	if s.isDeadlocked(goroutineStacks()) {
+		reportDeadlock(m.holder, s.id)
+	}
+	m.stall = stall{delivered: s.delivered}
 }
 
 // mayReceiveReply reports whether the server has a request in flight that can still be answered.
@@ -97,9 +113,12 @@ func (s *Server) mayReceiveReply(visited map[*Server]bool) bool {
 
 // lockedReceiver returns the server that is handling the request, if its main mutex is held.
 func (r *request) lockedReceiver() *Server {
+	if !r.isInHandler || isSharded {
+		return nil
+	}
 	for _, s := range running {
-		if r.isInHandler && !isSharded && s.id == r.to && !s.isKilled &&
-			s.isMainKnown && s.main != nil && s.main.IsHeld {
+		isReceiver := s.id == r.to && !s.isKilled
+		if isReceiver && s.isMainKnown && s.isMainHeld() {
 			return s
 		}
 	}

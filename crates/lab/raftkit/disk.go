@@ -11,9 +11,8 @@ var (
 	stores = map[any]int{}
 	// raftDatabases is the set of Raft databases, which hold no client data.
 	raftDatabases = map[any]bool{}
-	// regionsWithoutPeer holds the regions that a store persisted before creating their peers,
-	// keyed by store and region.
-	regionsWithoutPeer = map[[2]int][]byte{}
+	// regionsWithoutPeer holds the regions that a store persisted before creating their peers.
+	regionsWithoutPeer = map[storeRegion][]byte{}
 )
 
 // RegisterDatabases is called when a store creates a peer with these databases.
@@ -21,7 +20,9 @@ func RegisterDatabases(store uint64, data, log any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	_, isKnown := stores[data]
-	stores[data], stores[log], raftDatabases[log] = int(store), int(store), true
+	stores[data] = int(store)
+	stores[log] = int(store)
+	raftDatabases[log] = true
 	if !isKnown {
 		traceDatabase(data)
 		traceDatabase(log)
@@ -86,7 +87,7 @@ func RowsCommitted(database any, rows []Row) {
 		isRegion := key[1] == regionPrefix && hasData
 		switch r, value := findReplica(store, region), decodeProto(row.Value); {
 		case r == nil && isRegion && value.get(1).value != peerStateTombstone:
-			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.get(2).bytes)
+			regionsWithoutPeer[storeRegion{store, region}] = slices.Clone(value.get(2).bytes)
 		case r == nil:
 		case isRegion:
 			r.recordSavedRegion(value.get(2).bytes, value.get(1).value)
@@ -95,8 +96,10 @@ func RowsCommitted(database any, rows []Row) {
 			}
 		case key[1] == raftPrefix && key[10] == raftStateSuffix:
 			hard := decodeProto(value.get(1).bytes)
-			r.disk.hasRaft, r.disk.last = true, value.get(2).value
-			r.disk.term, r.disk.vote = hard.get(1).value, hard.get(2).value
+			r.disk.hasRaft = true
+			r.disk.last = value.get(2).value
+			r.disk.term = hard.get(1).value
+			r.disk.vote = hard.get(2).value
 		case key[1] == raftPrefix && key[10] == applyStateSuffix && hasData:
 			applied[r] = value.get(1).value
 		}
@@ -116,7 +119,9 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 		index, hasIndex := applied[r]
 		// The entry that removes a peer may be marked as applied in the same write.
 		isLast := slices.Contains(removed, r)
-		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
+		hasNewIndex := hasIndex && index != r.disk.applied
+		isChanged := data[r] > 0 || hasNewIndex
+		if isLast || !isChanged {
 			continue
 		}
 		l := r.newTraceLine("wrote").addInt("life", r.incarnation)
@@ -125,7 +130,8 @@ func traceAppliedWrites(database any, applied map[*replica]uint64, data map[*rep
 			if strays > 0 && !r.disk.hasNewRegion {
 				l = l.addInt("strays", strays)
 			}
-			r.disk.applied, r.disk.hasNewRegion = index, false
+			r.disk.applied = index
+			r.disk.hasNewRegion = false
 			// Count applying entries as worker progress, because a store that is catching up may be
 			// too busy to tick.
 			if w := workers[r.store]; w != nil {
@@ -181,7 +187,7 @@ func regionSortRank(store int, row Row) int {
 }
 
 // findReplica returns the latest peer that a store has created for a region, or nil.
-func findReplica(store, region int) *replica { return latestReplicas[[2]int{store, region}] }
+func findReplica(store, region int) *replica { return latestReplicas[storeRegion{store, region}] }
 
 // findKeyOwner returns the peer on a store whose range contains key. It returns nil if there is no
 // such peer, or more than one. The key includes its column family prefix.
@@ -211,7 +217,9 @@ func (r *replica) recordSavedRegion(region []byte, state uint64) {
 	if !isRemoved && bytes.Equal(region, r.disk.region) {
 		return
 	}
-	r.disk.region, r.disk.hasNewRegion, r.isRemoved = nil, true, isRemoved
+	r.isRemoved = isRemoved
+	r.disk.hasNewRegion = true
+	r.disk.region = nil
 	if !isRemoved {
 		r.disk.region = slices.Clone(region)
 	}

@@ -107,8 +107,7 @@ func fieldsOf(goType reflect.Type) []*field {
 			case isPointer && isInteger(inner.Kind()):
 				f.kind, f.offsets = inner.Kind(), append(offsets, 0)
 				all = append(all, f)
-			case inner.Kind() != reflect.Struct || len(outer) > maxStructDepth ||
-				slices.Contains(outer, inner) || !isStudentType(inner) || isMutex(inner):
+			case !mayHoldState(inner) || len(outer) > maxStructDepth || slices.Contains(outer, inner):
 				all = append(all, f)
 			case isPointer:
 				visit(append(offsets, 0), f.path+".", append(outer, inner)...)
@@ -122,6 +121,11 @@ func fieldsOf(goType reflect.Type) []*field {
 		return strings.Count(a.path, ".") - strings.Count(b.path, ".")
 	})
 	return all
+}
+
+// mayHoldState reports whether the fields of a type can be part of a server's Raft state.
+func mayHoldState(goType reflect.Type) bool {
+	return goType.Kind() == reflect.Struct && isStudentType(goType) && !isMutex(goType)
 }
 
 // nameWithParent returns the name prefixed with that of the parent field: "snapshot.Index" becomes

@@ -39,8 +39,8 @@ var (
 	lostReplyPermille int
 	// droppedKind is the type of the TinyKV messages that are all lost, or 0 for none.
 	droppedKind int
-	// isExcused is true if the plan may have done damage that no solution can prevent.
-	isExcused bool
+	// isInconclusive is true if the plan may have done damage that no solution can prevent.
+	isInconclusive bool
 	// snapshotInterval is the number of entries between the service's snapshots, or 0 for none.
 	snapshotInterval int
 	// shouldStop is the set of TinyKV stores that the plan has stopped.
@@ -66,7 +66,7 @@ func AwaitVerdict(t Test) {
 	if !isGenerated {
 		select {}
 	}
-	if failure != "" && isExcused {
+	if failure != "" && isInconclusive {
 		t.SkipNow()
 	}
 	if failure != "" {
@@ -114,7 +114,8 @@ func executePlanCommand(name, rest string) bool {
 
 // setLateReplies starts or stops delaying replies. Stopping releases the held replies.
 func setLateReplies(isOn bool) {
-	if maxExtraDelay = 0; isOn {
+	maxExtraDelay = 0
+	if isOn {
 		maxExtraDelay = lateReplyDelay
 	}
 	for _, s := range running {
@@ -209,7 +210,8 @@ func (s *Server) applyToService(message reflect.Value, isConditional bool) {
 	case s.serviceIndex > 0 && index != s.serviceIndex+1:
 		fail("apply out of order, expected index %d, got %d", s.serviceIndex+1, index)
 	default:
-		if s.serviceIndex = index; index > 0 && index%snapshotInterval == 0 {
+		s.serviceIndex = index
+		if index > 0 && index%snapshotInterval == 0 {
 			raft.Snapshot(index, []byte(strconv.Itoa(index)))
 		}
 	}
@@ -258,16 +260,18 @@ func (o *operation) expireTransfer() {
 	})
 }
 
-// watchLastRemoval excuses the run if one of two peers is elected while its removal is pending. It
-// may then commit its own removal unnoticed by the other peer, whichever peer proposed the change.
-func watchLastRemoval(removed *replica) {
+// monitorLastRemoval makes the run inconclusive if one of two peers is elected while its removal is
+// pending. That peer may then commit its own removal without the other peer receiving it,
+// whichever peer proposed the change.
+func monitorLastRemoval(removed *replica) {
 	if removed == nil || removed.peer == nil {
 		return
 	}
 	term := removed.peer.traced.Term
 	go poll(time.Hour, func() bool {
-		now := removed.peer
-		isExcused = isExcused || now != nil && now.traced.IsLeader && now.traced.Term > term
+		if peer := removed.peer; peer != nil && peer.traced.IsLeader && peer.traced.Term > term {
+			isInconclusive = true
+		}
 		return removed.isRemoved
 	})
 }
@@ -276,8 +280,7 @@ func watchLastRemoval(removed *replica) {
 // skeleton notifies a removed peer only if it campaigns, so this one keeps its key range forever.
 func (h *storeSession) isRemovedLeader(r *replica) bool {
 	region := h.cluster.RegionByID(uint64(r.region))
-	return r.isAlive && !r.isRemoved && r.peer != nil && r.peer.traced.IsLeader &&
-		region != nil && replicas[region.Peers[uint64(r.store)]] != r
+	return r.isLeader() && region != nil && replicas[region.Peers[uint64(r.store)]] != r
 }
 
 // awaitService waits until each key can be read and written.
@@ -294,7 +297,9 @@ func (h *storeSession) awaitService(keys []string) (failure string) {
 				return reply.Outcome == Done
 			}
 			if !poll(recoveryTimeout, succeeds) {
-				isExcused = isExcused || slices.ContainsFunc(allReplicas, h.isRemovedLeader)
+				if slices.ContainsFunc(allReplicas, h.isRemovedLeader) {
+					isInconclusive = true
+				}
 				return fmt.Sprintf("%s %q still fails %v after the last fault: %s %s", verb, key,
 					recoveryTimeout, reply.Outcome, reply.Error)
 			}

@@ -27,12 +27,14 @@ var lastLockedMutex *MutexHook
 
 // Locked is called after a mutex is locked.
 func (m *MutexHook) Locked() {
-	m.IsHeld, m.stall = true, stall{}
+	m.IsHeld = true
+	m.stall = stall{}
 	if relocked != nil && relocked.mutex == m {
 		relocked = nil
 	}
 	if goroutineID != nil {
-		m.holder, lastLockedMutex = holder{goroutine: goroutineID()}, m
+		m.holder = holder{goroutine: goroutineID()}
+		lastLockedMutex = m
 	}
 }
 
@@ -40,7 +42,9 @@ func (m *MutexHook) Locked() {
 // location, because walking the stack would be too slow.
 func LockedAt(line, function string) {
 	if m := lastLockedMutex; m != nil && m.holder.goroutine == goroutineID() {
-		m.holder.line, m.holder.function, lastLockedMutex = line, function, nil
+		m.holder.line = line
+		m.holder.function = function
+		lastLockedMutex = nil
 	}
 }
 
@@ -48,9 +52,9 @@ func LockedAt(line, function string) {
 // for that long.
 const lockPollInterval = 20 * time.Second
 
-// watchLockHolders periodically traces the goroutines that hold a mutex across two consecutive
+// pollLockHolders periodically traces the goroutines that hold a mutex across two consecutive
 // checks.
-func watchLockHolders() {
+func pollLockHolders() {
 	time.AfterFunc(lockPollInterval, func() {
 		kitLock.Lock()
 		defer kitLock.Unlock()
@@ -62,6 +66,6 @@ func watchLockHolders() {
 				m.holder.wasSeen = true
 			}
 		}
-		watchLockHolders()
+		pollLockHolders()
 	})
 }

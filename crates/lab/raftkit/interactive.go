@@ -40,7 +40,7 @@ const (
 type interactiveSession struct {
 	network     network
 	servers     []*interactiveServer
-	tracedLinks map[[2]int]bool // the links that are up according to the trace
+	tracedLinks map[direction]bool // the links that are up according to the trace
 	messageControls
 }
 
@@ -61,7 +61,7 @@ func newInteractiveSession(servers int) *interactiveSession {
 	// Disable random delays and pauses, because the user controls delays in interactive mode.
 	maxExtraDelay, maxPause = 0, 0
 	return &interactiveSession{servers: make([]*interactiveServer, servers),
-		tracedLinks: map[[2]int]bool{}, messageControls: newMessageControls()}
+		tracedLinks: map[direction]bool{}, messageControls: newMessageControls()}
 }
 
 // RunInteractive starts a cluster in interactive mode.
@@ -101,7 +101,7 @@ func takeOverServers() {
 		ends = append(ends, s.links...)
 	}
 	for _, l := range ends {
-		pair := [2]int{l.from, l.to}
+		pair := direction{l.from, l.to}
 		if l.to >= len(h.servers) || l.owner == nil {
 			continue
 		}
@@ -141,7 +141,7 @@ func executeCommands(commands string) {
 		case name == "unreliable":
 			session.network.Reliable(a == 0)
 		case name == "cut" || name == "mend":
-			session.isCut[[2]int{a, b}] = name == "cut"
+			session.isCut[direction{a, b}] = name == "cut"
 			session.traceLinkChanges()
 		case isMessageCommand(name):
 			if calls[a] != nil {
@@ -163,7 +163,8 @@ func (h *interactiveSession) prepareServerStart(id int) func() {
 	s.isUp = true
 	ends, servers := make([]any, len(h.servers)), make([]any, len(h.servers))
 	for to, other := range h.servers {
-		ends[to], servers[to] = fmt.Sprintf("manual %d %d %d", lastIncarnation, id, to), other.name
+		ends[to] = fmt.Sprintf("manual %d %d %d", lastIncarnation, id, to)
+		servers[to] = other.name
 	}
 	disk := s.disk
 	return func() {
@@ -187,7 +188,8 @@ func (h *interactiveSession) crashServer(id int) {
 		h.network.Enable(l.name, false)
 	}
 	h.network.DeleteServer(h.servers[id].name)
-	h.servers[id].isUp, h.servers[id].disk = false, copyPersister(s.persister)
+	h.servers[id].isUp = false
+	h.servers[id].disk = copyPersister(s.persister)
 	kitLock.Lock()
 	s.kill()
 	kitLock.Unlock()
@@ -216,7 +218,7 @@ func (h *interactiveSession) traceLinkChanges() {
 	defer kitLock.Unlock()
 	for from := range h.servers {
 		for to := range h.servers {
-			pair := [2]int{from, to}
+			pair := direction{from, to}
 			if isUp := !h.isCut[pair]; isUp != h.tracedLinks[pair] {
 				h.tracedLinks[pair] = isUp
 				traceLink(from, to, isUp)
@@ -270,9 +272,9 @@ func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
 	if r == nil {
 		return true
 	}
-	pair := [2]int{r.sender.id, r.to}
+	pair := direction{r.sender.id, r.to}
 	if isReply {
-		pair[0], pair[1] = pair[1], pair[0]
+		pair = direction{r.to, r.sender.id}
 	}
 	if !h.isCut[pair] && !h.isDropped[call] && !(isReply && isReplyLost()) {
 		return true

@@ -2,17 +2,20 @@ package raftkit
 
 import "time"
 
+// A direction identifies a one-way link by the IDs of its servers or stores.
+type direction struct{ from, to int }
+
 // messageControls holds the user's commands for links and for in-flight messages. Messages are
 // keyed by request ID. A reply has the same ID as its request.
 type messageControls struct {
-	isCut     map[[2]int]bool // keyed by sender and receiver, because links are one-way
+	isCut     map[direction]bool
 	postponed map[int]time.Duration
 	held      map[int]chan struct{}
 	isDropped map[int]bool
 }
 
 func newMessageControls() messageControls {
-	return messageControls{isCut: map[[2]int]bool{}, postponed: map[int]time.Duration{},
+	return messageControls{isCut: map[direction]bool{}, postponed: map[int]time.Duration{},
 		held: map[int]chan struct{}{}, isDropped: map[int]bool{}}
 }
 

@@ -45,9 +45,13 @@ func (r *request) delayReply(reply any) {
 	if maxExtraDelay <= 0 {
 		return
 	}
-	s, wait, isLong := r.sender, 0, false
+	s := r.sender
+	wait := 0
+	isLong := false
 	if !r.isVoteRequest && !s.hasLateReply && isSuccessReply(derefValue(reflect.ValueOf(reply))) {
-		wait, isLong, s.hasLateReply = maxExtraDelay, true, true
+		wait = maxExtraDelay
+		isLong = true
+		s.hasLateReply = true
 		defer func() { s.hasLateReply = false }()
 	} else if randomBelow(8) == 0 {
 		wait = randomBelow(maxExtraDelay)
@@ -64,7 +68,8 @@ func (r *request) delayReply(reply any) {
 			if !isLong || now[termPart] == r.term && now[leaderPart] == 1 {
 				return
 			}
-			isLong, timeout = false, time.After(maxReelectionWait)
+			isLong = false
+			timeout = time.After(maxReelectionWait)
 		}
 	}
 }
@@ -117,10 +122,13 @@ func (s *Server) delayRequest(args any) {
 	}
 	s.hasLateRequest = true
 	defer func() { s.hasLateRequest = false }()
-	before, term := terms(), s.reported.numbers[termPart]
+	before := terms()
+	term := s.reported.numbers[termPart]
 	normalDelay := time.Duration(maxExtraDelay) * time.Microsecond
-	for waited := time.Duration(0); waited < maxReelectionWait && !s.isKilled &&
-		maxExtraDelay > 0; waited += changePollInterval {
+	for waited := time.Duration(0); waited < maxReelectionWait; waited += changePollInterval {
+		if s.isKilled || maxExtraDelay <= 0 {
+			return
+		}
 		now := &s.reported.numbers
 		isLeading := now[termPart] == term && now[leaderPart] == 1
 		if terms() != before || isLeading && waited >= normalDelay {
@@ -174,7 +182,8 @@ func BeforeApplySend(applyCh any) {
 		return
 	}
 	defer func() { s.hasLateApply = false }()
-	before, maxWait := s.delivered, time.Duration(maxExtraDelay/4)*time.Microsecond
+	before := s.delivered
+	maxWait := time.Duration(maxExtraDelay/4) * time.Microsecond
 	for waited := time.Duration(0); waited < maxWait; waited += changePollInterval {
 		if s.isKilled || s.delivered != before {
 			return
@@ -190,7 +199,7 @@ func pickServerForApplyDelay(applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	s := serversByApplyCh[addressOf(applyCh)]
-	if s == nil || s.hasLateApply || s.main != nil && s.main.IsHeld {
+	if s == nil || s.hasLateApply || s.isMainHeld() {
 		return nil
 	}
 	if s.delivered >= s.log.snapshot || randomBelow(2) != 0 {

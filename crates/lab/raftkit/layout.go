@@ -86,8 +86,8 @@ func (l *layout) initialize(server unsafe.Pointer) {
 		l.log.initialize(server)
 	}
 	if l.log == nil || !l.log.hasDummy {
-		l.commitStart, l.appliedStart = readInitialIndex(l.commit, server), readInitialIndex(l.applied,
-			server)
+		l.commitStart = readInitialIndex(l.commit, server)
+		l.appliedStart = readInitialIndex(l.applied, server)
 	}
 	if l.role != nil {
 		l.leaders[l.readRole(server)] = false

@@ -29,7 +29,9 @@ func newLine() line {
 
 // addKey appends a quoted field name and a colon.
 func (l line) addKey(name string) line {
-	return append(append(append(l, '"'), name...), '"', ':')
+	l = append(l, '"')
+	l = append(l, name...)
+	return append(l, '"', ':')
 }
 
 // closeList ends an array or object whose elements each end with a comma.
@@ -161,4 +163,27 @@ func appendPairs(l line, all [][2]int) line {
 func appendPair(l line, a, b int) line {
 	l = append(strconv.AppendInt(append(l, '['), int64(a), 10), ',')
 	return append(strconv.AppendInt(l, int64(b), 10), ']')
+}
+
+// addEscaped appends a string field whose text needs no further escaping.
+func (l line) addEscaped(name string, text []byte) line {
+	l = append(l.addKey(name), '"')
+	l = append(l, text...)
+	return append(l, '"', ',')
+}
+
+// addPercentEncoded appends a string field without truncating it.
+func (l line) addPercentEncoded(name, text string) line {
+	l = append(l.addKey(name), '"')
+	return append(appendPercentEncoded(l, text), '"', ',')
+}
+
+// addPair appends a field that holds an array of two integers.
+func (l line) addPair(name string, a, b int) line {
+	return append(appendPair(l.addKey(name), a, b), ',')
+}
+
+// addPairs appends a field that holds an array of pairs.
+func (l line) addPairs(name string, all [][2]int) line {
+	return append(appendPairs(l.addKey(name), all), ',')
 }

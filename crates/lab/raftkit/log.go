@@ -134,7 +134,8 @@ func (l *logLayout) inferSnapshotLayout(server unsafe.Pointer, index int, before
 		!(isCompacted && l.isSnapshotIndexInDummy(server)) {
 		return false
 	}
-	l.isLearned, l.keepsLength = true, !isCompacted
+	l.isLearned = true
+	l.keepsLength = !isCompacted
 	if l.end != nil && l.end.readInt(server) < before.last {
 		l.endMismatches++ // it is relative to the snapshot
 	}
@@ -166,7 +167,9 @@ func (l *logLayout) inferBaseField(server unsafe.Pointer, index int, isCompacted
 		if f == nil || f.readInt(server)-start != index+ahead {
 			return false
 		}
-		l.base, l.baseStart, l.baseAhead = f, start, ahead
+		l.base = f
+		l.baseStart = start
+		l.baseAhead = ahead
 		return true
 	}
 	if isBase(l.base, l.baseStart, 0) || isBase(l.base, l.baseStart, 1) {
@@ -200,59 +203,73 @@ func (l *logLayout) hasStaleEntries() bool { return l.endMatches > 0 && l.endMis
 // differs from the one that Start returned, the log layout is wrong and is corrected.
 func (s *Server) calibrateLogIndexes(command any, index, term int) {
 	l := s.layout.log
-	isHeld := s.main != nil && s.main.IsHeld
-	if !l.isReadable() || l.isMap || l.entry.command == nil || isHeld {
+	hasCommands := l.isReadable() && !l.isMap && l.entry.command != nil
+	if !hasCommands || s.isMainHeld() {
 		return
 	}
-	if l.end != nil {
-		switch end := l.end.readInt(s.raft); {
-		case end == index:
-			l.endMatches++
-		case end < index:
-			l.endMismatches++
-		}
-	}
-	entries, length := l.sliceHeader(s.raft)
-	matchesAt := func(i int) bool {
-		if i < 0 || i >= length {
-			return false
-		}
-		entry := l.entry.entryAt(entries, i)
-		return entry != nil && l.entry.term.readInt(entry) == term &&
-			reflect.DeepEqual(l.entry.command.readValue(entry).Interface(), command)
-	}
-	if matchesAt(index - s.log.start) {
+	l.compareEndWith(s.raft, index)
+	if l.holdsCommand(s.raft, index-s.log.start, command, term) {
 		return
 	}
-	for i := length - 1; i >= 0; i-- {
-		if matchesAt(i) {
-			if s.log.start+i > index && s.isServiceIndex(i, index) {
-				l.hidesEntries = true
-				return
-			}
-			own := l.storedIndex(l.entry.entryAt(entries, i))
-			if l.entry.index != nil && own != index {
-				if own == index-1 {
-					l.fromZero = 1
-				} else {
-					l.entry.index = nil // it is a request ID or similar, not a log index
-				}
-				s.traceState()
-				return
-			}
-			l.corrections++
-			snapshots := l.snapshotFlag(s.raft)
-			shift := index - (s.log.start + i)
-			l.shift[snapshots] += shift
-			if snapshots == 0 {
-				s.layout.adjustInitialIndexes(shift)
-			}
-			newLine().addInt("shift", shift).addInt("snapshots", snapshots).write()
-			s.traceState()
+	_, length := l.sliceHeader(s.raft)
+	for position := length - 1; position >= 0; position-- {
+		if l.holdsCommand(s.raft, position, command, term) {
+			s.correctLogIndexes(position, index)
 			return
 		}
 	}
 	// The command is not in the log yet, which is normal for solutions that append asynchronously.
+}
+
+// compareEndWith counts whether the end field holds the index that Start has just returned.
+func (l *logLayout) compareEndWith(server unsafe.Pointer, index int) {
+	if l.end == nil {
+		return
+	}
+	switch end := l.end.readInt(server); {
+	case end == index:
+		l.endMatches++
+	case end < index:
+		l.endMismatches++
+	}
+}
+
+// holdsCommand reports whether the slice has an entry with this command and term at position.
+func (l *logLayout) holdsCommand(server unsafe.Pointer, position int, command any, term int) bool {
+	entries, length := l.sliceHeader(server)
+	if position < 0 || position >= length {
+		return false
+	}
+	entry := l.entry.entryAt(entries, position)
+	return entry != nil && l.entry.term.readInt(entry) == term &&
+		reflect.DeepEqual(l.entry.command.readValue(entry).Interface(), command)
+}
+
+// correctLogIndexes changes the layout so that the entry at the slice position has this index.
+func (s *Server) correctLogIndexes(position, index int) {
+	l := s.layout.log
+	shift := index - (s.log.start + position)
+	if shift < 0 && s.isServiceIndex(position, index) {
+		l.hidesEntries = true
+		return
+	}
+	entries, _ := l.sliceHeader(s.raft)
+	stored := l.storedIndex(l.entry.entryAt(entries, position))
+	switch {
+	case l.entry.index == nil || stored == index:
+		l.corrections++
+		snapshots := l.snapshotFlag(s.raft)
+		l.shift[snapshots] += shift
+		if snapshots == 0 {
+			s.layout.adjustInitialIndexes(shift)
+		}
+		newLine().addInt("shift", shift).addInt("snapshots", snapshots).write()
+	case stored == index-1:
+		l.fromZero = 1
+	default:
+		l.entry.index = nil // the field is a request ID or similar, not a log index
+	}
+	s.traceState()
 }
 
 // isServiceIndex reports whether index is the index that the service sees for the entry at the
@@ -290,7 +307,10 @@ func (s *Server) detectPositionalIndexes() {
 		return
 	}
 	if commit := s.readCommit(); commit > s.log.last && commit <= positions {
-		l.entry.index, l.fromZero, l.hidesEntries, l.shift = nil, 0, true, [2]int{}
+		l.entry.index = nil
+		l.fromZero = 0
+		l.hidesEntries = true
+		l.shift = [2]int{}
 		newLine().addInt("shift", positions-s.log.last).addInt("snapshots", 0).write()
 		s.log.read(l, s.raft)
 	}
@@ -329,7 +349,9 @@ func (v *logView) addEntry(index, term int) {
 }
 
 func (v *logView) read(l *logLayout, server unsafe.Pointer) {
-	v.runs, v.last, v.snapshot = v.runs[:0], 0, 0
+	v.runs = v.runs[:0]
+	v.last = 0
+	v.snapshot = 0
 	switch {
 	case l.field.address(server) == nil:
 	case l.isMap:
@@ -384,7 +406,8 @@ func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
 			start += snapshot + l.baseAhead
 		}
 	}
-	if length > 1 && snapshots == 0 && !l.hasDummy &&
+	startsWithFirstEntry := snapshots == 0 && !l.hasDummy
+	if startsWithFirstEntry && length > 1 &&
 		l.storedIndex(l.entry.entryAt(entries, 0)) == 0 &&
 		l.storedIndex(l.entry.entryAt(entries, 1)) == 1 {
 		l.fromZero = 1
@@ -405,17 +428,20 @@ func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
 func (v *logView) readSlice(l *logLayout, server unsafe.Pointer) {
 	start, first := l.startIndex(server)
 	entries, length := l.sliceHeader(server)
-	v.start, v.length, v.snapshot = start, length, start-1+first
+	v.start = start
+	v.length = length
+	v.snapshot = start - 1 + first
 	v.last = v.snapshot
 	if l.hasStaleEntries() {
 		length = min(length, max(first, l.end.readInt(server)+1-start))
 	}
 	shift := l.shift[l.snapshotFlag(server)]
 	for i := first; i < length; i++ {
-		entry, index := l.entry.entryAt(entries, i), start+i
+		entry := l.entry.entryAt(entries, i)
 		if entry == nil {
 			continue
 		}
+		index := start + i
 		// A leader's no-op entry may not have an index of its own.
 		if own := l.storedIndex(entry); own > 0 {
 			index = own + shift

@@ -27,8 +27,11 @@ const (
 	heartbeatResponseKind
 )
 
-// proposeKind is the message type of a proposal.
-const proposeKind = 2
+const (
+	proposeKind        = 2
+	transferLeaderKind = 11
+	timeoutNowKind     = 12
+)
 
 // A requestKind describes a message type that is traced as a request.
 type requestKind struct {
@@ -37,12 +40,12 @@ type requestKind struct {
 }
 
 var requestKinds = map[int]requestKind{
-	appendKind:    {"MsgAppend", appendResponseKind},
-	voteKind:      {"MsgRequestVote", voteResponseKind},
-	snapshotKind:  {"MsgSnapshot", appendResponseKind},
-	heartbeatKind: {"MsgHeartbeat", heartbeatResponseKind},
-	11:            {"MsgTransferLeader", 0},
-	12:            {"MsgTimeoutNow", 0},
+	appendKind:         {"MsgAppend", appendResponseKind},
+	voteKind:           {"MsgRequestVote", voteResponseKind},
+	snapshotKind:       {"MsgSnapshot", appendResponseKind},
+	heartbeatKind:      {"MsgHeartbeat", heartbeatResponseKind},
+	transferLeaderKind: {"MsgTransferLeader", 0},
+	timeoutNowKind:     {"MsgTimeoutNow", 0},
 }
 
 // A sentMessage holds the data needed to trace a message when it arrives.
@@ -132,14 +135,18 @@ type delayedMessage struct {
 	deliver func() error
 }
 
+// A connection carries the messages from one peer to another.
+type connection struct{ from, to uint64 }
+
 // delayed holds the undelivered messages for each sender and receiver. A goroutine per pair
 // delivers them until the queue is empty.
-var delayed = map[[2]uint64][]delayedMessage{}
+var delayed = map[connection][]delayedMessage{}
 
 func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	ends, arrival := [2]uint64{m.From, m.To}, time.Now().Add(randomLatency())
+	ends := connection{m.From, m.To}
+	arrival := time.Now().Add(randomLatency())
 	earlier := delayed[ends]
 	if n := len(earlier); n > 0 && earlier[n-1].arrival.After(arrival) {
 		arrival = earlier[n-1].arrival
@@ -153,7 +160,7 @@ func deliverAfterLatency(m Message, sent sentMessage, deliver func() error) {
 
 // deliverDelayed removes each message only after its delivery, so that a queue is empty only if no
 // goroutine serves it.
-func deliverDelayed(ends [2]uint64, queue []delayedMessage) {
+func deliverDelayed(ends connection, queue []delayedMessage) {
 	for len(queue) > 0 {
 		time.Sleep(time.Until(queue[0].arrival))
 		_ = queue[0].deliver() // as on a real network, the sender gets no result
@@ -182,8 +189,9 @@ func recordSend(m Message, termOf func(nth int) uint64) (sent sentMessage) {
 			m.traceStatus(sent.call, "unsaved")
 		}
 	case activeStoreSession != nil:
-		sent.call, sent.since, sent.isHeartbeat = m.traceRequest(sender,
-			termOf), time.Now(), m.isHeartbeatLike()
+		sent.call = m.traceRequest(sender, termOf)
+		sent.since = time.Now()
+		sent.isHeartbeat = m.isHeartbeatLike()
 	case !m.isHeartbeatLike() || sender.sent > burstSize:
 		sent.call = m.traceRequest(sender, termOf)
 	}
@@ -233,7 +241,7 @@ func (m Message) traceRequest(sender *replica, termOf func(nth int) uint64) int 
 		fields = fields.addInt("LastLogIndex", int(m.Index)).addInt("LastLogTerm", int(m.LogTerm))
 	case appendKind:
 		fields = fields.addInt("PrevLogIndex", int(m.Index)).addInt("PrevLogTerm", int(m.LogTerm))
-		fields = append(appendPairs(fields.addKey("Entries"), m.entryRuns(termOf)), ',')
+		fields = fields.addPairs("Entries", m.entryRuns(termOf))
 		fields = fields.addInt("LeaderCommit", int(m.Commit))
 	case heartbeatKind:
 		fields = fields.addInt("LeaderCommit", int(m.Commit))
@@ -330,11 +338,11 @@ func (p *Peer) pairRequestWithResponse(messages int) {
 	for i := h.before; i < messages; i++ {
 		if m := p.QueuedMessage(i); m.Kind == request.responseKind && m.To == h.From {
 			h.traceStatus(h.call, "answered")
-			isWatched := !h.since.IsZero()
-			if isWatched {
+			isInteractive := !h.since.IsZero()
+			if isInteractive {
 				h.since = time.Now()
 			}
-			if isWatched || !h.isHeartbeatLike() {
+			if isInteractive || !h.isHeartbeatLike() {
 				pushMessage(queuedResponses, m, h.sentMessage)
 			}
 			return

@@ -25,6 +25,9 @@ var (
 	voteMethodName = regexp.MustCompile("(?i)vote|election")
 )
 
+// hasRunningOwner reports whether the link exists and belongs to a server that has not crashed.
+func (l *link) hasRunningOwner() bool { return l != nil && l.owner != nil && !l.owner.isKilled }
+
 // EndpointCreated is called for each new endpoint.
 func EndpointCreated(network, end, name any) {
 	kitLock.Lock()
@@ -50,7 +53,7 @@ func LinkEnabled(name any, isUp bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	l := links[name]
-	if l == nil || l.owner == nil || l.isUp == isUp || l.owner.isKilled || session != nil {
+	if !l.hasRunningOwner() || l.isUp == isUp || session != nil {
 		return
 	}
 	if isSharded {
@@ -61,9 +64,7 @@ func LinkEnabled(name any, isUp bool) {
 }
 
 func traceLink(from, to int, isUp bool) {
-	line := newLine().addKey("link")
-	line = append(appendPair(line, from, to), ',')
-	line.addBool("up", isUp).appendTestLine().write()
+	newLine().addPair("link", from, to).addBool("up", isUp).appendTestLine().write()
 }
 
 // NetworkSet is called when a network setting, such as Reliable or LongDelays, changes.
@@ -113,7 +114,7 @@ func CallStarted(end any, method string, args any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	l := links[end]
-	if l == nil || l.owner == nil || l.owner.isKilled {
+	if !l.hasRunningOwner() {
 		return 0
 	}
 	l.owner.traceStateIfUnlocked()
@@ -123,7 +124,8 @@ func CallStarted(end any, method string, args any) int {
 	now := &l.owner.reported.numbers
 	r := &request{sender: l.owner, to: l.to, term: now[termPart], vote: now[votePart]}
 	r.isVoteRequest = voteMethodName.MatchString(method)
-	calls[lastCall], handlers[method] = r, r.isVoteRequest
+	calls[lastCall] = r
+	handlers[method] = r.isVoteRequest
 	line := l.owner.newLine().addInt("rpc", lastCall).addInt("from", l.from).addInt("to", l.to)
 	l.owner.appendSendLocation(line.addText("call", method).addValue("args", args)).write()
 	return lastCall
@@ -143,7 +145,8 @@ func DeliverRequest(call int) bool {
 	defer kitLock.Unlock()
 	traceCallStatus(call, "there")
 	if r := calls[call]; r != nil {
-		if r.isInHandler = true; r.isVoteRequest {
+		r.isInHandler = true
+		if r.isVoteRequest {
 			pendingVoteRequests[call] = true
 		}
 	}

@@ -32,7 +32,8 @@ func MatchSet() {
 	defer kitLock.Unlock()
 	own := outdatedRequests[goroutineID()]
 	for id, r := range outdatedRequests {
-		old, s := r.match, r.sender
+		old := r.match
+		s := r.sender
 		if s.isKilled {
 			delete(outdatedRequests, id)
 			continue

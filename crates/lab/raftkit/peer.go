@@ -32,7 +32,13 @@ type Peer struct {
 	changes        int    // the number of membership changes
 	changed        peerChanges
 	// senders holds the stack that queued the latest message of each kind to each peer.
-	senders map[[2]uint64]*callStack
+	senders map[messageRoute]*callStack
+}
+
+// A messageRoute is the kind of a message and its receiver.
+type messageRoute struct {
+	kind int
+	to   uint64
 }
 
 // PeerState holds the parts of a peer's state that the course's tests read, and that every solution
@@ -49,7 +55,8 @@ type PeerState struct {
 
 // Enter is called on entry to each function that can change a peer.
 func (p *Peer) Enter() {
-	if p.depth++; p.depth == 1 {
+	p.depth++
+	if p.depth == 1 {
 		activePeers = append(activePeers, p)
 	}
 }
@@ -57,7 +64,8 @@ func (p *Peer) Enter() {
 // Leave is called on exit from each function that can change a peer. The state is consistent only
 // when the outermost of these functions returns.
 func (p *Peer) Leave() {
-	if p.depth--; p.depth > 0 {
+	p.depth--
+	if p.depth > 0 {
 		return
 	}
 	activePeers = slices.DeleteFunc(activePeers, func(other *Peer) bool { return other == p })
@@ -68,7 +76,8 @@ func (p *Peer) Leave() {
 	now.First = p.First()
 	now.LastTerm, _ = p.TermOf(now.Last)
 	messages := now.Messages
-	now.Messages, now.Changes = 0, p.changes
+	now.Messages = 0
+	now.Changes = p.changes
 	if now != p.traced && now.Commit <= now.Last {
 		p.traceState(now)
 	}
@@ -88,17 +97,20 @@ func (p *Peer) OnQueued(count int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if p.senders == nil {
-		p.senders = map[[2]uint64]*callStack{}
+		p.senders = map[messageRoute]*callStack{}
 	}
-	p.senders[[2]uint64{uint64(m.Kind), m.To}] = captureStack(1)
+	p.senders[messageRoute{m.Kind, m.To}] = captureStack(1)
 }
 
 // appendSender appends to l the source location that queued m, and its callers.
 func (p *Peer) appendSender(l line, m Message) line {
-	if p == nil || p.senders[[2]uint64{uint64(m.Kind), m.To}] == nil {
+	if p == nil {
 		return l
 	}
-	stack := p.senders[[2]uint64{uint64(m.Kind), m.To}]
+	stack := p.senders[messageRoute{m.Kind, m.To}]
+	if stack == nil {
+		return l
+	}
 	code := resolveCallSite(stack.pcs[0])
 	via := line{}.addText("at", stack.callSites(code.pkgPrefix))
 	return l.addText("at", code.line).addText("in", code.function).addObject("via", via)
@@ -118,7 +130,8 @@ func (p *Peer) OnReady() { p.readyCommit = p.Commit() }
 // OnAdvance is called after a Ready has been persisted and its messages sent. The returned function
 // must be called once Advance has updated the applied index.
 func (p *Peer) OnAdvance() (advanced func()) {
-	hadSnapshot, before := p.awaitsSnapshot, p.Applied()
+	hadSnapshot := p.awaitsSnapshot
+	before := p.Applied()
 	if hadSnapshot && p.replica != nil {
 		p.replica.traceIfLogIsBehindApplied()
 	}
@@ -136,17 +149,19 @@ func (p *Peer) OnAdvance() (advanced func()) {
 func (p *Peer) traceState(now PeerState) {
 	p.traced = now
 	if p.replica == nil {
-		if p.replica = replicas[now.ID]; p.replica == nil {
+		p.replica = replicas[now.ID]
+		if p.replica == nil {
 			return
 		}
-		p.incarnation, p.replica.peer = p.replica.incarnation, p
+		p.incarnation = p.replica.incarnation
+		p.replica.peer = p
 	}
 	l := make(line, 0, 256).addInt("term", int(now.Term)).addInt("vote", replicaNumber(now.Vote))
 	l = l.addBool("leads", now.IsLeader).addInt("commit", int(now.Commit))
 	l = l.addInt("applied", int(now.Applied))
 	if !p.awaitsSnapshot {
 		l = l.addInt("last", int(now.Last))
-		l = append(appendPairs(l.addKey("log"), p.termBoundaries(now)), ',')
+		l = l.addPairs("log", p.termBoundaries(now))
 	}
 	l = l.appendMembers(p.Members())
 	if string(l) == string(p.line) {

@@ -44,25 +44,29 @@ type peerChanges struct {
 // detectChanges rereads the peer's state and attributes any changes to the given assignment.
 func (p *Peer) detectChanges(assignment int) {
 	// Reading the log in the middle of an update may panic.
-	defer func() { isInspecting, _ = false, recover() }()
+	defer func() {
+		isInspecting = false
+		_ = recover()
+	}()
 	isInspecting = true // the student's LastIndex may contain assignments too
 	c := &p.changed
 	old, now := c.now, p.Read()
 	if !c.isKnown {
 		old = p.traced
 	}
-	c.isKnown, c.now = true, now
-	blame := func(which part, isNew bool) {
+	c.isKnown = true
+	c.now = now
+	attribute := func(which part, isNew bool) {
 		if isNew && assignmentParts[assignment]&(1<<which) != 0 {
 			c.causes[which].recordAssignment(assignment)
 		}
 	}
-	blame(termPart, old.Term != now.Term)
-	blame(votePart, old.Vote != now.Vote)
-	blame(leaderPart, old.IsLeader != now.IsLeader)
-	blame(commitPart, old.Commit != now.Commit)
-	blame(appliedPart, old.Applied != now.Applied)
-	blame(logPart, old.Last != now.Last || c.causes[logPart].assignment == 0)
+	attribute(termPart, old.Term != now.Term)
+	attribute(votePart, old.Vote != now.Vote)
+	attribute(leaderPart, old.IsLeader != now.IsLeader)
+	attribute(commitPart, old.Commit != now.Commit)
+	attribute(appliedPart, old.Applied != now.Applied)
+	attribute(logPart, old.Last != now.Last || c.causes[logPart].assignment == 0)
 	if now.Last < old.Last && assignmentParts[assignment]&(1<<logPart) != 0 {
 		c.causes[truncationPart] = c.causes[logPart]
 	}

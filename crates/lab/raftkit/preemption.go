@@ -15,7 +15,7 @@ var wakeYieldPercent uint32
 
 // preemptionDisabled is 1 while the scheduler must not preempt the current goroutine.
 //
-//go:linkname preemptionDisabled runtime.raftkitKept
+//go:linkname preemptionDisabled runtime.raftkitNoPreempt
 var preemptionDisabled uint32
 
 // goroutineID returns the ID of the current goroutine.

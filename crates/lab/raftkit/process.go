@@ -11,7 +11,7 @@ var Programs = map[string]func(args []string){}
 func HaltProcess(end string) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if l := links[end]; l != nil && l.owner != nil && !l.owner.isKilled {
+	if l := links[end]; l.hasRunningOwner() {
 		l.owner.isHalted = true
 		l.owner.kill()
 	}

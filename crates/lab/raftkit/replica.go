@@ -12,7 +12,7 @@ type replica struct {
 	// new peer has a different ID and inherits none of its predecessor's votes or entries.
 	number      int
 	incarnation int
-	isAlive     bool
+	isRunning   bool
 	// isRemoved is true once the peer has been removed from its region.
 	isRemoved bool
 	peer      *Peer // its latest Raft instance, once that has reported a state
@@ -20,14 +20,22 @@ type replica struct {
 	sent      int // messages sent since its last tick
 }
 
+// A storeRegion identifies the place of a region on a store.
+type storeRegion struct{ store, region int }
+
 var (
 	// replicas indexes the replicas by peer ID.
 	replicas = map[uint64]*replica{}
 	// allReplicas lists all replicas in order of creation.
 	allReplicas []*replica
 	// latestReplicas holds the most recently started replica for each store and region.
-	latestReplicas = map[[2]int]*replica{}
+	latestReplicas = map[storeRegion]*replica{}
 )
+
+// isLeader reports whether the replica is running and was leader in its last traced state.
+func (r *replica) isLeader() bool {
+	return r.isRunning && !r.isRemoved && r.peer != nil && r.peer.traced.IsLeader
+}
 
 // hasStarted is the set of stores that have created a peer.
 var hasStarted = map[int]bool{}
@@ -71,9 +79,11 @@ func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	}
 	r := replicas[peer]
 	lastIncarnation++
-	r.incarnation, r.isAlive = lastIncarnation, true
-	key := [2]int{r.store, r.region}
-	r.peer, latestReplicas[key] = nil, r
+	r.incarnation = lastIncarnation
+	r.isRunning = true
+	r.peer = nil
+	key := storeRegion{r.store, r.region}
+	latestReplicas[key] = r
 	r.newTraceLine("start").addInt("life", r.incarnation).addInt("of", members).
 		appendTestLine().write()
 	if members > 0 && !hasStarted[r.store] {
@@ -93,8 +103,8 @@ func StoreStopped(store uint64) {
 	defer kitLock.Unlock()
 	delete(workers, int(store))
 	for _, r := range allReplicas {
-		if r.store == int(store) && r.isAlive {
-			r.isAlive = false
+		if r.store == int(store) && r.isRunning {
+			r.isRunning = false
 			r.tracePersistedState()
 			r.newTraceLine("kill").addInt("life", r.incarnation).appendTestLine().write()
 		}

@@ -35,14 +35,16 @@ func recordWriteStart(key, value string) *writtenKey {
 		writtenKeys = slices.Insert(writtenKeys, at, &writtenKey{key: key})
 	}
 	w := writtenKeys[at]
-	w.value, w.isCertain = value, w.pending == 0
+	w.value = value
+	w.isCertain = w.pending == 0
 	w.pending++
 	return w
 }
 
 func (w *writtenKey) recordWriteEnd() {
 	completedWrites++
-	w.pending, w.completedAt = w.pending-1, completedWrites
+	w.pending--
+	w.completedAt = completedWrites
 }
 
 // ScanStarted is called before a client scans. The returned function must be called with the
@@ -50,7 +52,8 @@ func (w *writtenKey) recordWriteEnd() {
 func ScanStarted(start, end []byte) (finish func(values [][]byte)) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	from, to, before := string(start), string(end), completedWrites
+	from, to := string(start), string(end)
+	before := completedWrites
 	return func(values [][]byte) {
 		if key, isMissing := findMissingKey(from, to, before, values); isMissing {
 			StoreRequestFinished(StoreRequestStarted("Scan", defaultColumnFamily, []byte(key)))

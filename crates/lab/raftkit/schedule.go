@@ -121,7 +121,8 @@ var (
 // OnLoopIteration is called in each iteration of a loop that may busy-wait. On a real machine,
 // other CPUs would make progress in the meantime. Here the host has to advance the clock.
 func OnLoopIteration() {
-	if loopIterations++; loopIterations%iterationsPerClockCheck != 0 {
+	loopIterations++
+	if loopIterations%iterationsPerClockCheck != 0 {
 		return
 	}
 	now := time.Now()

@@ -23,16 +23,16 @@ type Server struct {
 	isHalted          bool // its process was killed; see HaltProcess
 	applyCh           unsafe.Pointer
 	persister         any
-	api               any       // the student's server
-	links             []*link   // one per server
-	snapshot          int       // the index of the service's last snapshot, or 0
-	savedSnapshot     int       // the index of the persisted snapshot at startup, or -1 if unknown
-	delivered         int       // the last index that the service received from the apply channel
-	serviceIndex      int       // the last index that the kit's own service applied, or 0 if unknown
-	applier           uint64    // the goroutine that last received from the apply channel, or 0
-	loops             [2]uint64 // the half-open range of the IDs of the goroutines that Make started
-	isDirty           bool      // an assignment has run since the state was last read
-	tookFirstSnapshot bool      // it took the first snapshot of the run
+	api               any            // the student's server
+	links             []*link        // one per server
+	snapshot          int            // the index of the service's last snapshot, or 0
+	savedSnapshot     int            // the index of the persisted snapshot at startup, or -1 if unknown
+	delivered         int            // the last index that the service received from the apply channel
+	serviceIndex      int            // the last index that the kit's own service applied, or 0 if unknown
+	applier           uint64         // the goroutine that last received from the apply channel, or 0
+	loops             goroutineRange // the goroutines that Make started
+	isDirty           bool           // an assignment has run since the state was last read
+	tookFirstSnapshot bool           // it took the first snapshot of the run
 
 	log        logView
 	savedLog   logView
@@ -46,6 +46,9 @@ type Server struct {
 	hasLateRequest bool // a request is held until its entries change in the log
 	hasLateApply   bool // an apply message is held until another overtakes it
 }
+
+// A goroutineRange is a half-open range of goroutine IDs.
+type goroutineRange struct{ first, end uint64 }
 
 // A stateGetter has the copies of GetState that the builder adds to the student's server.
 type stateGetter interface {
@@ -80,9 +83,10 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	savedSnapshot := savedSnapshotIndex(persister)
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if lastIncarnation++; lastIncarnation == 1 {
+	lastIncarnation++
+	if lastIncarnation == 1 {
 		ballast = make([]byte, ballastSize)
-		watchLockHolders()
+		pollLockHolders()
 	}
 	ends := findEndpoints(reflect.ValueOf(peers), maxStructDepth)
 	group := groupOf(ends)
@@ -96,14 +100,17 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	s := &Server{id: me, group: group, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
 		persister: persister, savedSnapshot: savedSnapshot}
 	if nextGoroutineID != nil {
-		s.loops[0] = nextGoroutineID()
+		s.loops.first = nextGoroutineID()
 	}
-	serversByApplyCh[s.applyCh], serversByPersister[addressOf(persister)] = s, s
+	serversByApplyCh[s.applyCh] = s
+	serversByPersister[addressOf(persister)] = s
 	delete(serversByApplyCh, nil)
 	delete(serversByPersister, nil)
 	for i := range ends.Len() {
 		if link := links[ends.Index(i).Interface()]; link != nil {
-			link.from, link.to, link.owner = me, i, s
+			link.from = me
+			link.to = i
+			link.owner = s
 			s.links = append(s.links, link)
 		}
 	}
@@ -115,7 +122,8 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 // findEndpoints finds the slice of a server's RPC endpoints. Some solutions wrap the endpoints in a
 // transport struct. The result is empty if no endpoints are found within depth levels of nesting.
 func findEndpoints(peers reflect.Value, depth int) reflect.Value {
-	if peers = derefValue(peers); peers.Kind() == reflect.Slice {
+	peers = derefValue(peers)
+	if peers.Kind() == reflect.Slice {
 		return peers
 	}
 	hasFields := depth > 0 && peers.Kind() == reflect.Struct && peers.CanAddr()
@@ -149,9 +157,10 @@ func (s *Server) MakeReturned(raft any) {
 	if value.Kind() != reflect.Pointer || value.Elem().Kind() != reflect.Struct {
 		return
 	}
-	s.raft, s.api = value.UnsafePointer(), raft
+	s.raft = value.UnsafePointer()
+	s.api = raft
 	if nextGoroutineID != nil {
-		s.loops[1] = nextGoroutineID()
+		s.loops.end = nextGoroutineID()
 	}
 	servers[s.raft] = s
 	s.hookMutexes(value.Elem(), 0, map[unsafe.Pointer]bool{})
@@ -211,6 +220,8 @@ type MutexHook struct {
 	assignments int // the number of the server's assignments made while it was held
 }
 
+func (s *Server) isMainHeld() bool { return s.main != nil && s.main.IsHeld }
+
 // updateMainMutex updates the guess for the server's main mutex after an assignment.
 func (s *Server) updateMainMutex() {
 	if s.isMainKnown {
@@ -245,8 +256,11 @@ func (m *MutexHook) ShouldSkip() bool {
 // other goroutines. It traces the server's state.
 func (m *MutexHook) BeforeUnlock() {
 	s := m.server
-	if s == nil || s.isKilled || s.main != nil && s.main != m && s.main.IsHeld {
+	if s == nil || s.isKilled {
 		return
+	}
+	if s.main != m && s.isMainHeld() {
+		return // the state may be inconsistent until the main mutex is unlocked
 	}
 	kitLock.Lock()
 	s.traceState()
@@ -287,7 +301,12 @@ func (s *Server) kill() {
 	if disk := addressOf(s.persister); serversByPersister[disk] == s {
 		delete(serversByPersister, disk)
 	}
-	s.raft, s.api, s.stateGetter, s.applyCh, s.main, s.mutexes = nil, nil, nil, nil, nil, nil
+	s.raft = nil
+	s.api = nil
+	s.stateGetter = nil
+	s.applyCh = nil
+	s.main = nil
+	s.mutexes = nil
 }
 
 // StartReturned is called after Start. It traces the command if the server accepted it as leader.

@@ -45,7 +45,10 @@ var (
 )
 
 // InitShards is called at the start of a program that runs the shardkv tests.
-func InitShards(key2shard func(string) int) { isSharded, keyToShard = true, key2shard }
+func InitShards(key2shard func(string) int) {
+	isSharded = true
+	keyToShard = key2shard
+}
 
 // skipIfSecondCluster ends the test as skipped if it uses a second network. The groups,
 // configurations and keys of two clusters would be mistaken for each other.
@@ -115,7 +118,8 @@ func recordContact(end, args any) (isClient bool) {
 			} else if q.group != gid {
 				q.group = unknownGroup
 			}
-			pendingRequests[id], isClient = q, true
+			pendingRequests[id] = q
+			isClient = true
 		}
 	})
 	return isClient
@@ -155,7 +159,8 @@ func ConfigReturned(config any) {
 	defer kitLock.Unlock()
 	number, owners := readConfig(reflect.Indirect(reflect.ValueOf(config)))
 	if number > 0 && controllers <= 1 && !slices.Equal(configs[number], owners) {
-		configs[number], newestConfig = owners, max(newestConfig, number)
+		configs[number] = owners
+		newestConfig = max(newestConfig, number)
 		newLine().addInt("config", number).addInts("owners", owners).write()
 	}
 }

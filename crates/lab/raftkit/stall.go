@@ -31,7 +31,8 @@ func (r *replica) recordProgress() {
 		w = &worker{goroutine: id}
 		workers[r.store] = w
 	}
-	if w.steps++; w.isStalled {
+	w.steps++
+	if w.isStalled {
 		w.isStalled = false
 		newLine().addInt("group", r.region).addInt("moves", r.store).write()
 	}
@@ -85,7 +86,8 @@ func StoreStopping(store uint64) {
 // traceStall traces the line of the student's code where the worker is blocked, and the function
 // called there.
 func (w *worker) traceStall(store int, stalledFor time.Duration) {
-	stack, calls := goroutineStacks()[w.goroutine], ""
+	stack := goroutineStacks()[w.goroutine]
+	calls := ""
 	for _, frame := range parseFrames(stack) {
 		_, name, inRaftstore := strings.Cut(frame.function, "/kv/raftstore.")
 		_, inRaft, isRaft := strings.Cut(frame.function, "/raft.")

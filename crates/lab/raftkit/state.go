@@ -48,7 +48,8 @@ func (s *Server) traceState() {
 	if s.layout == nil || s.raft == nil {
 		return
 	}
-	l, now := s.layout, numbers{}
+	l := s.layout
+	var now numbers
 	if l.log.isReadable() {
 		s.inferSnapshotLayout()
 		s.log.read(l.log, s.raft)
@@ -75,13 +76,14 @@ func (s *Server) traceState() {
 	log := len(line)
 	if l.log.isReadable() {
 		line = line.addInt("last", s.log.last)
-		line = append(appendPairs(line.addKey("log"), s.log.runs), ',')
+		line = line.addPairs("log", s.log.runs)
 	}
 	stateLine = line
 	s.isDirty = false
 	old := &s.reported
 	if string(line) == string(old.line) && s.changed.causes[appliedRewindPart].assignment == 0 {
-		s.changed.causes, s.changed.confidence = [partCount]cause{}, 0
+		s.changed.causes = [partCount]cause{}
+		s.changed.confidence = 0
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
@@ -90,7 +92,9 @@ func (s *Server) traceState() {
 	if now[termPart] != old.numbers[termPart] || now[leaderPart] != old.numbers[leaderPart] {
 		s.notifyRoleChange()
 	}
-	old.line, old.log, old.numbers = append(old.line[:0], line...), log, now
+	old.line = append(old.line[:0], line...)
+	old.log = log
+	old.numbers = now
 	s.changed = changeTracker{numbers: now, log: s.layout.logFingerprint(s.raft)}
 }
 
@@ -147,7 +151,8 @@ func (s *Server) inferSnapshotLayout() {
 // or take one.
 func (s *Server) detectRelativeIndexes() {
 	s.tookFirstSnapshot = false
-	l, old := s.layout, &s.reported.numbers
+	l := s.layout
+	old := &s.reported.numbers
 	l.firstSnapshot = s.log.snapshot
 	drop := func(before, now int) int {
 		if drop := before - now; drop >= l.firstSnapshot-1 && drop <= l.firstSnapshot+1 {
@@ -182,7 +187,7 @@ func boolToInt(value bool) int {
 // traceStateIfUnlocked traces state changes unless the main mutex is held, in which case the state
 // may be inconsistent. This catches changes that were made without locking.
 func (s *Server) traceStateIfUnlocked() {
-	if s.main == nil || !s.main.IsHeld {
+	if !s.isMainHeld() {
 		s.traceState()
 	}
 }
@@ -198,10 +203,12 @@ func (l *layout) logFingerprint(server unsafe.Pointer) (shape logFingerprint) {
 	if log == nil {
 		return shape
 	}
-	if address := log.field.address(server); address == nil {
-	} else if log.isMap {
-		shape.length, shape.address = log.field.readValue(server).Len(), *(*int)(address)
-	} else {
+	switch address := log.field.address(server); {
+	case address == nil:
+	case log.isMap:
+		shape.length = log.field.readValue(server).Len()
+		shape.address = *(*int)(address)
+	default:
 		entries, length := log.sliceHeader(server)
 		shape.length, shape.address = length, int(uintptr(entries))
 		if length > 0 {

@@ -84,7 +84,7 @@ func StoreStarting(store uint64) (started func()) {
 }
 
 // cutLinks lists the links between stores that a partition filter has cut.
-var cutLinks [][2]int
+var cutLinks []direction
 
 // Partition is called when a filter starts dropping all messages between two groups of stores.
 func Partition(left, right []uint64) {
@@ -93,7 +93,7 @@ func Partition(left, right []uint64) {
 	for _, a := range left {
 		for _, b := range right {
 			if a != b {
-				cutLinks = append(cutLinks, [2]int{int(a), int(b)}, [2]int{int(b), int(a)})
+				cutLinks = append(cutLinks, direction{int(a), int(b)}, direction{int(b), int(a)})
 			}
 		}
 	}
@@ -118,7 +118,7 @@ func FiltersCleared() {
 
 func traceCutLinks(isUp bool) {
 	for _, link := range cutLinks {
-		traceLink(link[0], link[1], isUp)
+		traceLink(link.from, link.to, isUp)
 	}
 }
 

@@ -121,7 +121,8 @@ func executeStoreCommand(name, rest string, a, b int) {
 func (h *storeSession) setLinkState(from, to int, isUp bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if link := [2]int{from, to}; h.isCut[link] == isUp {
+	link := direction{from, to}
+	if h.isCut[link] == isUp {
 		h.isCut[link] = !isUp
 		traceLink(from, to, isUp)
 	}
@@ -132,8 +133,10 @@ func (h *storeSession) crashStore(store int) {
 	if !isRunning[store] || isChanging[store] {
 		return
 	}
-	isChanging[store], writesLeft[store] = true, 0
-	stop, done := h.cluster.Disconnect(uint64(store)), make(chan struct{})
+	isChanging[store] = true
+	writesLeft[store] = 0
+	stop := h.cluster.Disconnect(uint64(store))
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		stop()
@@ -158,7 +161,8 @@ func (h *storeSession) startStore(store int) {
 // traceStoreStatus traces that a store has started or stopped. Peer events are not enough, because
 // a store may have no peers.
 func traceStoreStatus(store int, isUp bool) {
-	isRunning[store], isChanging[store] = isUp, false
+	isRunning[store] = isUp
+	isChanging[store] = false
 	newLine().addInt("store", store).addBool("up", isUp).appendTestLine().write()
 }
 
@@ -166,7 +170,7 @@ func traceStoreStatus(store int, isUp bool) {
 func AllowMessage(from, to uint64) bool {
 	h := activeStoreSession
 	isLost := h.isUnreliable && randomBelow(100) < lossPercent
-	return !h.isCut[[2]int{int(from), int(to)}] && !isLost
+	return !h.isCut[direction{int(from), int(to)}] && !isLost
 }
 
 // consumeDropRequest reports whether the user has dropped this message, and clears the flag.

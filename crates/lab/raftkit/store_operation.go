@@ -92,13 +92,12 @@ func (h *storeSession) startOperation(command string) {
 	h.operations++
 	o := &operation{storeSession: h, number: h.operations, verb: parts[0], family: parts[4],
 		deadline: time.Now().Add(operationTimeout)}
-	for i, number := range []*uint64{&o.region, &o.store, &o.other} {
-		*number, _ = strconv.ParseUint(parts[1+i], 10, 64)
-	}
+	o.region, _ = strconv.ParseUint(parts[1], 10, 64)
+	o.store, _ = strconv.ParseUint(parts[2], 10, 64)
+	o.other, _ = strconv.ParseUint(parts[3], 10, 64)
 	o.key, _ = hex.DecodeString(parts[5])
 	o.value, _ = hex.DecodeString(parts[6])
-	o.traceProgress(
-		append(appendPercentEncoded(append(line{}.addKey("order"), '"'), command), '"', ','))
+	o.traceProgress(line{}.addPercentEncoded("order", command))
 	go func() {
 		reply := o.execute()
 		l := line{}.addText("outcome", reply.Outcome)
@@ -140,10 +139,13 @@ func (o *operation) execute() StoreReply {
 // or the operation times out.
 func (o *operation) sendWithRetry(r StoreRequest) StoreReply {
 	reply := StoreReply{Outcome: noLeader}
-	for r.Family = o.family; time.Now().Before(o.deadline); time.Sleep(retryInterval) {
-		if r.Region, r.Store = o.cluster.RegionByKey(r.Key), o.store; r.Region == nil {
+	r.Family = o.family
+	for ; time.Now().Before(o.deadline); time.Sleep(retryInterval) {
+		r.Region = o.cluster.RegionByKey(r.Key)
+		if r.Region == nil {
 			continue
 		}
+		r.Store = o.store
 		if leader := findLeader(r.Region.ID); r.Store == 0 && leader != nil {
 			r.Store = uint64(leader.store)
 		}
@@ -183,7 +185,8 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 	// from the client history, because the checker could not explain their result.
 	_, isTraced := tracedValues[clientHistoryKey(r.Family, r.Key)]
 	call := historyCallNames[r.Verb]
-	if call == "" || call == "Get" && o.isAfterTest && !isTraced {
+	isUnexplainedRead := call == "Get" && o.isAfterTest && !isTraced
+	if call == "" || isUnexplainedRead {
 		return o.cluster.Send(r)
 	}
 	var values [][]byte
@@ -194,7 +197,9 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 	if isGenerated && call == "Get" {
 		// The course neither defines nor tests Get for a missing key, so a solution may reject it
 		// or panic. TinyKV's own server reads through Snap.
-		r.Verb, r.Value, r.Limit = "scan", append(bytes.Clone(r.Key), 0), 1
+		r.Verb = "scan"
+		r.Value = append(bytes.Clone(r.Key), 0)
+		r.Limit = 1
 	}
 	reply := o.cluster.Send(r)
 	if o.isFinal {
@@ -216,9 +221,10 @@ func (o *operation) sendOnce(r StoreRequest) StoreReply {
 // findLeader returns the region's leader with the highest term, or nil.
 func findLeader(region uint64) (leader *replica) {
 	for _, r := range allReplicas {
-		isLeader := r.region == int(region) && r.isAlive && !r.isRemoved && r.peer != nil &&
-			r.peer.traced.IsLeader
-		if isLeader && (leader == nil || r.peer.traced.Term > leader.peer.traced.Term) {
+		if r.region != int(region) || !r.isLeader() {
+			continue
+		}
+		if leader == nil || r.peer.traced.Term > leader.peer.traced.Term {
 			leader = r
 		}
 	}
@@ -311,24 +317,28 @@ func (o *operation) scheduleOperator(verb string, store uint64) StoreReply {
 		peer = o.cluster.AllocID()
 	}
 	o.cluster.Schedule(verb, o.region, store, peer)
-	switch o.latestOperators[o.region] = o; {
+	o.latestOperators[o.region] = o
+	switch {
 	case isGenerated && verb == "transfer":
 		o.expireTransfer()
 	case isGenerated && verb == "remove" && len(region.Peers) == 2:
-		watchLastRemoval(replicas[peer])
+		monitorLastRemoval(replicas[peer])
 	}
 	hasEffect := func() bool {
-		region, leader, r := o.cluster.RegionByID(o.region), findLeader(o.region), replicas[peer]
+		region := o.cluster.RegionByID(o.region)
 		switch verb {
 		case "add":
+			r := replicas[peer]
 			hasLog := r != nil && r.peer != nil && r.peer.traced.Commit > 0
 			return region != nil && region.Peers[store] == peer && hasLog
 		case "remove":
 			return region != nil && region.Peers[store] != peer
 		}
+		leader := findLeader(o.region)
 		return leader != nil && leader.store == int(store)
 	}
-	if o.isChangeDone = nil; verb != "transfer" {
+	o.isChangeDone = nil
+	if verb != "transfer" {
 		o.isChangeDone = hasEffect
 	}
 	return o.waitForEffect(StoreReply{Outcome: Unknown}, hasEffect)

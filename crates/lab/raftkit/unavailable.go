@@ -47,7 +47,8 @@ func StoreReplied(store, region uint64, hasResponse bool, storeErr any) {
 func trackOutage(store, region uint64, hasResponse bool, name string) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	o, now := outages[region], time.Now()
+	o := outages[region]
+	now := time.Now()
 	if hasResponse && name == "" {
 		if o != nil && !o.lastReport.IsZero() {
 			newLine().addInt("group", int(region)).addInt("served", int(store)).write()
@@ -82,7 +83,8 @@ func (o *outage) recordFailure(store int, name string, now time.Time) (worst *fa
 		o.failures = append(o.failures, same)
 	}
 	same.count++
-	same.cost, o.last = same.cost+now.Sub(o.last), now
+	same.cost += now.Sub(o.last)
+	o.last = now
 	worst = same
 	for _, f := range o.failures {
 		if f.cost > worst.cost {

@@ -13,7 +13,8 @@ func (l *layout) findVoteFields(mutable, allFields []*field) {
 	l.vote = voteName.findStateField(mutable, "votedFor")
 	l.voteTerm = voteTermName.findInteger(mutable)
 	isOwnName := func(f *field) bool { return f.kind == reflect.String && ownName.matches(f.name) }
-	l.ownName, l.ids = findField(allFields, isOwnName), map[string]int{}
+	l.ownName = findField(allFields, isOwnName)
+	l.ids = map[string]int{}
 	for _, f := range mutable {
 		// The vote may be a struct with nested fields, as in "votedFor struct{ Value int; Valid
 		// bool }".
@@ -42,7 +43,8 @@ func (l *layout) findVoteFields(mutable, allFields []*field) {
 func (l *layout) initVoteFields(server unsafe.Pointer) {
 	if l.vote == nil {
 		l.hasVoted, l.voteTerm = nil, nil
-	} else if l.mayClearVote = l.readVote(server) < 0; l.mayClearVote {
+	} else if l.readVote(server) < 0 {
+		l.mayClearVote = true
 		l.hasVoted = nil
 	}
 	if l.hasVoted != nil {
@@ -82,7 +84,8 @@ type voteFields struct {
 // else, such as the term of the server's own candidacy. This is detected when the vote changes
 // while the field stays at an earlier term.
 func (s *Server) dropVoteTermFieldIfInvalid(term int) {
-	l, old := s.layout, s.voteFields
+	l := s.layout
+	old := s.voteFields
 	if l.voteTerm == nil || !l.mayClearVote {
 		return
 	}
@@ -99,8 +102,9 @@ func (s *Server) dropVoteTermFieldIfInvalid(term int) {
 // voteInTerm returns the server that this one voted for in term, or -1.
 func (l *layout) voteInTerm(term int, server unsafe.Pointer) int {
 	if l.vote != nil {
-		if l.hasVoted != nil && l.hasVoted.readInt(server) == l.notVoted ||
-			l.voteTerm != nil && l.voteTerm.readInt(server) != term {
+		isFlagClear := l.hasVoted != nil && l.hasVoted.readInt(server) == l.notVoted
+		isFromOtherTerm := l.voteTerm != nil && l.voteTerm.readInt(server) != term
+		if isFlagClear || isFromOtherTerm {
 			return -1
 		}
 		return l.readVote(server)

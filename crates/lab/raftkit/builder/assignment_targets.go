@@ -119,7 +119,8 @@ func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
 // addAssignmentTarget resolves target, the left-hand side of an assignment. If it refers to a
 // server field, the field is added to found.
 func (h *assignmentHooks) addAssignmentTarget(target ast.Expr, found *assignment) {
-	name, isElement := "", false
+	name := ""
+	isElement := false
 	for at := target; at != nil; {
 		switch inner := at.(type) {
 		case *ast.ParenExpr:
@@ -132,7 +133,8 @@ func (h *assignmentHooks) addAssignmentTarget(target ast.Expr, found *assignment
 			if name == "" {
 				name = h.replacedStructName(inner)
 			}
-			if at = h.pointee(inner.X); at == nil {
+			at = h.pointee(inner.X)
+			if at == nil {
 				at = inner.X
 			}
 		case *ast.SelectorExpr:
@@ -149,7 +151,8 @@ func (h *assignmentHooks) addAssignmentTarget(target ast.Expr, found *assignment
 		case *ast.CallExpr:
 			// The target is reached through a method call, as in "*rf.log.entry(i) = e".
 			method, ok := inner.Fun.(*ast.SelectorExpr)
-			if at = nil; ok && name != "" {
+			at = nil
+			if ok && name != "" {
 				at = method.X
 			}
 		case *ast.Ident:

@@ -44,7 +44,7 @@ func buildProgram(dir, output string, onOpen func(*lab)) (program []byte, tests 
 	}
 	temp, err := os.MkdirTemp("", "raftkit")
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	defer os.RemoveAll(temp)
 	lab, err := openLab(dir, temp, tools)
@@ -62,15 +62,15 @@ func buildProgram(dir, output string, onOpen func(*lab)) (program []byte, tests 
 	}
 	section, tests, err := lab.buildMetadataSection()
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, fmt.Errorf("cannot embed the source files: %w", err)
 	}
 	program, err = os.ReadFile(module)
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, fmt.Errorf("cannot read the compiled tests: %w", err)
 	}
 	program = append(program, section...)
 	if err := os.WriteFile(output, program, 0666); err != nil {
-		return nil, 0, fmt.Errorf("cannot write %s: %v", output, err)
+		return nil, 0, fmt.Errorf("cannot write %s: %w", output, err)
 	}
 	return program, tests, nil
 }
@@ -78,43 +78,24 @@ func buildProgram(dir, output string, onOpen func(*lab)) (program []byte, tests 
 // compileWithHooks builds the tests with all hooks. If a hook does not compile, the build is
 // retried without that hook, and a note is printed.
 func (l *lab) compileWithHooks(output string) error {
-	for disabled := (disabledHooks{}); ; {
-		hooks := &hooks{lab: l, disabledHooks: disabled, copies: map[string]string{}}
-		if err := hooks.writeInstrumentedFiles(); err == errShardsNeedNetwork {
+	var disabled disabledHooks
+	for {
+		overlay, err := instrumentLab(l, disabled)
+		if errors.Is(err, errShardsNeedNetwork) {
 			return err
-		} else if err != nil {
+		}
+		if err != nil {
 			return l.explainGoCommandFailure(err.Error())
 		}
-		stderr, err := l.compileTests(hooks.copies, output)
+		stderr, err := l.compileTests(overlay.copies, output)
 		if err == nil {
-			for _, note := range hooks.notes {
+			for _, note := range overlay.notes {
 				fmt.Fprintln(os.Stderr, "Note:", note)
 			}
 			return nil
 		}
 		switch {
-		case strings.Contains(stderr, powerFailureTestFile) && !disabled.power:
-			disabled.power = true
-		case strings.Contains(stderr, interactiveTestFile) && !disabled.interactive:
-			disabled.interactive = true
-		case strings.Contains(stderr, stackHashFile) && !disabled.stackHash:
-			disabled.stackHash = true
-		case !disabled.scheduler && (strings.Contains(stderr, "proc.go") ||
-			strings.Contains(stderr, "preempt.go")):
-			disabled.scheduler = true
-		case !disabled.gob && strings.Contains(stderr, "encoding/gob"):
-			disabled.gob = true
-		case l.tinykv != "" && !disabled.callbacks && (strings.Contains(stderr, "callback.go") ||
-			strings.Contains(stderr, "router.go")):
-			disabled.callbacks = true
-		case !disabled.assignments && strings.Contains(stderr, "raftkit."):
-			disabled.assignments = true
-		case !disabled.network && strings.Contains(stderr, "raftkitID"):
-			disabled.network = true
-		case !disabled.locks && strings.Contains(stderr, "raftkit/sync"):
-			disabled.locks = true
-		case !disabled.clients && l.isServiceLab() && strings.Contains(stderr, "raftkit"):
-			disabled.clients = true
+		case disabled.disableFailedHook(l, stderr):
 		case l.applyNextWorkaround(l.findFailedDependency(stderr)):
 		case l.tinykv != "" && !disabled.peers:
 			disabled.peers = true
@@ -133,16 +114,17 @@ func (l *lab) compileTests(copies map[string]string, output string) (stderr stri
 		return "", err
 	}
 	if err := os.WriteFile(overlay, text, 0666); err != nil {
-		return "", err
+		return "", fmt.Errorf("cannot write the overlay: %w", err)
 	}
 	arguments := []string{"test", "-c", "-vet=off", "-buildmode=c-shared", "-trimpath",
 		"-buildvcs=false", "-overlay=" + overlay, "-o", output}
-	command := exec.Command(l.command, append(append(arguments, l.arguments...), ".")...)
+	arguments = append(arguments, l.arguments...)
+	command := exec.Command(l.command, append(arguments, ".")...)
 	command.Dir, command.Env = l.dir, l.environment
 	out, err := command.CombinedOutput()
 	stderr = string(out)
 	for path, copied := range copies {
-		stderr = strings.Replace(stderr, copied, path, -1)
+		stderr = strings.ReplaceAll(stderr, copied, path)
 	}
 	return stderr, err
 }

@@ -43,17 +43,18 @@ func embeddedFileNames(t *testing.T, dir string) string {
 // instrumentedFiles returns the contents of a lab's instrumented files, keyed by path.
 func instrumentedFiles(t *testing.T, dir string, disabled disabledHooks) map[string]string {
 	t.Helper()
-	hooks := &hooks{lab: openTestLab(t, dir), disabledHooks: disabled, copies: map[string]string{}}
-	if err := hooks.writeInstrumentedFiles(); err != nil {
+	lab := openTestLab(t, dir)
+	overlay, err := instrumentLab(lab, disabled)
+	if err != nil {
 		t.Fatal(err)
 	}
 	texts := map[string]string{}
-	for path, copied := range hooks.copies {
+	for path, copied := range overlay.copies {
 		text, err := os.ReadFile(copied)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.HasPrefix(path, hooks.root) && filepath.Base(path) != interactiveTestFile {
+		if !strings.HasPrefix(path, lab.root) && filepath.Base(path) != interactiveTestFile {
 			texts[path] = string(text)
 		}
 	}

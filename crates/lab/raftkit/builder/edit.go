@@ -64,6 +64,11 @@ func (f *sourceFile) appendWrapper(function *ast.FuncDecl, text string) {
 	f.footer += "\n" + lineDirective(f.path, f.line(function.Pos())) + "\n" + text + "\n"
 }
 
+// setReportedName makes panics and stack traces report the file under another name.
+func (f *sourceFile) setReportedName(name string) {
+	f.edits = append(f.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
+}
+
 func (f *sourceFile) isEdited() bool { return len(f.edits) > 0 || f.footer != "" }
 
 // editedText returns the text with all edits applied and the required import added.
@@ -206,7 +211,8 @@ func (f *sourceFile) signature(function *ast.FuncDecl) signature {
 			}
 		}
 	}
-	s.parameters, s.arguments = strings.Join(parameters, ", "), strings.Join(arguments, ", ")
+	s.parameters = strings.Join(parameters, ", ")
+	s.arguments = strings.Join(arguments, ", ")
 	if len(results) > 0 {
 		s.results = "(" + strings.Join(results, ", ") + ")"
 	}

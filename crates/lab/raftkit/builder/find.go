@@ -22,7 +22,7 @@ const maxSearchDepth = 5
 func findTestDir(arg string) (string, error) {
 	dir, err := filepath.Abs(arg)
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("cannot resolve %s: %w", arg, err)
 	}
 	// Resolve symlinks, so that the paths match those that the go command reports.
 	parent := filepath.Dir(dir)
@@ -45,7 +45,7 @@ func findTestDir(arg string) (string, error) {
 		return dir, nil
 	}
 	if isInShardKV1(dir) {
-		return "", errShards
+		return "", errShardKV1Unsupported
 	}
 	if isServiceDir(dir, files) {
 		return dir, nil
@@ -82,9 +82,11 @@ func parseDir(dir string) []*ast.File {
 // in a package with a Make function. If several types qualify, it prefers the one in the same file
 // as Make.
 func raftTypeName(files []*ast.File) string {
-	found, hasMake := "", false
+	found := ""
+	hasMake := false
 	for _, file := range files {
-		inFile, makesHere := "", false
+		inFile := ""
+		makesHere := false
 		for _, function := range functionsOf(file) {
 			switch {
 			case function.Recv == nil && function.Name.Name == "Make":

@@ -86,15 +86,17 @@ var gobPatches = map[string]func(text string) (changed string, ok bool){
 	"encode.go": patchEncoder,
 }
 
-func (h *hooks) patchGob() {
+// patchGob returns the files of encoding/gob in goroot whose patch applies.
+func patchGob(goroot string) patchedFiles {
+	files := patchedFiles{}
 	for name, change := range gobPatches {
-		path := filepath.Join(h.root, "src", "encoding", "gob", name)
+		path := filepath.Join(goroot, "src", "encoding", "gob", name)
 		text, _ := os.ReadFile(path)
-		changed, ok := change(normalizeNewlines(string(text)))
-		if ok && !h.disabledHooks.gob {
-			h.overlay(path, changed)
+		if changed, ok := change(normalizeNewlines(string(text))); ok {
+			files[path] = changed
 		}
 	}
+	return files
 }
 
 func patchEncoder(text string) (changed string, ok bool) {
@@ -109,8 +111,10 @@ func patchDecoder(text string) (changed string, ok bool) {
 	if strings.Count(text, compileDecCall) != 1 || strings.Count(text, decodeStructCall) != 1 {
 		return "", false
 	}
-	text = strings.Replace(text, compileDecCall, strings.Replace(compileDecCall, "compileDec",
-		"raftkitCompile", 1), 1)
-	return strings.Replace(text, decodeStructCall, "\t\t\t\tstate."+decodeStructCall[4:],
-		1) + engineCacheSource, true
+	cachedCall := strings.Replace(compileDecCall, "compileDec", "raftkitCompile", 1)
+	text = strings.Replace(text, compileDecCall, cachedCall, 1)
+	// A shared engine must use the decoder that runs it, not the one that compiled it.
+	ownDecoderCall := strings.Replace(decodeStructCall, "dec.", "state.dec.", 1)
+	text = strings.Replace(text, decodeStructCall, ownDecoderCall, 1)
+	return text + engineCacheSource, true
 }

@@ -13,44 +13,111 @@ import (
 
 // disabledHooks records which hooks do not compile with this version of Go or the student's code.
 type disabledHooks struct {
-	scheduler, stackHash, gob                                                  bool
-	assignments, network, locks, peers, callbacks, clients, power, interactive bool
+	scheduler   bool
+	stackHash   bool
+	gob         bool
+	assignments bool
+	network     bool
+	locks       bool
+	peers       bool
+	callbacks   bool
+	clients     bool
+	power       bool
+	interactive bool
+}
+
+// disableFailedHook disables the hook that the compiler's output refers to. It reports whether
+// there was such a hook that was still enabled.
+func (d *disabledHooks) disableFailedHook(l *lab, stderr string) bool {
+	mentions := func(text string) bool { return strings.Contains(stderr, text) }
+	switch {
+	case !d.power && mentions(powerFailureTestFile):
+		d.power = true
+	case !d.interactive && mentions(interactiveTestFile):
+		d.interactive = true
+	case !d.stackHash && mentions(stackHashFile):
+		d.stackHash = true
+	case !d.scheduler && (mentions("proc.go") || mentions("preempt.go")):
+		d.scheduler = true
+	case !d.gob && mentions("encoding/gob"):
+		d.gob = true
+	case !d.callbacks && l.tinykv != "" && (mentions("callback.go") || mentions("router.go")):
+		d.callbacks = true
+	case !d.assignments && mentions("raftkit."):
+		d.assignments = true
+	case !d.network && mentions("raftkitID"):
+		d.network = true
+	case !d.locks && mentions("raftkit/sync"):
+		d.locks = true
+	case !d.clients && l.isServiceLab() && mentions("raftkit"):
+		d.clients = true
+	default:
+		return false
+	}
+	return true
+}
+
+// An instrumented value describes the instrumented copies of a lab's files.
+type instrumented struct {
+	copies map[string]string // maps the path of a file to the path of its copy
+	notes  []string          // tell the student which data is unavailable
 }
 
 // The hooks type creates the instrumented copies of the lab's files.
 type hooks struct {
 	*lab
-	disabledHooks
-	copies        map[string]string // maps the path of a file to the path of its copy
+	instrumented
+	disabled      disabledHooks
 	texts         map[string]string // the content of each copy and of each of the kit's files
 	assignments   assignments
 	lockFunctions lockFunctions
-	notes         []string
 }
 
-// writeInstrumentedFiles writes the instrumented copies of the lab's files, and the kit's packages.
-func (h *hooks) writeInstrumentedFiles() error {
-	h.texts = map[string]string{}
-	h.patchScheduler()
-	h.addStackHashFile()
-	h.patchGob()
+// instrumentLab writes the instrumented copies of the lab's files, and the kit's packages, to the
+// lab's temporary directory.
+func instrumentLab(l *lab, disabled disabledHooks) (*instrumented, error) {
+	h := &hooks{lab: l, disabled: disabled, texts: map[string]string{}}
+	h.copies = map[string]string{}
+	h.patchStandardLibrary()
 	hookPackages := h.hookMITPackages
 	if h.tinykv != "" {
 		hookPackages = h.hookTinyKVPackages
 	}
 	if err := hookPackages(); err != nil {
-		return err
+		return nil, err
 	}
 	h.addKitPackages()
 	for path, text := range h.texts {
 		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
-			return err
+			return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 		}
 		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
-			return err
+			return nil, fmt.Errorf("cannot write an instrumented file: %w", err)
 		}
 	}
-	return nil
+	return &h.instrumented, nil
+}
+
+// patchStandardLibrary adds the enabled patches of Go's own packages to the overlay.
+func (h *hooks) patchStandardLibrary() {
+	if scheduler := patchScheduler(h.root); scheduler != nil && !h.disabled.scheduler {
+		h.overlayAll(scheduler)
+	} else {
+		h.notes = append(h.notes, "the scheduler of this Go version cannot be patched. "+
+			"Fewer interleavings are tested, and some solutions may never elect a leader.")
+	}
+	if !h.disabled.stackHash {
+		h.overlayAll(addStackHash(h.root))
+	}
+	if !h.disabled.gob {
+		h.overlayAll(patchGob(h.root))
+	}
+}
+
+func (h *hooks) overlayAll(files patchedFiles) {
+	for path, text := range files {
+		h.overlay(path, text)
+	}
 }
 
 // hookMITPackages instruments the packages of an MIT lab.
@@ -64,8 +131,9 @@ func (h *hooks) hookMITPackages() error {
 			hook = h.hookRaftPackage
 		case pkg.Dir == h.dir:
 			hook = h.hookService
-		case strings.HasSuffix(pkg.ImportPath, "labrpc") && !h.disabledHooks.network:
-			hook, hasNetwork = forEachFile(hookNetwork), true
+		case strings.HasSuffix(pkg.ImportPath, "labrpc") && !h.disabled.network:
+			hook = forEachFile(hookNetwork)
+			hasNetwork = true
 		case name == "tester1" || name == "sockrpc":
 			hook = forEachFile(hookTester)
 		case own[pkg.ImportPath]:
@@ -101,7 +169,8 @@ var coursePackagePattern = regexp.MustCompile(
 
 // studentPackages returns the student's own packages, other than the one under test.
 func (l *lab) studentPackages() map[string]bool {
-	imports, own := map[string][]string{}, map[string]bool{}
+	imports := map[string][]string{}
+	own := map[string]bool{}
 	var todo []string
 	for _, pkg := range l.packages {
 		if pkg.Dir == l.dir {
@@ -131,12 +200,12 @@ func (h *hooks) hookRaftPackage(files []*sourceFile) {
 		syntax = append(syntax, file.syntax)
 	}
 	server := raftTypeName(syntax)
-	if h.disabledHooks.assignments {
+	if h.disabled.assignments {
 		h.notes = append(h.notes, "assignments are not traced because a hook failed to compile.")
 	} else {
 		h.assignments = hookAssignments(files, server)
 	}
-	if h.disabledHooks.locks {
+	if h.disabled.locks {
 		h.notes = append(h.notes, "a third-party package uses your mutexes, "+
 			"so the state is shown only at messages, commands and applied entries.")
 	}
@@ -185,7 +254,7 @@ func (h *hooks) hookPackage(pkg goPackage, hook func([]*sourceFile)) error {
 	for _, file := range files {
 		hookFatalCalls(file)
 		if name := h.displayName(file.path); name != file.name() {
-			file.edits = append(file.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
+			file.setReportedName(name)
 		}
 		if file.isEdited() {
 			h.overlay(file.path, file.editedText())
@@ -197,7 +266,8 @@ func (h *hooks) hookPackage(pkg goPackage, hook func([]*sourceFile)) error {
 // overlay makes the go command read text instead of the file at path, which need not exist.
 func (h *hooks) overlay(path, text string) {
 	copied := filepath.Join(h.temp, fmt.Sprintf("%d_%s", len(h.copies), filepath.Base(path)))
-	h.copies[path], h.texts[copied] = copied, text
+	h.copies[path] = copied
+	h.texts[copied] = text
 }
 
 // addKitPackages adds the packages that the hooks call.

@@ -1,6 +1,9 @@
 package main
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // A TinyKV store receives each request with a Callback, and responds by calling its Done method.
 
@@ -32,15 +35,15 @@ func (f *sourceFile) hookCallbacks() {
 		f.footer += describeResponseSource
 	}
 	for _, function := range f.functions() {
-		switch begin, name := function.Body.Lbrace+1, function.Name.Name; {
+		begin := function.Body.Lbrace + 1
+		switch name := function.Name.Name; {
 		case name == "SendRaftCommand":
 			names := strings.NewReplacer("REQUEST", paramName(function, 0), "CALLBACK",
 				paramName(function, 1))
 			f.insert(begin, names.Replace(requestSentHook))
 		case name == "Done" && receiverType(function) == "Callback" && receiverName(function) != "":
-			text := " if CB != nil { CB.Raftkit.Done(CB.raftkitResponse(" + paramName(function,
-				0) + ")) }; "
-			f.insert(begin, strings.Replace(text, "CB", receiverName(function), -1))
+			f.insert(begin, fmt.Sprintf(" if %[1]s != nil { %[1]s.Raftkit.Done(%[1]s.raftkitResponse(%[2]s)) }; ",
+				receiverName(function), paramName(function, 0)))
 		}
 	}
 }

@@ -20,7 +20,8 @@ var (
 func (f *sourceFile) hookContracts() {
 	edits := len(f.edits)
 	for _, function := range f.functions() {
-		s, name := f.signature(function), function.Name.Name
+		s := f.signature(function)
+		name := function.Name.Name
 		site := fmt.Sprintf(`raftkitContract.Site{Line: "%s:%d", Function: %q}`, f.name(),
 			f.line(function.Pos()), name)
 		begin := function.Body.Lbrace + 1
@@ -45,13 +46,16 @@ func (f *sourceFile) hookContracts() {
 }
 
 func (f *sourceFile) wrapInContract(function *ast.FuncDecl, site string) {
-	s, receiver, argument, call := f.signature(function), "nil", "nil", "CALL; check(nil)"
+	s := f.signature(function)
+	receiver := "nil"
 	if function.Recv != nil {
 		receiver = "raftkitSelf"
 	}
+	argument := "nil"
 	if s.arguments != "" {
 		argument = s.arguments
 	}
+	call := "CALL; check(nil)"
 	if s.results != "" {
 		call = "result := CALL; check(result); return result"
 	}

@@ -12,9 +12,12 @@ func hookFatalCalls(f *sourceFile) {
 	}
 	forEachStatement(f.syntax, func(statement ast.Stmt) {
 		call := callIn(statement)
+		if call == nil {
+			return
+		}
 		// In a test file, os.Exit is how TestMain runs the tests.
-		if call != nil && (strings.HasPrefix(methodName(call), "Fatal") ||
-			f.source(call.Fun) == "os.Exit" && !f.isTest()) {
+		isExit := f.source(call.Fun) == "os.Exit" && !f.isTest()
+		if isExit || strings.HasPrefix(methodName(call), "Fatal") {
 			f.insert(statement.Pos(), "raftkit.BeforeFatal(); ")
 		}
 	})

@@ -22,10 +22,12 @@ func hookNetwork(f *sourceFile) {
 			f.wrapMethod(function, `end := CALL
 	raftkit.EndpointCreated(raftkitSelf, end, p0)
 	return end`)
-		case "Network.Connect", "Network.Enable":
-			hook := map[string]string{"Connect": "EndpointConnected", "Enable": "LinkEnabled"}
-			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.%s(%s, %s); ",
-				hook[function.Name.Name], paramName(function, 0), paramName(function, 1)))
+		case "Network.Connect":
+			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.EndpointConnected(%s, %s); ",
+				paramName(function, 0), paramName(function, 1)))
+		case "Network.Enable":
+			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.LinkEnabled(%s, %s); ",
+				paramName(function, 0), paramName(function, 1)))
 		case "Network.Reliable", "Network.LongReordering", "Network.LongDelays":
 			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.NetworkSet(%q, %s); ",
 				function.Name.Name, paramName(function, 0)))
@@ -36,7 +38,8 @@ func hookNetwork(f *sourceFile) {
 // wrapCall wraps a method that sends a request: Call, or a student's variant with extra parameters.
 // The last three parameters are the handler name, the arguments and the reply.
 func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
-	s, request := f.signature(function), f.findRequestInit(function)
+	s := f.signature(function)
+	request := f.findRequestInit(function)
 	handler := len(s.types) - 3
 	if request == nil || handler < 0 || s.types[handler] != "string" {
 		return
@@ -67,7 +70,8 @@ func (f *sourceFile) findRequestInit(function *ast.FuncDecl) *ast.AssignStmt {
 }
 
 func (f *sourceFile) wrapDispatch(function *ast.FuncDecl) {
-	s, request := f.signature(function), ""
+	s := f.signature(function)
+	request := ""
 	for i, goType := range s.types {
 		if strings.HasSuffix(goType, "reqMsg") {
 			request = generatedParamName(i)

@@ -20,7 +20,7 @@ func (h *hooks) hookImports(f *sourceFile) {
 			f.replace(spec.Path, strconv.Quote(relative))
 		}
 		switch {
-		case h.disabledHooks.locks:
+		case h.disabled.locks:
 		case path == "sync":
 			f.replace(spec.Path, `"raftkit/sync"`)
 		case path == "github.com/sasha-s/go-deadlock":
@@ -55,7 +55,7 @@ func (h *hooks) hookFunctions(f *sourceFile, server string, all map[string]*ast.
 			if body, ok := wrappers[name]; ok {
 				f.wrapMethod(function, body)
 			}
-			canCallGetState := !h.disabledHooks.locks &&
+			canCallGetState := !h.disabled.locks &&
 				!mayBlock(function, all, map[*ast.FuncDecl]bool{})
 			if name == "GetState" && canCallGetState {
 				f.copyGetState(function, h.lockFunctions)
@@ -103,9 +103,11 @@ var wrappers = map[string]string{
 }
 
 func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
-	s, name := f.signature(function), function.Name.Name
+	s := f.signature(function)
+	name := function.Name.Name
 	f.replace(function.Name, "raftkit"+name)
-	call, receiver := fmt.Sprintf("raftkit%s(%s)", name, s.arguments), ""
+	call := fmt.Sprintf("raftkit%s(%s)", name, s.arguments)
+	receiver := ""
 	if function.Recv != nil {
 		call = "raftkitSelf." + call
 		receiver = "(raftkitSelf " + f.source(function.Recv.List[0].Type) + ") "
@@ -128,7 +130,7 @@ var loggingFuncName = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 	from := f.offset(function.Recv.Pos())
 	replaced := func(node ast.Node, text string) edit {
-		return edit{f.offset(node.Pos()) - from, f.offset(node.End()) - from, text}
+		return edit{from: f.offset(node.Pos()) - from, to: f.offset(node.End()) - from, text: text}
 	}
 	quiet := []edit{replaced(function.Name, "RaftkitGetState")}
 	locked := []edit{replaced(function.Name, "RaftkitGetLockedState")}
@@ -181,10 +183,12 @@ func mayBlock(function *ast.FuncDecl, all map[string]*ast.FuncDecl,
 			return node.Op == token.ARROW
 		case *ast.CallExpr:
 			name := lastName(node.Fun).Name
-			next := all[name]
-			return name == "Wait" || name == "Sleep" ||
-				next != nil && !seen[next] && !loggingFuncName.MatchString(name) &&
-					mayBlock(next, all, seen)
+			if name == "Wait" || name == "Sleep" {
+				return true
+			}
+			callee := all[name]
+			isUnvisited := callee != nil && !seen[callee]
+			return isUnvisited && !loggingFuncName.MatchString(name) && mayBlock(callee, all, seen)
 		}
 		return false
 	})

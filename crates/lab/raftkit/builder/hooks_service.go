@@ -16,11 +16,11 @@ func (h *hooks) hookService(files []*sourceFile) {
 		h.hookHelperFile(file)
 		h.hookLocks(file, locks)
 		h.hookServerProgram(file)
-		if !h.disabledHooks.clients {
+		if !h.disabled.clients {
 			file.hookClerk()
 		}
 	}
-	if h.disabledHooks.clients {
+	if h.disabled.clients {
 		h.notes = append(h.notes, "client responses are not checked because a hook failed to compile.")
 	}
 	if len(files) > 0 {
@@ -37,7 +37,7 @@ func (h *hooks) hookHelperFile(f *sourceFile) {
 	h.hookImports(f)
 	hookApplyChannels(f)
 	hookLoopsAndGoroutines(f)
-	if !h.disabledHooks.clients {
+	if !h.disabled.clients {
 		f.hookQuery()
 	}
 }
@@ -63,13 +63,15 @@ func (f *sourceFile) wrapClerkMethod(function *ast.FuncDecl) {
 	for i := 0; i < function.Type.Results.NumFields(); i++ {
 		results = append(results, fmt.Sprintf("r%d", i))
 	}
-	all, set, returnStmt := strings.Join(results, ", "), "", ""
+	all := strings.Join(results, ", ")
+	var set, returnStmt string
 	if all != "" {
-		set, returnStmt = all+" := ", "\n\treturn "+all
+		set = all + " := "
+		returnStmt = "\n\treturn " + all
 	}
-	const body = `raftkitAsk := raftkit.ClientRequestStarted(raftkitSelf, %q, %s)
+	const body = `raftkitCall := raftkit.ClientRequestStarted(raftkitSelf, %q, %s)
 	%sCALL
-	raftkit.ClientRequestFinished(raftkitAsk, %s)%s`
+	raftkit.ClientRequestFinished(raftkitCall, %s)%s`
 	f.wrapMethod(function, fmt.Sprintf(body,
 		function.Name.Name, f.signature(function).arguments, set, all, returnStmt))
 }

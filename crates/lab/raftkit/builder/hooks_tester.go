@@ -39,10 +39,10 @@ func hookTester(f *sourceFile) {
 func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
 	f.insert(function.Body.Lbrace+1, " raftkitNet = "+paramName(function, 0)+"; ")
 	f.footer += "\nvar raftkitNet *labrpc.Network\n\n" +
-		"func raftkitFolder() (string, error) { return \"/src\", nil }\n"
+		"func raftkitWorkingDir() (string, error) { return \"/src\", nil }\n"
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		if call, ok := node.(*ast.CallExpr); ok && f.source(call) == "os.Getwd()" {
-			f.replace(call, "raftkitFolder()")
+			f.replace(call, "raftkitWorkingDir()")
 		}
 		return true
 	})

@@ -24,10 +24,10 @@ var storageReplacements = map[string]string{
 
 // hookTinyKVPackages instruments the packages of the TinyKV module.
 func (h *hooks) hookTinyKVPackages() error {
-	if h.disabledHooks.peers {
+	if h.disabled.peers {
 		h.notes = append(h.notes, "peer states are not shown because a hook failed to compile.")
 	}
-	if h.disabledHooks.callbacks {
+	if h.disabled.callbacks {
 		h.notes = append(h.notes,
 			"responses are not checked because your Callback differs from the course's.")
 	}
@@ -45,8 +45,8 @@ func (h *hooks) hookTinyKVPackages() error {
 
 func (h *hooks) hookTinyKVPackage(pkg goPackage, files []*sourceFile) {
 	path := h.packagePath(pkg)
-	if path == raftTestPackage && h.hasStoreTests() && !h.disabledHooks.peers &&
-		!h.disabledHooks.assignments {
+	if path == raftTestPackage && h.hasStoreTests() && !h.disabled.peers &&
+		!h.disabled.assignments {
 		h.assignments = hookAssignments(files, "Raft")
 	}
 	hasEntries := hasEntriesField(files)
@@ -78,11 +78,11 @@ func (h *hooks) addStoreTests() {
 		h.overlay(filepath.Join(h.dir, name), strings.TrimPrefix(text, "//go:build ignore\n"))
 	}
 	h.added = nil
-	if h.hasStoreTests() && !h.disabledHooks.power {
+	if h.hasStoreTests() && !h.disabled.power {
 		h.added = []string{powerFailureTestName}
 		add(powerFailureTestFile, "power/power.go")
 	}
-	h.isInteractive = h.hasStoreTests() && !h.disabledHooks.interactive && !h.disabledHooks.peers
+	h.isInteractive = h.hasStoreTests() && !h.disabled.interactive && !h.disabled.peers
 	if h.isInteractive {
 		add(interactiveTestFile, "interactive/stores.go")
 	}
@@ -106,9 +106,9 @@ func (h *hooks) hasStoreTests() bool {
 func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
 	case raftTestPackage:
-		if h.hasStoreTests() && !h.disabledHooks.peers {
+		if h.hasStoreTests() && !h.disabled.peers {
 			f.hookTinyKVRaft(hasEntries)
-		} else if !h.disabledHooks.peers && !f.isTest() {
+		} else if !h.disabled.peers && !f.isTest() {
 			f.hookContracts()
 		}
 	case "log":
@@ -116,7 +116,7 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	case "kv/raftstore", "kv/raftstore/message":
 		f.hookNewPeer()
 		f.hookStoreMetaWrites()
-		if !h.disabledHooks.callbacks {
+		if !h.disabled.callbacks {
 			f.hookCallbacks()
 		}
 	case storeTestPackage:
@@ -288,8 +288,8 @@ func (f *sourceFile) hookNewPeer() {
 			"{ raftkit.RegisterPeer(REGION.GetId(), one.GetStoreId(), one.GetId()) }; " +
 			"raftkitSaved, _ := REGION.Marshal(); raftkit.PeerCreated(REGION.GetId(), " +
 			"PEER.GetStoreId(), PEER.GetId(), len(REGION.GetPeers()), raftkitSaved); "
-		text = strings.Replace(text, "PEER", peer, -1)
-		f.insert(function.Body.Lbrace+1, strings.Replace(text, "REGION", region, -1))
+		text = strings.ReplaceAll(text, "PEER", peer)
+		f.insert(function.Body.Lbrace+1, strings.ReplaceAll(text, "REGION", region))
 	}
 }
 

@@ -14,7 +14,7 @@ const interactiveTestFile = "raftkit_interactive_test.go"
 // labrpc, which all editions of the lab have.
 func (h *hooks) addInteractiveTest(files []*sourceFile) {
 	h.isInteractive = false
-	if h.raft != h.dir || h.disabledHooks.interactive || h.disabledHooks.network {
+	if h.raft != h.dir || h.disabled.interactive || h.disabled.network {
 		return
 	}
 	for _, file := range files {
@@ -31,7 +31,10 @@ func (h *hooks) addInteractiveTest(files []*sourceFile) {
 // interactiveTestSource returns the source of the interactive test if function is Make, and ""
 // otherwise.
 func (h *hooks) interactiveTestSource(f *sourceFile, function *ast.FuncDecl) string {
-	persister, channel := "", ""
+	if function.Recv != nil || function.Name.Name != "Make" {
+		return ""
+	}
+	var persister, channel string
 	types := f.signature(function).types
 	for _, typ := range types {
 		switch {
@@ -42,8 +45,7 @@ func (h *hooks) interactiveTestSource(f *sourceFile, function *ast.FuncDecl) str
 		}
 	}
 	imports := h.requiredImports(f, strings.Join(types, " "))
-	if function.Recv != nil || function.Name.Name != "Make" || persister == "" || channel == "" ||
-		!strings.Contains(imports, "labrpc") {
+	if persister == "" || channel == "" || !strings.Contains(imports, "labrpc") {
 		return ""
 	}
 	name := strings.TrimPrefix(persister, "*")

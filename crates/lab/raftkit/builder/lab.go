@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"go/parser"
 	"go/token"
 	"os"
@@ -45,22 +46,26 @@ type goPackage struct {
 // before 2021, in GOPATH mode.
 func openLab(dir, temp string, tools toolchain) (*lab, error) {
 	l := &lab{dir: dir, tinykv: findTinyKVRoot(dir), temp: temp, toolchain: tools,
-		isUpgraded: map[string]bool{}}
-	l.isRelative = hasRelativeImports(dir)
-	// Some labs have a go.mod but only build in GOPATH mode, so try both modes.
-	module, root := findModuleRoot(dir), l.toolchain
-	if module != "" && !l.isRelative {
-		// Missing packages are not a problem for TinyKV, because the kit replaces some of its
-		// dependencies.
-		if err := l.loadPackages(module); err != nil || l.hasAllPackages() || l.tinykv != "" {
-			return l, err
-		}
-		l.toolchain = root
+		isRelative: hasRelativeImports(dir), isUpgraded: map[string]bool{}}
+	module := findModuleRoot(dir)
+	if module == "" || l.isRelative {
+		return l, l.loadPackages("")
 	}
-	if err := l.loadPackages(""); err == nil && l.hasAllPackages() || module == "" || l.isRelative {
-		return l, err
+	if err := l.loadPackages(module); err != nil {
+		return nil, err
 	}
-	l.toolchain = root
+	// Missing packages are not a problem for TinyKV, because the kit replaces some of its
+	// dependencies.
+	if l.hasAllPackages() || l.tinykv != "" {
+		return l, nil
+	}
+	// Some labs have a go.mod but only build in GOPATH mode.
+	l.toolchain = tools
+	if err := l.loadPackages(""); err == nil && l.hasAllPackages() {
+		return l, nil
+	}
+	// Neither mode works. Return to module mode, whose errors are more useful.
+	l.toolchain = tools
 	return l, l.loadPackages(module)
 }
 
@@ -111,11 +116,11 @@ const kitGoMod = "module raftkit\n\ngo 1.18\n"
 // useModule writes a copy of go.mod that also requires the kit's module.
 func (l *lab) useModule(module string) error {
 	if err := os.MkdirAll(l.kitDir(), 0777); err != nil {
-		return err
+		return fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
 	err := os.WriteFile(filepath.Join(l.kitDir(), "go.mod"), []byte(kitGoMod), 0666)
 	if err != nil {
-		return err
+		return fmt.Errorf("cannot write the kit's go.mod: %w", err)
 	}
 	original := filepath.Join(module, "go.mod")
 	for _, path := range goFlagValues(l.flags, "modfile") {
@@ -123,22 +128,23 @@ func (l *lab) useModule(module string) error {
 	}
 	text, err := os.ReadFile(original)
 	if err != nil {
-		return err
+		return fmt.Errorf("cannot read your go.mod: %w", err)
 	}
 	copied := filepath.Join(l.temp, "go.mod")
 	added := "\nrequire raftkit v0.0.0\n\n" + replaceDirective("raftkit", l.kitDir()) + "\n"
 	if err := os.WriteFile(copied, append(text, added...), 0666); err != nil {
-		return err
+		return fmt.Errorf("cannot copy go.mod: %w", err)
 	}
 	// Copy go.sum if it exists. A module without dependencies has none.
 	sums, sumsErr := os.ReadFile(strings.TrimSuffix(original, ".mod") + ".sum")
 	if sumsErr == nil {
 		if err := os.WriteFile(filepath.Join(l.temp, "go.sum"), sums, 0666); err != nil {
-			return err
+			return fmt.Errorf("cannot copy go.sum: %w", err)
 		}
 	}
 	l.mode = []string{"GO111MODULE=on"}
-	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
+	l.modfile = copied
+	l.arguments = []string{"-modfile=" + copied}
 	lacksSums := sumsErr != nil && strings.Contains(string(text), "require")
 	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil || lacksSums {
 		// Ignore the vendor directory, because it does not contain the kit. Let Go create the copy
@@ -193,7 +199,7 @@ func (l *lab) listPackages() error {
 	for decoder := json.NewDecoder(strings.NewReader(string(output))); decoder.More(); {
 		var pkg goPackage
 		if err := decoder.Decode(&pkg); err != nil {
-			return err
+			return fmt.Errorf("cannot parse the output of go list: %w", err)
 		}
 		isGenerated := pkg.ForTest != "" || strings.HasSuffix(pkg.ImportPath, ".test")
 		if !pkg.Standard && !isGenerated && pkg.Dir != "" {

@@ -43,7 +43,8 @@ func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
 			if !isAdded[function] && (isMake ||
 				only.isOnlyCalledFromMake(function, uses[function.Name.Name])) {
 				only.functions = append(only.functions, span{function.Pos(), function.End()})
-				isAdded[function], hasMore = true, true
+				isAdded[function] = true
+				hasMore = true
 			}
 		}
 	}
@@ -58,7 +59,8 @@ func (o *makeOnlyCode) isOnlyCalledFromMake(function *ast.FuncDecl, uses []token
 		if at == function.Name.Pos() {
 			continue
 		}
-		if count++; !o.isCall[at] || !o.contains(at) {
+		count++
+		if !o.isCall[at] || !o.contains(at) {
 			return false
 		}
 	}

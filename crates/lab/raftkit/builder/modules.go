@@ -25,8 +25,10 @@ func (l *lab) findFailedDependency(stderr string) string {
 		isNamed := strings.Contains(stderr, "# "+pkg.ImportPath+"\n") ||
 			strings.Contains(stderr, "exclude all Go files in "+pkg.Dir)
 		first := strings.Split(pkg.ImportPath, "/")[0]
+		isInMainModule := pkg.Module != nil && pkg.Module.Main
+		isThirdParty := !isInMainModule && strings.Contains(first, ".")
 		switch {
-		case !isNamed || pkg.Module != nil && pkg.Module.Main || !strings.Contains(first, "."):
+		case !isNamed || !isThirdParty:
 		case pkg.Module != nil:
 			return pkg.Module.Path
 		default:

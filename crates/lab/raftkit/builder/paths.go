@@ -78,4 +78,4 @@ func goFilesIn(dir string) (paths []string) {
 }
 
 // normalizeNewlines converts CRLF line endings to LF.
-func normalizeNewlines(text string) string { return strings.Replace(text, "\r\n", "\n", -1) }
+func normalizeNewlines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }

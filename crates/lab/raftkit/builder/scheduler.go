@@ -25,10 +25,10 @@ const schedulerVariables = `
 //go:linkname raftkitWake
 var raftkitWake uint32
 
-// raftkitKept is 1 while the kit has disabled preemption of the current goroutine.
+// raftkitNoPreempt is 1 while the kit has disabled preemption of the current goroutine.
 //
-//go:linkname raftkitKept
-var raftkitKept uint32
+//go:linkname raftkitNoPreempt
+var raftkitNoPreempt uint32
 
 // raftkitGoroutine returns the ID of the current goroutine.
 //
@@ -52,22 +52,25 @@ const yieldAfterWakeSource = `	wakep()
 	releasem(mp)
 `
 
-// patchScheduler adds patched copies of both runtime files to the overlay.
-func (h *hooks) patchScheduler() {
-	dir := filepath.Join(h.root, "src", "runtime")
-	ready, preempt := filepath.Join(dir, "proc.go"), filepath.Join(dir, "preempt.go")
+// patchedFiles maps the paths of files in GOROOT to their new content.
+type patchedFiles map[string]string
+
+// patchScheduler patches both runtime files in goroot. It returns nil if the patch does not apply to
+// this version of Go.
+func patchScheduler(goroot string) patchedFiles {
+	ready := filepath.Join(goroot, "src", "runtime", "proc.go")
+	preempt := filepath.Join(goroot, "src", "runtime", "preempt.go")
 	readyText, _ := os.ReadFile(ready)
 	preemptText, _ := os.ReadFile(preempt)
 	changed, ok := patchReadyFunc(normalizeNewlines(string(readyText)))
-	if h.disabledHooks.scheduler || !ok ||
-		!strings.Contains(string(preemptText), canPreemptFuncStart) {
-		h.notes = append(h.notes, "the scheduler of this Go version cannot be patched. "+
-			"Fewer interleavings are tested, and some solutions may never elect a leader.")
-		return
+	if !ok || !strings.Contains(string(preemptText), canPreemptFuncStart) {
+		return nil
 	}
-	h.overlay(ready, changed)
-	h.overlay(preempt, strings.Replace(string(preemptText), canPreemptFuncStart,
-		canPreemptFuncStart+"raftkitKept == 0 && ", 1))
+	return patchedFiles{
+		ready: changed,
+		preempt: strings.Replace(string(preemptText), canPreemptFuncStart,
+			canPreemptFuncStart+"raftkitNoPreempt == 0 && ", 1),
+	}
 }
 
 // patchReadyFunc patches proc.go if it contains the expected ready function.

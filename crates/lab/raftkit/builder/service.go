@@ -11,7 +11,7 @@ import (
 // kvraft1/rsm, and until 2024 also shardctrler and shardkv. Their tests are in the service's
 // directory, and the student's Raft is in another.
 
-var errShards = errors.New("shardkv1, the sharding lab since 2025, is not supported: " +
+var errShardKV1Unsupported = errors.New("shardkv1, the sharding lab since 2025, is not supported: " +
 	"pass raft1, kvraft1 or kvraft1/rsm")
 
 // isServiceDir reports whether a directory contains a service and its tests. A service is
@@ -31,8 +31,11 @@ func declaresType(files []*ast.File, name string) bool {
 	for _, file := range files {
 		for _, declared := range file.Decls {
 			group, ok := declared.(*ast.GenDecl)
-			for i := 0; ok && i < len(group.Specs); i++ {
-				if pkg, isType := group.Specs[i].(*ast.TypeSpec); isType && pkg.Name.Name == name {
+			if !ok {
+				continue
+			}
+			for _, spec := range group.Specs {
+				if typ, isType := spec.(*ast.TypeSpec); isType && typ.Name.Name == name {
 					return true
 				}
 			}
@@ -84,8 +87,11 @@ func (l *lab) sourcePaths() ([]string, error) {
 		return files, err
 	}
 	for _, pkg := range l.packages {
-		for i := 0; isOwn(pkg) && i < len(pkg.GoFiles); i++ {
-			files = append(files, filepath.Join(pkg.Dir, pkg.GoFiles[i]))
+		if !isOwn(pkg) {
+			continue
+		}
+		for _, name := range pkg.GoFiles {
+			files = append(files, filepath.Join(pkg.Dir, name))
 		}
 	}
 	return files, err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,7 +20,7 @@ func serviceDir(t *testing.T) string {
 // The trace contains client requests and results as well as the events of the underlying Raft.
 func TestServiceTracesClientsAndRaft(t *testing.T) {
 	file := buildWasmCached(t, serviceDir(t))
-	trace := runWasm(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
+	trace := runWasm(t, file, "TestUnreliable3A", 1, "RAFTKIT_REQUEST_INTERVAL=20000", "RAFTKIT_SHUFFLE=10")
 	if !trace.passed {
 		t.Fatal(trace.output)
 	}
@@ -80,7 +81,7 @@ func TestDetectsServiceDirectories(t *testing.T) {
 		dir := write(name+"/a.go", "package a\n\ntype "+typ+" struct{}\n")
 		found, err := findTestDir(dir)
 		if strings.HasPrefix(name, "shardkv1") {
-			if err != errShards {
+			if !errors.Is(err, errShardKV1Unsupported) {
 				t.Errorf("%s: %v", name, err)
 			}
 		} else if err != nil || found != dir {

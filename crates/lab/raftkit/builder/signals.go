@@ -90,11 +90,13 @@ func (s *timerSignals) recordTimerFlagValue(flag types.Object, value string) {
 // the timer running.
 func (h *assignmentHooks) classifyChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
-	isNew, isElection, hasTimer := false, electionPattern.MatchString(in.Name.Name), false
+	isElection := electionPattern.MatchString(in.Name.Name)
+	var hasTimer, isNew bool
 	for _, clause := range wait.Body.List {
 		if from := awaitedChannel(clause); from != nil &&
 			sleepPattern.MatchString("<-"+f.source(from)) {
-			hasTimer, isNew = true, isNew || h.isFreshTimer(from, in, wait)
+			hasTimer = true
+			isNew = isNew || h.isFreshTimer(from, in, wait)
 			isElection = isElection || electionPattern.MatchString(f.source(clause))
 		}
 	}
@@ -247,7 +249,8 @@ func (h *assignmentHooks) hookTimerSignal(f *sourceFile, statement ast.Stmt, at 
 		}
 	}
 	found := &assignment{to: "nil"}
-	if h.addAssignmentTarget(signal, found); len(found.fields) == 0 || found.to == "nil" {
+	h.addAssignmentTarget(signal, found)
+	if len(found.fields) == 0 || found.to == "nil" {
 		return
 	}
 	timer := found.fields[0]

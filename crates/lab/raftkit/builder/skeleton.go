@@ -50,49 +50,80 @@ func (o outline) all(name string, isStub func(*ast.FuncDecl) bool) bool {
 			return false
 		}
 	}
-	return len(o.functions[name]) > 0
+	return o.declares(name)
 }
 
 // skeletonParts returns the lab parts that the student has not started, as suffixes of the parts'
 // names. MIT renumbers its labs, so those parts are identified by their letter.
-func (d metadata) skeletonParts(isService bool) (parts []string) {
+func (d metadata) skeletonParts(isService bool) []string {
 	o := newOutline(d.Files)
-	add := func(isSkeleton bool, part string) {
-		if isSkeleton {
-			parts = append(parts, part)
-		}
-	}
 	if d.Course == "tinykv" {
-		noRaft := o.all("tick", hasEmptyBody)
-		noStore := noRaft || o.all("HandleRaftReady", makesNoCalls)
-		isStore := len(o.functions["HandleRaftReady"]) > 0
-		noMembers := noStore || o.all("addNode", hasEmptyBody) && o.all("removeNode", hasEmptyBody)
-		add(noRaft, "2A")
-		add(noStore, "2B")
-		add(noStore || o.all("handleSnapshot", hasEmptyBody) ||
-			isStore && len(o.functions["ApplySnapshot"]) > 0 && !o.calls["ApplySnapshot"], "2C")
-		add(noMembers, "3A")
-		add(noStore || isStore && !o.calls["ApplyConfChange"] && !o.calls["TransferLeader"], "3B")
-		return parts
+		return o.tinyKVSkeletonParts()
 	}
-	for _, test := range d.Tests {
-		if strings.HasPrefix(test, "TestSnapshotRPC") {
-			// This is the key/value service, whose last part adds snapshots.
-			add(len(o.functions["Snapshot"]) > 0 && !o.calls["Snapshot"] &&
-				!o.calls["RaftStateSize"] && !o.calls["PersistBytes"], test[len(test)-1:])
-		}
-	}
+	parts := o.serviceSkeletonParts(d.Tests)
 	if isService {
 		return parts
 	}
+	return append(parts, o.raftSkeletonParts()...)
+}
+
+// A labPart is a part of a lab, and whether the student has yet to start it.
+type labPart struct {
+	name       string
+	isSkeleton bool
+}
+
+func skeletonNames(parts []labPart) (names []string) {
+	for _, part := range parts {
+		if part.isSkeleton {
+			names = append(names, part.name)
+		}
+	}
+	return names
+}
+
+func (o outline) declares(name string) bool { return len(o.functions[name]) > 0 }
+
+func (o outline) tinyKVSkeletonParts() []string {
+	noRaft := o.all("tick", hasEmptyBody)
+	noStore := noRaft || o.all("HandleRaftReady", makesNoCalls)
+	isStore := o.declares("HandleRaftReady")
+	noMembers := o.all("addNode", hasEmptyBody) && o.all("removeNode", hasEmptyBody)
+	ignoresSnapshots := isStore && o.declares("ApplySnapshot") && !o.calls["ApplySnapshot"]
+	ignoresAdminCommands := isStore && !o.calls["ApplyConfChange"] && !o.calls["TransferLeader"]
+	return skeletonNames([]labPart{
+		{"2A", noRaft},
+		{"2B", noStore},
+		{"2C", noStore || o.all("handleSnapshot", hasEmptyBody) || ignoresSnapshots},
+		{"3A", noStore || noMembers},
+		{"3B", noStore || ignoresAdminCommands},
+	})
+}
+
+// serviceSkeletonParts checks the last part of the key/value service, which adds snapshots.
+func (o outline) serviceSkeletonParts(tests []string) (names []string) {
+	takesSnapshots := o.calls["Snapshot"] || o.calls["RaftStateSize"] || o.calls["PersistBytes"]
+	if takesSnapshots || !o.declares("Snapshot") {
+		return nil
+	}
+	for _, test := range tests {
+		if strings.HasPrefix(test, "TestSnapshotRPC") {
+			names = append(names, test[len(test)-1:])
+		}
+	}
+	return names
+}
+
+func (o outline) raftSkeletonParts() []string {
 	// The tests of all later parts submit commands.
 	noLog := o.all("Start", ignoresParameters)
 	saves := o.calls["Save"] || o.calls["SaveRaftState"] || o.calls["SaveStateAndSnapshot"]
-	add(noLog && o.all("RequestVote", hasEmptyBody), "A")
-	add(noLog, "B")
-	add(noLog || o.all("persist", hasEmptyBody) && !saves, "C")
-	add(noLog || o.all("Snapshot", ignoresParameters), "D")
-	return parts
+	return skeletonNames([]labPart{
+		{"A", noLog && o.all("RequestVote", hasEmptyBody)},
+		{"B", noLog},
+		{"C", noLog || o.all("persist", hasEmptyBody) && !saves},
+		{"D", noLog || o.all("Snapshot", ignoresParameters)},
+	})
 }
 
 func hasEmptyBody(function *ast.FuncDecl) bool { return len(function.Body.List) == 0 }

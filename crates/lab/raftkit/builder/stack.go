@@ -43,10 +43,8 @@ var raftkitStackHash = func() (hash uint64) {
 }
 `
 
-// addStackHashFile adds a function to Go's runtime that hashes the current call stack, so that
+// addStackHash adds a function to Go's runtime that hashes the current call stack, so that
 // the kit can recognize a stack without a full traceback. This is only an optimization.
-func (h *hooks) addStackHashFile() {
-	if !h.disabledHooks.stackHash {
-		h.overlay(filepath.Join(h.root, "src", "runtime", stackHashFile), stackHashSource)
-	}
+func addStackHash(goroot string) patchedFiles {
+	return patchedFiles{filepath.Join(goroot, "src", "runtime", stackHashFile): stackHashSource}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,12 +61,15 @@ func buildTinyKV(module, path, output string) error {
 
 // tinyKVPart returns the top-level directory of the module that contains path, or "" for its root.
 func tinyKVPart(module, path string) (string, error) {
-	below, err := filepath.EvalSymlinks(path)
+	resolved, err := filepath.EvalSymlinks(path)
 	if err == nil {
-		below, err = filepath.Abs(below)
+		resolved, err = filepath.Abs(resolved)
 	}
-	below = strings.TrimPrefix(filepath.ToSlash(strings.TrimPrefix(below, module)), "/")
-	return strings.SplitN(below, "/", 2)[0], err
+	if err != nil {
+		return "", fmt.Errorf("cannot resolve %s: %w", path, err)
+	}
+	below := filepath.ToSlash(strings.TrimPrefix(resolved, module))
+	return strings.Split(strings.TrimPrefix(below, "/"), "/")[0], nil
 }
 
 // isStudentPackage reports whether a TinyKV package is one that the student implements.

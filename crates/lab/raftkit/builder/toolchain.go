@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -30,8 +29,8 @@ func findToolchain(dir string) (toolchain, error) {
 	command.Stderr = &stderr
 	output, err := command.Output()
 	if err != nil {
-		return toolchain{}, errors.New("cannot run the go command in this directory: " +
-			strings.TrimSpace(stderr.String()+" "+err.Error()))
+		return toolchain{}, fmt.Errorf("cannot run the go command in this directory: %w\n%s",
+			err, strings.TrimSpace(stderr.String()))
 	}
 	lines := append(strings.Split(normalizeNewlines(string(output)), "\n"), "", "", "", "", "")
 	found := toolchain{version: lines[0], command: "go", root: lines[1], path: lines[2],
@@ -58,7 +57,8 @@ func (t *toolchain) symlinkCachedGOROOT(temp string) (environment []string) {
 	if err := os.Symlink(t.root, link); err != nil && !os.IsExist(err) {
 		return nil // on Windows, creating symlinks requires privileges
 	}
-	t.command, t.root = filepath.Join(t.root, "bin", "go"), link
+	t.command = filepath.Join(t.root, "bin", "go")
+	t.root = link
 	return []string{"GOROOT=" + link, "GOTOOLCHAIN=local"}
 }
 
@@ -89,7 +89,8 @@ func supportedGoFlags(flags string) string {
 // goFlagValues returns the value of each occurrence of the named flag in GOFLAGS.
 func goFlagValues(flags, name string) (values []string) {
 	for _, flag := range strings.Fields(flags) {
-		if flag = strings.TrimLeft(flag, "-"); strings.HasPrefix(flag, name+"=") {
+		flag = strings.TrimLeft(flag, "-")
+		if strings.HasPrefix(flag, name+"=") {
 			values = append(values, flag[len(name)+1:])
 		}
 	}

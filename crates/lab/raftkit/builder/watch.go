@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"go/parser"
 	"go/token"
@@ -28,7 +27,7 @@ type watcher struct {
 
 // watchLab serves the builds of a lab to the playground at page. It returns only on failure.
 func watchLab(path, output, page string) error {
-	dir, output, err := findWatchedDir(path, output)
+	dir, output, err := findTarget(path, output)
 	if err != nil {
 		return err
 	}
@@ -45,9 +44,9 @@ func watchLab(path, output, page string) error {
 	}
 }
 
-// findWatchedDir returns the directory with the tests, and the file to write. The page shows one
+// findTarget returns the directory with the tests, and the file to write. The page shows one
 // program at a time, so for TinyKV, path must select one of the two.
-func findWatchedDir(path, output string) (string, string, error) {
+func findTarget(path, output string) (string, string, error) {
 	module := findTinyKVRoot(path)
 	if module == "" {
 		dir, err := findTestDir(path)
@@ -98,16 +97,19 @@ func (w *watcher) build() {
 		w.stamp = ""
 		return
 	}
-	if err = preferSyntaxError(err, w.dirs); err != nil {
+	if err != nil {
+		err = preferSyntaxError(err, w.dirs)
 		fmt.Fprintln(os.Stderr, err)
 		w.server.update(func(status *watchStatus) {
-			status.IsBuilding, status.Error = false, err.Error()
+			status.IsBuilding = false
+			status.Error = err.Error()
 		})
 		return
 	}
 	w.server.update(func(status *watchStatus) {
-		status.IsBuilding, status.Error = false, ""
-		status.Program = &watchedProgram{ID: id, Name: filepath.Base(w.output),
+		status.IsBuilding = false
+		status.Error = ""
+		status.Program = &builtProgram{ID: id, Name: filepath.Base(w.output),
 			Time: time.Now().Format("15:04"), content: program}
 	})
 	fmt.Fprintf(os.Stderr, "Built %s in %.1f s.\n", w.output, time.Since(start).Seconds())
@@ -174,9 +176,9 @@ func preferSyntaxError(err error, dirs []string) error {
 	}
 	for _, path := range sourceFilesIn(dirs) {
 		if text, readErr := os.ReadFile(path); readErr == nil && strings.HasSuffix(path, ".go") {
-			_, syntax := parser.ParseFile(token.NewFileSet(), displayPath(path), text, 0)
-			if syntax != nil {
-				return errors.New("Fix this syntax error:\n" + syntax.Error())
+			_, syntaxErr := parser.ParseFile(token.NewFileSet(), displayPath(path), text, 0)
+			if syntaxErr != nil {
+				return fmt.Errorf("Fix this syntax error:\n%w", syntaxErr)
 			}
 		}
 	}

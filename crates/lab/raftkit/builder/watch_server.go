@@ -28,15 +28,21 @@ const (
 	secretBytes     = 16
 )
 
+var errNoPageURL = errors.New("-watch needs the playground's URL: download raftkit.go with " +
+	"the button on the page, or add `-page URL` before the directory")
+
+// defaultPorts maps the supported URL schemes to the port that an origin omits.
+var defaultPorts = map[string]string{"http": ":80", "https": ":443"}
+
 // A watchStatus is the JSON response to /raftkit/status.
 type watchStatus struct {
-	Version    int64           `json:"version"` // increases with each change
-	IsBuilding bool            `json:"building"`
-	Error      string          `json:"error,omitempty"`   // why the latest build failed
-	Program    *watchedProgram `json:"program,omitempty"` // the latest successful build
+	Version    int64         `json:"version"` // increases with each change
+	IsBuilding bool          `json:"building"`
+	Error      string        `json:"error,omitempty"`   // why the latest build failed
+	Program    *builtProgram `json:"program,omitempty"` // the latest successful build
 }
 
-type watchedProgram struct {
+type builtProgram struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
 	Time    string `json:"time"`
@@ -56,15 +62,14 @@ type watchServer struct {
 // playground to it. The port and the token are in the fragment, which browsers do not send.
 func startWatchServer(page, dir string) (server *watchServer, link string, err error) {
 	address, err := url.Parse(page)
-	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
-		return nil, "", errors.New("-watch needs the playground's URL: download raftkit.go with " +
-			"the button on the page, or add `-page URL` before the directory")
+	if err != nil || address.Host == "" || defaultPorts[address.Scheme] == "" {
+		return nil, "", errNoPageURL
 	}
-	defaultPort := map[string]string{"http": ":80", "https": ":443"}[address.Scheme]
+	defaultPort := defaultPorts[address.Scheme]
 	origin := address.Scheme + "://" + strings.TrimSuffix(strings.ToLower(address.Host), defaultPort)
 	listener, secret, err := listenOnLoopback(savedLinkPath(origin, dir))
 	if err != nil {
-		return nil, "", fmt.Errorf("cannot listen on 127.0.0.1: %v", err)
+		return nil, "", fmt.Errorf("cannot listen on 127.0.0.1: %w", err)
 	}
 	// Starting at the current time keeps versions unique across restarts.
 	status := watchStatus{Version: time.Now().UnixNano() / 1e6, IsBuilding: true}
@@ -101,7 +106,7 @@ func listenOnLoopback(path string) (listener net.Listener, secret string, err er
 	}
 	random := make([]byte, secretBytes)
 	if _, err := rand.Read(random); err != nil {
-		return nil, "", err
+		return nil, "", fmt.Errorf("cannot generate a token: %w", err)
 	}
 	if listener, err = net.Listen("tcp4", "127.0.0.1:0"); err != nil {
 		return nil, "", err

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -34,7 +35,7 @@ func startTestServer(t *testing.T) (*watchServer, string) {
 		t.Fatal(err)
 	}
 	server.update(func(status *watchStatus) {
-		status.Program = &watchedProgram{content: []byte("private code")}
+		status.Program = &builtProgram{content: []byte("private code")}
 	})
 	return server, link
 }
@@ -70,7 +71,7 @@ func TestWatchLinkHasTokenOnlyInFragment(t *testing.T) {
 		t.Errorf("link %s for %s", link, server.host)
 	}
 	for _, page := range []string{"", "course.example", "file:///index.html", "ftp://a/"} {
-		if _, _, err := startWatchServer(page, "/lab"); err == nil {
+		if _, _, err := startWatchServer(page, "/lab"); !errors.Is(err, errNoPageURL) {
 			t.Errorf("%q was accepted", page)
 		}
 	}
@@ -180,7 +181,7 @@ func TestWatcherPublishesErrorsAndPrograms(t *testing.T) {
 	copyLab(t, "mutex", root, returnTextUnchanged)
 	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
 		returnTextUnchanged)
-	dir, output, err := findWatchedDir(filepath.Join(root, "mutex"), filepath.Join(root, "a.wasm"))
+	dir, output, err := findTarget(filepath.Join(root, "mutex"), filepath.Join(root, "a.wasm"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,10 +219,10 @@ func TestWatcherPublishesErrorsAndPrograms(t *testing.T) {
 
 func TestWatchingTinyKVRequiresOneProgram(t *testing.T) {
 	root := filepath.Join(testLabDir, "..", "tinykv")
-	if _, _, err := findWatchedDir(root, raftOutputFile); err == nil {
+	if _, _, err := findTarget(root, raftOutputFile); err == nil {
 		t.Error("the root was accepted")
 	}
-	dir, output, err := findWatchedDir(filepath.Join(root, "kv"), "out/"+raftOutputFile)
+	dir, output, err := findTarget(filepath.Join(root, "kv"), "out/"+raftOutputFile)
 	if err != nil || filepath.Base(dir) != "test_raftstore" ||
 		output != filepath.Join("out", storeOutputFile) {
 		t.Error(dir, output, err)

@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs';
 
 const [file, pattern, seed, ...given] = process.argv.slice(2);
 const settings = given.filter((setting) => !setting.startsWith('@'));
-const orders = given
+const commands = given
   .filter((setting) => setting.startsWith('@'))
   .map((setting) => /^@(\d+)=(.*)$/s.exec(setting).slice(1));
 const ENOSYS = 52;
@@ -108,10 +108,10 @@ const wasi = {
     return 0;
   },
   fd_read: (_, vectors, __, read) => {
-    const order = new TextEncoder().encode(input);
+    const encoded = new TextEncoder().encode(input);
     input = '';
-    bytes(view().getUint32(vectors, true), order.length).set(order);
-    view().setUint32(read, order.length, true);
+    bytes(view().getUint32(vectors, true), encoded.length).set(encoded);
+    view().setUint32(read, encoded.length, true);
     return 0;
   },
   fd_fdstat_get: (fd, at) => {
@@ -159,11 +159,11 @@ memory = exports.memory;
 try {
   exports._initialize();
   exports.raftkit_begin();
-  for (const [ms, order] of orders) {
+  for (const [ms, command] of commands) {
     const left = () => Math.ceil((ms * 1e6 - now) / 1000);
     while (left() > 0) exports.raftkit_step(Math.min(left(), 100_000));
-    if (order === 'end') throw new Exit(0);
-    input = order;
+    if (command === 'end') throw new Exit(0);
+    input = command;
     exports.raftkit_take_orders();
   }
   for (;;) exports.raftkit_step(100_000);
