@@ -1,6 +1,10 @@
 package raftkit
 
-import "slices"
+import (
+	"slices"
+
+	"raftkit/internal/trace"
+)
 
 // brokenRules lists the rules that have been traced. Once per run is enough.
 var brokenRules []string
@@ -10,7 +14,7 @@ var brokenRules []string
 func TraceBrokenRule(rule, call, at, function string) {
 	if !slices.Contains(brokenRules, rule) {
 		brokenRules = append(brokenRules, rule)
-		l := newLine().addText("breaks", rule).addText("during", call)
-		l.addText("at", at).addText("in", function).write()
+		l := trace.NewLine().AddText("breaks", rule).AddText("during", call)
+		l.AddText("at", at).AddText("in", function).Write()
 	}
 }

@@ -3,10 +3,14 @@ package raftkit
 import (
 	"runtime"
 	"strings"
+
+	"raftkit/hooks/mit"
+	"raftkit/internal/callstack"
+	"raftkit/internal/trace"
 )
 
 // BeforeFatal is called before log.Fatal, t.Fatal, os.Exit and similar calls. It traces the call
-// stack, because these functions end the run without printing one. It must not take kitLock, which
+// stack, because these functions end the run without printing one. It must not take sched.KitLock, which
 // the kit may hold while it calls the student's code.
 func BeforeFatal() {
 	var stack [24]uintptr
@@ -16,18 +20,18 @@ func BeforeFatal() {
 	for more {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasPrefix(frame.Function, "raftkit.(*Peer).") ||
+		if strings.HasPrefix(frame.Function, "raftkit/hooks/tinykv.(*Peer).") ||
 			strings.HasPrefix(frame.Function, "raftkit/contract.") {
 			// The kit read the peer's log at a time when the student's code never would. The kit
 			// recovers from this panic, whereas an exit would be reported as a bug.
 			panic("fatal error while reading a peer")
 		}
 		if pkg, _, _ := strings.Cut(frame.Function, "."); pkg != "runtime" && pkg != "testing" {
-			callers = append(callers, formatLocation(frame))
+			callers = append(callers, callstack.FormatLocation(frame))
 		}
 	}
-	function := strings.TrimPrefix(shortFunctionName(stripDirs(site.Function)), "raftkit")
-	l := newLine().addInt("fatal", 1).addText("at", formatLocation(site)).addText("in", function)
-	l.addCallers(callers).write()
-	traceBlockedGoroutines()
+	function := callstack.OriginalName(site.Function)
+	l := trace.NewLine().AddInt("fatal", 1).AddText("at", callstack.FormatLocation(site))
+	l.AddText("in", function).AddCallers(callers).Write()
+	mit.TraceBlockedGoroutines()
 }

@@ -1,3 +1,5 @@
+//go:build !wasip1
+
 package raftkit
 
 import (
@@ -10,6 +12,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"raftkit/hooks/clients"
+	"raftkit/hooks/mit"
+	"raftkit/hooks/tinykv"
+	"raftkit/internal/control"
+	"raftkit/internal/host"
+	"raftkit/internal/trace"
 )
 
 // goldenFile holds the expected trace. The tests of the Rust parser read the same file, which keeps
@@ -40,7 +49,7 @@ func TestGoldenTrace(t *testing.T) {
 	emitTinyKVTrace()
 	emitShardTrace()
 	var got string
-	for i, line := range hostLines {
+	for i, line := range host.Lines {
 		// Add the timestamp, as the WASI host does in a real run.
 		got += fmt.Sprintf("{\"us\":%d,%s\n", i+1, line[1:])
 	}
@@ -82,57 +91,92 @@ func emitMITLabTrace() {
 		CommandIndex int
 	}
 	ends, disk, applyCh := []*int{new(int), new(int)}, new(int), make(chan applyMsg)
-	EndpointCreated(nil, ends[1], "0-1")
+	mit.EndpointCreated(nil, ends[1], "0-1")
 	raft := &goldenRaft{votedFor: -1, log: []goldenEntry{{}}}
-	MakeCalled(ends, 0, disk, applyCh).MakeReturned(raft)
-	NetworkSet("Reliable", false)
-	LinkEnabled("0-1", true)
+	mit.MakeCalled(ends, 0, disk, applyCh).MakeReturned(raft)
+	mit.NetworkSet("Reliable", false)
+	mit.LinkEnabled("0-1", true)
 	raft.currentTerm, raft.votedFor = 3, 0
 	raft.log = append(raft.log, goldenEntry{3, `say "hi"`})
-	Saved(disk)
-	StartReturned(raft, `say "hi"`, 1, 3, true)
-	call := CallStarted(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
-	controls := newMessageControls()
+	mit.Saved(disk)
+	mit.StartReturned(raft, `say "hi"`, 1, 3, true)
+	call := mit.CallStarted(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
+	controls := control.NewMessages()
 	for _, command := range []string{"hold", "release", "postpone"} {
-		controls.applyCommand(command, call, 50)
+		controls.ApplyCommand(command, call, 50)
 	}
-	DeliverRequest(call)
-	DeliverReply(call)
-	CallFinished(call, true, struct{ Success bool }{true})
-	CallFinished(CallStarted(ends[1], "Raft.RequestVote", struct{ Term int }{3}), false, nil)
+	mit.DeliverRequest(call)
+	mit.DeliverReply(call)
+	mit.CallFinished(call, true, struct{ Success bool }{true})
+	mit.CallFinished(mit.CallStarted(ends[1], "Raft.RequestVote", struct{ Term int }{3}), false, nil)
 	raft.commitIndex, raft.lastApplied = 1, 1
-	Applied(applyCh, applyMsg{true, `say "hi"`, 1})
-	SnapshotReturned(raft, 1)
-	KillReturned(raft)
-	long := strings.Repeat("a", maxTextLen+1)
-	ClientRequestFinished(ClientRequestStarted("client", "Put", `"k"`, long, 4), "OK")
-	ClientRequestFinished(ClientRequestStarted("client", "Get", `"k"`), long+"b", 5, "OK")
+	mit.Applied(applyCh, applyMsg{true, `say "hi"`, 1})
+	mit.SnapshotReturned(raft, 1)
+	mit.KillReturned(raft)
+	long := strings.Repeat("a", trace.MaxTextLen+1)
+	clients.RequestFinished(clients.RequestStarted("client", "Put", `"k"`, long, 4), "OK")
+	clients.RequestFinished(clients.RequestStarted("client", "Get", `"k"`), long+"b", 5, "OK")
 }
+
+// These are protobuf messages and constants of TinyKV.
+const (
+	// goldenRegion is region 1 from "a" to "m", with version 2 and peer 2 on store 1.
+	goldenRegion = "\x08\x01\x12\x01a\x1a\x01m\x22\x04\x08\x01\x10\x02\x2a\x04\x08\x02\x10\x01"
+	// applyStateKey is the key of the region's apply state, and applyState has the index 6.
+	applyStateKey = "\x01\x02\x00\x00\x00\x00\x00\x00\x00\x01\x03"
+	applyState    = "\x08\x06"
+
+	msgSnapshot  = 7
+	msgHeartbeat = 8
+)
 
 func emitTinyKVTrace() {
 	data := new(int)
-	RegisterDatabases(1, data, new(int))
-	PeerCreated(1, 1, 2, 1, encodeRegion(1, "a", "m", 2))
-	traceStoreStatus(1, true)
-	rows := []Row{{[]byte("default_b"), []byte("1")}, {[]byte("default_c"), nil}}
-	RowsCommitted(data,
-		append(rows, Row{encodeStateKey(raftPrefix, 1, applyStateSuffix), encodeProto(1, 6)}))
-	RowsChanged(data, rows)
-	peer := Peer{Members: func() []uint64 { return []uint64{2} }, awaitsSnapshot: true}
-	peer.traceState(PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6})
-	Message{To: 9, Term: 5, Kind: heartbeatKind}.traceRequest(replicas[2], nil)
-	callback := Callback{replica: replicas[2]}
-	callback.Done(Response{})
-	callback.Done(Response{})
-	StoreReplied(1, 1, false, nil)
-	outages[1].since = time.Now().Add(-outageThreshold)
-	StoreReplied(1, 1, true, &protocolError{NotLeader: &struct{}{}})
-	StoreReplied(1, 1, true, (*protocolError)(nil))
-	workers[1] = &worker{isStalled: true}
-	replicas[2].recordProgress()
-	PeerCreated(1, 2, 2, 0, nil)
-	StoreStopped(1)
+	tinykv.RegisterDatabases(1, data, new(int))
+	tinykv.PeerCreated(1, 1, 2, 1, []byte(goldenRegion))
+	tinykv.StoreStarting(1)()
+	rows := []tinykv.Row{{Key: []byte("default_b"), Value: []byte("1")}, {Key: []byte("default_c")}}
+	tinykv.RowsCommitted(data,
+		append(rows, tinykv.Row{Key: []byte(applyStateKey), Value: []byte(applyState)}))
+	tinykv.RowsChanged(data, rows)
+	peer := &tinykv.Peer{
+		Read: func() tinykv.PeerState {
+			return tinykv.PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6, Last: 6}
+		},
+		First:   func() uint64 { return 0 },
+		TermOf:  func(uint64) (uint64, error) { return 5, nil },
+		Members: func() []uint64 { return []uint64{2} },
+	}
+	peer.Enter()
+	peer.OnMessage(tinykv.Message{Kind: msgSnapshot}, 0)
+	peer.Leave()
+	// Heartbeats are traced only once they flood the network.
+	heartbeat := tinykv.Message{Kind: msgHeartbeat, From: 2, To: 9, Term: 5}
+	for before := len(host.Lines); len(host.Lines) == before; {
+		_ = tinykv.Deliver(heartbeat, nil, func() error { return nil })
+	}
+	var callback tinykv.Callback
+	callback.Sent(1, 1, 0)
+	callback.Done(tinykv.Response{})
+	callback.Done(tinykv.Response{})
+	emitOutage(peer)
+	tinykv.PeerCreated(1, 2, 2, 0, nil)
+	tinykv.StoreStopped(1)
 	TraceBrokenRule("votes-grant", "MsgRequestVote, StateFollower", "raft.go:7", "Step")
+}
+
+// emitOutage stalls the peer's store until the kit reports an outage, and then lets it recover.
+func emitOutage(peer *tinykv.Peer) {
+	type storeError struct{ NotLeader *struct{} }
+	notLeader := &storeError{NotLeader: &struct{}{}}
+	peer.OnTick()
+	tinykv.BeforeStoreRequest()
+	tinykv.StoreReplied(1, 1, false, nil)
+	time.Sleep(3 * time.Second)
+	tinykv.BeforeStoreRequest()
+	tinykv.StoreReplied(1, 1, true, notLeader)
+	tinykv.StoreReplied(1, 1, true, (*storeError)(nil))
+	peer.OnTick()
 }
 
 func emitShardTrace() {
@@ -140,13 +184,18 @@ func emitShardTrace() {
 		Num    int
 		Shards [2]int
 	}
-	InitShards(func(key string) int { return len(key) })
-	end := connectEndpoint("server-101-0")
-	MakeCalled([]*int{end}, 0, nil, nil)
-	ConfigReturned(Config{1, [2]int{100, 101}})
-	ConfigReturned(&Config{1, [2]int{100, 101}})
-	CallFinished(0, true, &struct{ Config Config }{Config{Num: 2}})
-	request := ClientRequestStarted("client", "Get", "k")
-	recordContact(end, struct{ Key string }{"k"})
-	ClientRequestFinished(request, "")
+	mit.InitShards(func(key string) int { return len(key) })
+	serverEnd, clientEnd := new(int), new(int)
+	for _, end := range []*int{serverEnd, clientEnd} {
+		name := fmt.Sprint(end)
+		mit.EndpointCreated(nil, end, name)
+		mit.EndpointConnected(name, "server-101-0")
+	}
+	mit.MakeCalled([]*int{serverEnd}, 0, nil, nil)
+	mit.ConfigReturned(Config{1, [2]int{100, 101}})
+	mit.ConfigReturned(&Config{1, [2]int{100, 101}})
+	mit.CallFinished(0, true, &struct{ Config Config }{Config{Num: 2}})
+	request := clients.RequestStarted("client", "Get", "k")
+	mit.BeforeRequest(clientEnd, struct{ Key string }{"k"})
+	clients.RequestFinished(request, "")
 }

@@ -463,8 +463,11 @@ fn parse_function_name(line: &str) -> &str {
 }
 
 /// Extracts the package's name from a stack frame such as `6.5840/raft1.(*Raft).Snapshot(0xc0)`.
-/// Returns `None` for the `created by` line.
+/// Returns `None` for the `created by` line. All packages of the kit's hooks count as `raftkit`.
 fn parse_package_name(line: &str) -> Option<&str> {
+    if line.starts_with("raftkit/hooks/") || line.starts_with("raftkit/internal/") {
+        return Some("raftkit");
+    }
     let name = line.split('(').next()?.rsplit('/').next()?;
     name.split('.').next().filter(|_| !line.starts_with(CREATED_BY_PREFIX))
 }
@@ -604,7 +607,7 @@ mod tests {
         let early = short_wait.replace("test timed out after 5m0s", DEADLOCK_MESSAGE);
         let crash = parse_output(&early).into_crash(0);
         assert!(matches!(crash, Some(Crash::Timeout(all)) if all.len() == 3));
-        assert!(include_str!("../../raftkit/deadlock.go").contains(DEADLOCK_MESSAGE));
+        assert!(include_str!("../../raftkit/hooks/mit/deadlock.go").contains(DEADLOCK_MESSAGE));
     }
 
     #[test]

@@ -9,8 +9,8 @@ import (
 	"errors"
 	"io"
 	"os"
-	"raftkit"
 	"raftkit/badger/options"
+	"raftkit/hooks/tinykv"
 	"sync"
 )
 
@@ -120,32 +120,32 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 			rows = append(rows, newRow(parts[0], parts[1], nil, 0))
 		}
 	}
-	raftkit.SimulateDiskWrite(true)
-	raftkit.ExitIfPoweredOff(db)
+	tinykv.SimulateDiskWrite(true)
+	tinykv.ExitIfPoweredOff(db)
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	db.version++
-	changed := make([]raftkit.Row, 0, len(rows))
+	changed := make([]tinykv.Row, 0, len(rows))
 	for _, added := range rows {
 		added.version = db.version
 		db.rows = db.rows.withRow(added)
-		changed = append(changed, raftkit.Row{Key: added.key, Value: added.value})
+		changed = append(changed, tinykv.Row{Key: added.key, Value: added.value})
 	}
-	raftkit.RowsChanged(db, changed)
+	tinykv.RowsChanged(db, changed)
 	return len(files), nil
 }
 
 // RaftkitRows returns all rows, for the trace.
-func (db *DB) RaftkitRows() (rows []raftkit.Row) {
+func (db *DB) RaftkitRows() (rows []tinykv.Row) {
 	all := cursor{}
 	all.seek(db.rows, nil)
 	for r := all.next(); r != nil; r = all.next() {
-		rows = append(rows, raftkit.Row{Key: r.key, Value: r.value})
+		rows = append(rows, tinykv.Row{Key: r.key, Value: r.value})
 	}
 	return rows
 }
 
 // RaftkitDigest returns the digest of the rows in [from, to), for the trace.
-func (db *DB) RaftkitDigest(from, to []byte) raftkit.Digest {
+func (db *DB) RaftkitDigest(from, to []byte) tinykv.Digest {
 	return db.rows.digestBefore(to).Minus(db.rows.digestBefore(from))
 }

@@ -3,7 +3,7 @@ package badger
 import (
 	"bytes"
 	"hash/crc32"
-	"raftkit"
+	"raftkit/hooks/tinykv"
 )
 
 // A row is a node of a treap: keys in left are smaller, keys in right are larger, and no node has
@@ -14,7 +14,7 @@ import (
 type row struct {
 	*content
 	left, right *row
-	digest      raftkit.Digest // covers the whole subtree
+	digest      tinykv.Digest // covers the whole subtree
 }
 
 // content is the data shared by all copies of a row.
@@ -39,17 +39,17 @@ func (r *row) updateDigest() *row {
 	return r
 }
 
-func (r *row) nodeDigest() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
+func (r *row) nodeDigest() tinykv.Digest { return tinykv.Digest{Keys: 1, Sum: r.checksum} }
 
-func (r *row) subtreeDigest() raftkit.Digest {
+func (r *row) subtreeDigest() tinykv.Digest {
 	if r == nil {
-		return raftkit.Digest{}
+		return tinykv.Digest{}
 	}
 	return r.digest
 }
 
 // digestBefore returns the digest of the rows with keys less than key.
-func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
+func (r *row) digestBefore(key []byte) (digest tinykv.Digest) {
 	for r != nil {
 		if bytes.Compare(key, r.key) <= 0 {
 			r = r.left

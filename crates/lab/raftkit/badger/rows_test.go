@@ -2,7 +2,7 @@ package badger
 
 import (
 	"math/rand"
-	"raftkit"
+	"raftkit/hooks/tinykv"
 	"slices"
 	"sort"
 	"strconv"
@@ -50,7 +50,7 @@ func TestRowsMatchSortedMap(t *testing.T) {
 			t.Fatalf("step %d: snapshot changed to %v", step, got)
 		}
 		at := sort.SearchStrings(want, key)
-		var digest raftkit.Digest
+		var digest tinykv.Digest
 		for _, key := range want[:at] {
 			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).nodeDigest())
 		}

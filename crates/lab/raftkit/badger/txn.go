@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
-	"raftkit"
+	"raftkit/hooks/tinykv"
 	"slices"
 )
 
@@ -114,8 +114,8 @@ func (txn *Txn) Commit() error {
 	}
 	db, writes := txn.db, dedupWrites(txn.writes)
 	txn.writes = nil
-	raftkit.SimulateDiskWrite(slices.ContainsFunc(writes, db.isChangedBy))
-	raftkit.ExitIfPoweredOff(db)
+	tinykv.SimulateDiskWrite(slices.ContainsFunc(writes, db.isChangedBy))
+	tinykv.ExitIfPoweredOff(db)
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	for _, key := range txn.reads {
@@ -124,10 +124,10 @@ func (txn *Txn) Commit() error {
 		}
 	}
 	db.version++
-	changed := make([]raftkit.Row, 0, len(writes))
+	changed := make([]tinykv.Row, 0, len(writes))
 	for _, entry := range writes {
 		if db.isChangedBy(entry) {
-			changed = append(changed, raftkit.Row{Key: entry.Key, Value: entry.value()})
+			changed = append(changed, tinykv.Row{Key: entry.Key, Value: entry.value()})
 		}
 		if db.updaters > 1 {
 			db.commits[string(entry.Key)] = db.version
@@ -135,8 +135,8 @@ func (txn *Txn) Commit() error {
 		db.rows = entry.applyTo(db.rows, db.version)
 		entry.Key = binary.BigEndian.AppendUint64(slices.Clip(entry.Key), math.MaxUint64-db.version)
 	}
-	raftkit.RowsChanged(db, changed)
-	raftkit.RowsCommitted(db, changed)
+	tinykv.RowsChanged(db, changed)
+	tinykv.RowsCommitted(db, changed)
 	return nil
 }
 

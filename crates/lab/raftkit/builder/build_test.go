@@ -9,15 +9,22 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/compile"
+	"raftkit/builder/internal/instrument"
+	"raftkit/builder/internal/labtest"
+	"raftkit/builder/internal/metadata"
+	"raftkit/builder/internal/project"
+	"raftkit/builder/internal/source"
 )
 
-func openTestLab(t *testing.T, dir string) *lab {
+func openTestLab(t *testing.T, dir string) *project.Lab {
 	t.Helper()
-	tools, err := findToolchain(dir)
+	tools, err := project.FindToolchain(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lab, err := openLab(dir, t.TempDir(), tools)
+	lab, err := project.OpenLab(dir, t.TempDir(), tools)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,32 +36,32 @@ func openTestLab(t *testing.T, dir string) *lab {
 func embeddedFileNames(t *testing.T, dir string) string {
 	t.Helper()
 	lab := openTestLab(t, dir)
-	files, err := lab.sourcePaths()
+	files, err := lab.SourcePaths()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var names []string
 	for _, file := range files {
-		names = append(names, lab.displayName(file))
+		names = append(names, lab.DisplayName(file))
 	}
 	return strings.Join(names, " ")
 }
 
 // instrumentedFiles returns the contents of a lab's instrumented files, keyed by path.
-func instrumentedFiles(t *testing.T, dir string, disabled disabledHooks) map[string]string {
+func instrumentedFiles(t *testing.T, dir string, disabled instrument.DisabledHooks) map[string]string {
 	t.Helper()
 	lab := openTestLab(t, dir)
-	overlay, err := instrumentLab(lab, disabled)
+	overlay, err := instrument.WriteOverlay(lab, disabled)
 	if err != nil {
 		t.Fatal(err)
 	}
 	texts := map[string]string{}
-	for path, copied := range overlay.copies {
+	for path, copied := range overlay.Copies {
 		text, err := os.ReadFile(copied)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.HasPrefix(path, lab.root) && filepath.Base(path) != interactiveTestFile {
+		if !strings.HasPrefix(path, lab.GOROOT) && filepath.Base(path) != instrument.InteractiveTestFile {
 			texts[path] = string(text)
 		}
 	}
@@ -63,7 +70,7 @@ func instrumentedFiles(t *testing.T, dir string, disabled disabledHooks) map[str
 
 func TestEditsPreserveLineNumbers(t *testing.T) {
 	for _, solution := range solutions {
-		texts := instrumentedFiles(t, solutionDir(t, solution), disabledHooks{})
+		texts := instrumentedFiles(t, solutionDir(t, solution), instrument.DisabledHooks{})
 		if len(texts) < 4 {
 			t.Fatalf("only %d files of %s have hooks", len(texts), solution)
 		}
@@ -86,7 +93,7 @@ func TestEditsPreserveLineNumbers(t *testing.T) {
 func TestLockHooksCanBeDisabled(t *testing.T) {
 	dir := solutionDir(t, "mutex")
 	for _, disabled := range []bool{false, true} {
-		text := instrumentedFiles(t, dir, disabledHooks{locks: disabled})[filepath.Join(dir,
+		text := instrumentedFiles(t, dir, instrument.DisabledHooks{Locks: disabled})[filepath.Join(dir,
 			"raft.go")]
 		for _, hook := range []string{`"raftkit/sync"`, "RaftkitGetState"} {
 			if strings.Contains(text, hook) == disabled {
@@ -107,7 +114,7 @@ func functionLineRanges(t *testing.T, text string) [][2]int {
 		t.Fatal(err)
 	}
 	var lines [][2]int
-	for _, function := range functionsOf(file) {
+	for _, function := range source.FunctionsOf(file) {
 		lines = append(lines, [2]int{set.PositionFor(function.Pos(), false).Line,
 			set.PositionFor(function.End(), false).Line})
 	}
@@ -116,16 +123,16 @@ func functionLineRanges(t *testing.T, text string) [][2]int {
 
 func TestCustomSectionDescribesProgram(t *testing.T) {
 	lab := openTestLab(t, solutionDir(t, "modules"))
-	section, tests, err := lab.buildMetadataSection()
+	section, tests, err := metadata.BuildSection(lab)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, text, _ := strings.Cut(string(section), sectionName)
-	var d metadata
+	_, text, _ := strings.Cut(string(section), metadata.SectionName)
+	var d metadata.Program
 	if err := json.Unmarshal([]byte(text), &d); err != nil {
 		t.Fatal(err)
 	}
-	if d.Kit != kitVersion || d.Dir != "modules" || d.Go != lab.version ||
+	if d.Kit != metadata.KitVersion || d.Dir != "modules" || d.Go != lab.Version ||
 		tests != len(allTests) {
 		t.Errorf("%d tests of %s, with %s", tests, d.Dir, d.Go)
 	}
@@ -137,51 +144,33 @@ func TestCustomSectionDescribesProgram(t *testing.T) {
 	}
 }
 
-func TestCustomSectionEncodesLengthAsLEB128(t *testing.T) {
-	section := encodeCustomSection("ab", make([]byte, 200))
-	// The length 203 is encoded as 0x4b|0x80, 1.
-	if want := []byte{0, 0xcb, 1, 2, 'a', 'b', 0}; !reflect.DeepEqual(section[:7], want) {
-		t.Errorf("%v", section[:7])
-	}
-}
-
 func TestWrongDirectoryErrorSuggestsRaftDirectory(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
 	for _, dir := range []string{one, two, filepath.Join(two, "b")} {
-		copyLab(t, "mutex", filepath.Join(dir, "src"), returnTextUnchanged)
+		labtest.CopyLab(t, "mutex", filepath.Join(dir, "src"), labtest.Unchanged)
 	}
 	for _, test := range []struct{ arg, want string }{
-		{one, "run `go run raftkit.go " + filepath.Join(evalSymlinks(t, one), "src", "mutex") + "`"},
+		{one, "run `go run raftkit.go " + filepath.Join(labtest.EvalSymlinks(t, one), "src", "mutex") + "`"},
 		{two, "pass the directory that contains your raft.go, for example `go run raftkit.go "},
 		{filepath.Join(one, "src", "labrpc"), filepath.Join("src", "mutex") + " has one"},
 		{filepath.Join(one, "src", "raft"), filepath.Join("src", "mutex") + " contains a Raft: run"},
 		{filepath.Join(one, "no", "where"), "does not exist"},
 	} {
-		_, err := findTestDir(test.arg)
+		_, err := project.FindTestDir(test.arg)
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v", test.arg, err)
 		}
 	}
 	raft := filepath.Join(one, "src", "mutex")
-	found, err := findTestDir(filepath.Join(raft, "raft.go"))
-	if err != nil || found != evalSymlinks(t, raft) {
+	found, err := project.FindTestDir(filepath.Join(raft, "raft.go"))
+	if err != nil || found != labtest.EvalSymlinks(t, raft) {
 		t.Errorf("%s, %v", found, err)
 	}
 }
 
-func returnTextUnchanged(_, text string) string { return text }
-
-func evalSymlinks(t *testing.T, path string) string {
-	path, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
 func TestCompileErrorsAreReported(t *testing.T) {
 	dir := t.TempDir()
-	copyLab(t, "mutex", dir, func(path, text string) string {
+	labtest.CopyLab(t, "mutex", dir, func(path, text string) string {
 		if filepath.Base(path) == "raft.go" {
 			return strings.Replace(text, "rf.currentTerm++", "rf.currentTerm += votes", 1)
 		}
@@ -191,14 +180,23 @@ func TestCompileErrorsAreReported(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), module, 0666); err != nil {
 		t.Fatal(err)
 	}
-	err := buildLab(filepath.Join(dir, "mutex"), filepath.Join(dir, "raft.wasm"))
+	err := compile.BuildLab(filepath.Join(dir, "mutex"), filepath.Join(dir, "raft.wasm"))
 	if err == nil {
 		t.Fatal("expected a compile error")
 	}
-	want := filepath.Join(evalSymlinks(t, dir), "mutex", "raft.go") + ":"
+	want := filepath.Join(labtest.EvalSymlinks(t, dir), "mutex", "raft.go") + ":"
 	text := err.Error()
 	if !strings.Contains(text, want) || !strings.Contains(text, "undefined: votes") ||
 		!strings.HasPrefix(text, "The code in ") || strings.Contains(text, "raftkit") {
 		t.Error(text)
+	}
+}
+
+func TestFinishedSolutionsHaveNoSkeletonParts(t *testing.T) {
+	for _, solution := range solutions {
+		section, _, err := metadata.BuildSection(openTestLab(t, solutionDir(t, solution)))
+		if err != nil || strings.Contains(string(section), `"skeleton":`) {
+			t.Errorf("%s has skeleton parts, or: %v", solution, err)
+		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/labtest"
 )
 
 // lockMistakes selects a way to block in Start with the environment variable MISTAKE.
@@ -31,15 +33,15 @@ const lockMistakes = `switch os.Getenv("MISTAKE") {
 
 func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 	root := t.TempDir()
-	copyLab(t, "mutex", root, func(path, text string) string {
+	labtest.CopyLab(t, "mutex", root, func(path, text string) string {
 		if filepath.Base(path) != "raft.go" {
 			return text
 		}
 		return strings.NewReplacer(`"sync"`, `"sync"; "os"`,
 			"rf.log = append(rf.log, Entry{rf.currentTerm, command})", lockMistakes).Replace(text)
 	})
-	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
-		returnTextUnchanged)
+	labtest.CopyFile(t, filepath.Join(labtest.Dir, "go.mod"), filepath.Join(root, "go.mod"),
+		labtest.Unchanged)
 	file := buildWasmCached(t, filepath.Join(root, "mutex"))
 	const message = "panic: test timed out early"
 	for _, mistake := range []string{"twice", "other", "apply"} {
@@ -65,7 +67,7 @@ func TestOnlyDeadlockEndsRunEarly(t *testing.T) {
 
 func TestServiceDeadlockReportsHolder(t *testing.T) {
 	root := t.TempDir()
-	copyLab(t, "mutex", root, returnTextUnchanged)
+	labtest.CopyLab(t, "mutex", root, labtest.Unchanged)
 	if err := os.Mkdir(filepath.Join(root, "kvraft"), 0777); err != nil {
 		t.Fatal(err)
 	}
@@ -73,12 +75,12 @@ func TestServiceDeadlockReportsHolder(t *testing.T) {
 		const start = "index, _, isLeader := kv.rf.Start(*args)"
 		return strings.Replace(text, start, "kv.mu.Lock(); "+start, 1)
 	}
-	paths, _ := filepath.Glob(filepath.Join(testLabDir, "kvraft", "*.go"))
+	paths, _ := filepath.Glob(filepath.Join(labtest.Dir, "kvraft", "*.go"))
 	for _, path := range paths {
-		copyFile(t, path, filepath.Join(root, "kvraft", filepath.Base(path)), lockTwice)
+		labtest.CopyFile(t, path, filepath.Join(root, "kvraft", filepath.Base(path)), lockTwice)
 	}
-	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
-		returnTextUnchanged)
+	labtest.CopyFile(t, filepath.Join(labtest.Dir, "go.mod"), filepath.Join(root, "go.mod"),
+		labtest.Unchanged)
 	file := buildWasmCached(t, filepath.Join(root, "kvraft"))
 	trace := runWasm(t, file, "TestUnreliable3A", 1)
 	if holders := trace.linesWith("holds"); len(holders) != 1 || holders[0]["in"] != "Execute" {

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/labtest"
 )
 
 // interactiveTestPattern is the pattern that selects the interactive test.
@@ -63,7 +65,7 @@ func TestInteractiveServerCommands(t *testing.T) {
 	old := first.leaderAt(t, 1500)
 	trace := runWasm(t, file, interactiveTestPattern, 1, delay,
 		"@1500="+linkCommands("cut", old), fmt.Sprintf("@1600=command %d 100", old),
-		"@3000=command -1 101", "@4000="+linkCommands("mend", old), fmt.Sprintf("@5000=crash %d",
+		"@3000=command -1 101", "@4000="+linkCommands("heal", old), fmt.Sprintf("@5000=crash %d",
 			old),
 		"@6000=command -1 102", fmt.Sprintf("@7000=restart %d", old), "@8500=end")
 	if !reflect.DeepEqual(first.lines, trace.linesBefore(t, 1500)) {
@@ -117,7 +119,7 @@ func TestTakeoverStopsTester(t *testing.T) {
 	baseline := runWasm(t, file, name, 1)
 	actual := runWasm(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),
 		"@3000=command -1 7\ncrash 0",
-		"@4000=restart 0", "@5000="+linkCommands("mend", 2), "@7000=command -1 8", "@8000=end")
+		"@4000=restart 0", "@5000="+linkCommands("heal", 2), "@7000=command -1 8", "@8000=end")
 	before := baseline.linesBefore(t, ms)
 	if len(before) < 50 || !reflect.DeepEqual(before, actual.linesBefore(t, ms)) {
 		t.Errorf("the %d lines before the takeover differ from the original run", len(before))
@@ -138,11 +140,11 @@ func TestTakeoverStopsTester(t *testing.T) {
 
 func TestInteractiveMakeMaySendToApplyChannel(t *testing.T) {
 	root := t.TempDir()
-	copyLab(t, "mutex", root, func(_, text string) string {
+	labtest.CopyLab(t, "mutex", root, func(_, text string) string {
 		return strings.Replace(text, "go rf.ticker()", "applyCh <- ApplyMsg{}; go rf.ticker()", 1)
 	})
-	copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(root, "go.mod"),
-		returnTextUnchanged)
+	labtest.CopyFile(t, filepath.Join(labtest.Dir, "go.mod"), filepath.Join(root, "go.mod"),
+		labtest.Unchanged)
 	file := buildWasmCached(t, filepath.Join(root, "mutex"))
 	trace := runWasm(t, file, interactiveTestPattern, 1, "@100=end")
 	if starts := trace.linesWith("start"); len(starts) != 5 {

@@ -145,7 +145,7 @@ func checkTakeoverStopsStoreTester(t *testing.T, file string) {
 	baseline := runWasm(t, file, name, 1)
 	actual := runWasm(t, file, name, 1, fmt.Sprintf("@%d=take-over", ms),
 		operationCommand(1000, "put", 0, "x", "7"),
-		"@2000=mend 1 2\nmend 2 1\nmend 1 3\nmend 3 1", "@4000=end")
+		"@2000=heal 1 2\nheal 2 1\nheal 1 3\nheal 3 1", "@4000=end")
 	before := baseline.linesBefore(t, ms)
 	if len(trace{lines: before}.linesWith("link")) != 4 ||
 		!reflect.DeepEqual(before, actual.linesBefore(t, ms)) {

@@ -9,22 +9,18 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"raftkit/builder/internal/compile"
+	"raftkit/builder/internal/labtest"
 )
 
 // solutions lists the solution directories in the project's test lab.
 var solutions = []string{"mutex", "modules", "condition"}
 
-// testLabDir is the directory of the project's test lab.
-var testLabDir = filepath.Join("..", "..", "..", "..", "tests", "lab")
-
-// courseFiles lists the files that all solutions share. They are checked in only in the directory
-// of the "mutex" solution.
-var courseFiles = []string{"config.go", "persister.go", "test_test.go"}
-
 // solutionDir returns the directory of a solution, copying it if the shared files must be added.
 func solutionDir(t *testing.T, name string) string {
 	t.Helper()
-	dir, err := filepath.Abs(filepath.Join(testLabDir, name))
+	dir, err := filepath.Abs(filepath.Join(labtest.Dir, name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,9 +30,9 @@ func solutionDir(t *testing.T, name string) string {
 	dest := filepath.Join(buildCache.dir, "lab")
 	copied := filepath.Join(dest, name)
 	if _, err := os.Stat(copied); err != nil {
-		copyLab(t, name, dest, returnTextUnchanged)
-		copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(dest, "go.mod"),
-			returnTextUnchanged)
+		labtest.CopyLab(t, name, dest, labtest.Unchanged)
+		labtest.CopyFile(t, filepath.Join(labtest.Dir, "go.mod"), filepath.Join(dest, "go.mod"),
+			labtest.Unchanged)
 	}
 	return copied
 }
@@ -70,7 +66,7 @@ func buildWasmCached(t *testing.T, dir string) string {
 		return file
 	}
 	file := filepath.Join(buildCache.dir, strconv.Itoa(len(buildCache.files))+".wasm")
-	if err := buildLab(dir, file); err != nil {
+	if err := compile.BuildLab(dir, file); err != nil {
 		t.Fatal(err)
 	}
 	buildCache.files[dir] = file
@@ -127,37 +123,4 @@ func intField(t *testing.T, line map[string]interface{}, name string) int {
 		t.Fatalf("%s is not a number in %v", name, line)
 	}
 	return int(n)
-}
-
-// copyLab copies a solution and labrpc, passing the contents of each file through change.
-func copyLab(t *testing.T, name string, dest string, change func(path, text string) string) {
-	t.Helper()
-	for _, dir := range []string{name, "labrpc"} {
-		entries, err := os.ReadDir(filepath.Join(testLabDir, dir))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.MkdirAll(filepath.Join(dest, dir), 0777); err != nil {
-			t.Fatal(err)
-		}
-		for _, entry := range entries {
-			copyFile(t, filepath.Join(testLabDir, dir, entry.Name()),
-				filepath.Join(dest, dir, entry.Name()), change)
-		}
-	}
-	for _, file := range courseFiles {
-		copyFile(t, filepath.Join(testLabDir, "mutex", file), filepath.Join(dest, name, file),
-			change)
-	}
-}
-
-func copyFile(t *testing.T, from, to string, change func(path, text string) string) {
-	t.Helper()
-	text, err := os.ReadFile(from)
-	if err == nil {
-		err = os.WriteFile(to, []byte(change(to, string(text))), 0666)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/labtest"
 )
 
 // asyncSnapshotSource delivers a snapshot from a goroutine other than the applier, as many students
@@ -17,11 +19,11 @@ const asyncSnapshotSource = `rf.persist(args.Data)
 func TestEntriesOvertakeSnapshotOnlyIfSentAsynchronously(t *testing.T) {
 	const test, late = "TestSnapshotInstall3D", "RAFTKIT_LATE=2000000"
 	dest := t.TempDir()
-	copyLab(t, "mutex", dest, func(_, text string) string {
+	labtest.CopyLab(t, "mutex", dest, func(_, text string) string {
 		return strings.Replace(text, "rf.persist(args.Data)", asyncSnapshotSource, 1)
 	})
 	module := filepath.Join(dest, "go.mod")
-	copyFile(t, filepath.Join(testLabDir, "go.mod"), module,
+	labtest.CopyFile(t, filepath.Join(labtest.Dir, "go.mod"), module,
 		func(_, text string) string { return text })
 	// Only half of the snapshots are delayed, and any change to the kit changes the schedule that a
 	// seed produces, so try several seeds.

@@ -15,18 +15,25 @@ import (
 	"flag"
 	"fmt"
 	"os"
+
+	"raftkit/builder/internal/compile"
+	"raftkit/builder/internal/project"
+	"raftkit/builder/internal/watch"
 )
 
+// raftkit.go is this file merged with the builder's packages, so their top-level names must be
+// unique across packages. See crates/dev/xtask/src/page/raftkit.rs.
+//
 // The builder itself must compile with Go 1.16 and in modules that declare go 1.13. Otherwise
 // students with an old Go would see compiler errors instead of a request to upgrade.
 
 func main() {
-	output := flag.String("o", raftOutputFile, "the `file` to write")
-	watch := flag.Bool("watch", false, "rebuild on every save and update the open page")
+	output := flag.String("o", project.RaftOutputFile, "the `file` to write")
+	isWatching := flag.Bool("watch", false, "rebuild on every save and update the open page")
 	page := flag.String("page", playgroundURL, "the `URL` of the playground, for -watch")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
-			"usage: "+exampleCommand+" [-watch] [-o raft.wasm] DIRECTORY")
+			"usage: "+project.ExampleCommand+" [-watch] [-o raft.wasm] DIRECTORY")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
@@ -34,9 +41,9 @@ func main() {
 	if flag.NArg() > 0 {
 		dir = flag.Arg(0)
 	}
-	run := buildLab
-	if *watch {
-		run = func(dir, output string) error { return watchLab(dir, output, *page) }
+	run := compile.BuildLab
+	if *isWatching {
+		run = func(dir, output string) error { return watch.Run(dir, output, *page) }
 	}
 	if flag.NArg() > 1 {
 		// Options after the directory would be ignored.
@@ -48,3 +55,7 @@ func main() {
 		os.Exit(1)
 	}
 }
+
+// playgroundURL is the default of -page. The page appends an init function that sets it when the
+// student downloads the kit, because the playground can be hosted anywhere.
+var playgroundURL string

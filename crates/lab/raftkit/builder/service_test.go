@@ -6,15 +6,19 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/compile"
+	"raftkit/builder/internal/labtest"
+	"raftkit/builder/internal/project"
 )
 
 // serviceDir returns the test lab's key/value service, which is built on the mutex solution.
 func serviceDir(t *testing.T) string {
-	dir, err := filepath.Abs(filepath.Join(testLabDir, "kvraft"))
+	dir, err := filepath.Abs(filepath.Join(labtest.Dir, "kvraft"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return evalSymlinks(t, dir)
+	return labtest.EvalSymlinks(t, dir)
 }
 
 // The trace contains client requests and results as well as the events of the underlying Raft.
@@ -61,7 +65,7 @@ func TestCustomSectionIncludesServiceAndRaft(t *testing.T) {
 }
 
 func TestDetectsServiceDirectories(t *testing.T) {
-	parent := evalSymlinks(t, t.TempDir())
+	parent := labtest.EvalSymlinks(t, t.TempDir())
 	write := func(path, text string) string {
 		path = filepath.Join(parent, filepath.FromSlash(path))
 		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
@@ -79,16 +83,16 @@ func TestDetectsServiceDirectories(t *testing.T) {
 		}
 		write(name+"/a_test.go", "package a\n")
 		dir := write(name+"/a.go", "package a\n\ntype "+typ+" struct{}\n")
-		found, err := findTestDir(dir)
+		found, err := project.FindTestDir(dir)
 		if strings.HasPrefix(name, "shardkv1") {
-			if !errors.Is(err, errShardKV1Unsupported) {
+			if !errors.Is(err, project.ErrShardKV1Unsupported) {
 				t.Errorf("%s: %v", name, err)
 			}
 		} else if err != nil || found != dir {
 			t.Errorf("%s: %s, %v", name, found, err)
 		}
 	}
-	err := buildLab(filepath.Join(parent, "kvraft"), filepath.Join(parent, "raft.wasm"))
+	err := compile.BuildLab(filepath.Join(parent, "kvraft"), filepath.Join(parent, "raft.wasm"))
 	if err == nil || !strings.Contains(err.Error(), "do not use Raft") {
 		t.Error(err)
 	}

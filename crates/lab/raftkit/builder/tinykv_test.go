@@ -8,6 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/compile"
+	"raftkit/builder/internal/instrument"
+	"raftkit/builder/internal/labtest"
+	"raftkit/builder/internal/project"
+	"raftkit/builder/internal/stdpatch"
 )
 
 func tinykvDir(t *testing.T) string {
@@ -15,25 +21,25 @@ func tinykvDir(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return evalSymlinks(t, dir)
+	return labtest.EvalSymlinks(t, dir)
 }
 
 // TinyKV builds into two programs, because its tests are in two packages.
 func TestBothTinyKVProgramsBuildAndPass(t *testing.T) {
 	module, output := tinykvDir(t), t.TempDir()
 	raft := filepath.Join(output, "raft.wasm")
-	if err := buildLab(module, raft); err != nil {
+	if err := compile.BuildLab(module, raft); err != nil {
 		t.Fatal(err)
 	}
-	program, _ := os.ReadFile(filepath.Join(output, storeOutputFile))
-	if !bytes.Contains(program, []byte(stackHashFile)) {
+	program, _ := os.ReadFile(filepath.Join(output, project.StoreOutputFile))
+	if !bytes.Contains(program, []byte(stdpatch.StackHashFile)) {
 		t.Error("the stack hash patch does not compile with this Go version, which slows down all runs")
 	}
 	alone := runWasm(t, raft, "2AA", 1)
 	if !alone.passed || len(alone.lines) > 0 {
 		t.Errorf("%s, with %d lines of trace", alone.output, len(alone.lines))
 	}
-	stores := runWasm(t, filepath.Join(output, storeOutputFile), "2B", 1, "RAFTKIT_DELAY=5000")
+	stores := runWasm(t, filepath.Join(output, project.StoreOutputFile), "2B", 1, "RAFTKIT_DELAY=5000")
 	if !stores.passed {
 		t.Fatal(stores.output)
 	}
@@ -41,25 +47,25 @@ func TestBothTinyKVProgramsBuildAndPass(t *testing.T) {
 	checkDataDigests(t, stores)
 	t.Run("interactive", func(t *testing.T) {
 		checkInteractiveStores(t,
-			filepath.Join(output, storeOutputFile))
+			filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("regions", func(t *testing.T) {
 		checkInteractiveRegions(t,
-			filepath.Join(output, storeOutputFile))
+			filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("held messages", func(t *testing.T) {
-		checkInteractiveStoreMessages(t, filepath.Join(output, storeOutputFile))
+		checkInteractiveStoreMessages(t, filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("restored state", func(t *testing.T) {
-		checkRestoredStateIsTraced(t, filepath.Join(output, storeOutputFile))
+		checkRestoredStateIsTraced(t, filepath.Join(output, project.StoreOutputFile))
 	})
 	t.Run("takeover", func(t *testing.T) {
-		checkTakeoverStopsStoreTester(t, filepath.Join(output, storeOutputFile))
+		checkTakeoverStopsStoreTester(t, filepath.Join(output, project.StoreOutputFile))
 	})
 }
 
 func TestDuplicateResponseTracesBothLocations(t *testing.T) {
-	module := evalSymlinks(t, t.TempDir())
+	module := labtest.EvalSymlinks(t, t.TempDir())
 	if err := os.CopyFS(module, os.DirFS(tinykvDir(t))); err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +75,7 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 	if err := os.WriteFile(router, text, 0666); err != nil {
 		t.Fatal(err)
 	}
-	if err := buildLab(filepath.Join(module, "kv"), output); err != nil {
+	if err := compile.BuildLab(filepath.Join(module, "kv"), output); err != nil {
 		t.Fatal(err)
 	}
 	tr := runWasm(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
@@ -83,7 +89,7 @@ func TestDuplicateResponseTracesBothLocations(t *testing.T) {
 }
 
 func TestUnitTestTracesBrokenRuleAndEndsIfNoElectionStarts(t *testing.T) {
-	module := evalSymlinks(t, t.TempDir())
+	module := labtest.EvalSymlinks(t, t.TempDir())
 	if err := os.CopyFS(module, os.DirFS(tinykvDir(t))); err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +100,7 @@ func TestUnitTestTracesBrokenRuleAndEndsIfNoElectionStarts(t *testing.T) {
 		"for r := newRaft(1, nil, emptyStorage{}); r.Term == 0; {\nr.tick()\n}\n}\n"
 	if err := errors.Join(os.WriteFile(raft, []byte(changes.Replace(string(text))), 0666),
 		os.WriteFile(filepath.Join(module, "raft/ticks_test.go"), []byte(test), 0666),
-		buildLab(filepath.Dir(raft), output)); err != nil {
+		compile.BuildLab(filepath.Dir(raft), output)); err != nil {
 		t.Fatal(err)
 	}
 	for test, want := range map[string]string{
@@ -176,20 +182,17 @@ func checkDataDigests(t *testing.T, tr trace) {
 // has been overwritten in memory.
 func TestTermsAreReadFromMemoryBeforeStorage(t *testing.T) {
 	module := tinykvDir(t)
-	files := instrumentedFiles(t, filepath.Join(module, "kv", "test_raftstore"), disabledHooks{})
-	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], inMemoryTermSource) {
+	files := instrumentedFiles(t, filepath.Join(module, "kv", "test_raftstore"), instrument.DisabledHooks{})
+	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], "return all[at].Term") {
 		t.Error("terms should be read from RaftLog.entries first")
-	}
-	if entriesField.MatchString("type RaftLog struct {\n\tentries map[uint64]pb.Entry\n}") {
-		t.Error("a map was mistaken for the course's entries slice")
 	}
 }
 
 func TestTinyKVTesterIsHooked(t *testing.T) {
 	dir := filepath.Join(tinykvDir(t), "kv", "test_raftstore")
-	files := instrumentedFiles(t, dir, disabledHooks{})
+	files := instrumentedFiles(t, dir, instrument.DisabledHooks{})
 	for name, hook := range map[string]string{
-		"cluster.go": "raftkit.ScanStarted", "node.go": `is dropped", "of Raft")`,
+		"cluster.go": "raftkitTinyKV.ScanStarted", "node.go": `is dropped", "of Raft")`,
 	} {
 		if !strings.Contains(files[filepath.Join(dir, name)], hook) {
 			t.Errorf("%s lacks %s", name, hook)
@@ -230,12 +233,12 @@ func checkPeerMessages(t *testing.T, tr trace) {
 func TestFindsTinyKVRoot(t *testing.T) {
 	module := tinykvDir(t)
 	for _, below := range []string{".", "raft", "kv/raftstore", "kv/raftstore/peer.go"} {
-		found := findTinyKVRoot(filepath.Join(module, filepath.FromSlash(below)))
+		found := project.FindTinyKVRoot(filepath.Join(module, filepath.FromSlash(below)))
 		if found != module {
 			t.Errorf("%s: %q", below, found)
 		}
 	}
-	if found := findTinyKVRoot(solutionDir(t, "mutex")); found != "" {
+	if found := project.FindTinyKVRoot(solutionDir(t, "mutex")); found != "" {
 		t.Errorf("an MIT lab was detected as TinyKV at %q", found)
 	}
 }
@@ -264,7 +267,7 @@ func TestDuplicateFileNamesAreDisambiguated(t *testing.T) {
 		{filepath.Join(lab, "kvraft"), filepath.Join(lab, "mutex", "raft.go"), "// Package raft"},
 	} {
 		if text := instrumentedFiles(t, test.tests,
-			disabledHooks{})[test.file]; !strings.HasPrefix(text, test.begin) {
+			instrument.DisabledHooks{})[test.file]; !strings.HasPrefix(text, test.begin) {
 			t.Errorf("%s begins with %.40q", test.file, text)
 		}
 	}

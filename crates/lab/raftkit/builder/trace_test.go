@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"raftkit/builder/internal/labtest"
 )
 
 var allTests = []string{"TestInitialElection3A", "TestReElection3A", "TestManyElections3A",
@@ -215,7 +217,7 @@ func TestBuildsOldLabEditionsAndUnusualPaths(t *testing.T) {
 	} {
 		t.Run(edition.name, func(t *testing.T) {
 			dest := filepath.Join(t.TempDir(), filepath.FromSlash(edition.folder))
-			copyLab(t, "mutex", dest, func(path, text string) string {
+			labtest.CopyLab(t, "mutex", dest, func(path, text string) string {
 				text = strings.Replace(text, `"lab/labrpc"`, edition.labrpc, 1)
 				if filepath.Base(path) == "raft.go" {
 					text = strings.Replace(text, "import (", "import ("+edition.others+";", 1)

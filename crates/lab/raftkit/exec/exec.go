@@ -3,7 +3,7 @@ package exec
 
 import (
 	"io"
-	"raftkit"
+	"raftkit/hooks/mit"
 	"raftkit/net"
 	"strings"
 )
@@ -33,14 +33,14 @@ func (c *Cmd) Start() error {
 		rest = rest[1:]
 	}
 	c.Process = &Process{rest[firstEndpointArg:]}
-	go raftkit.Programs[c.program](c.args)
+	go mit.Programs[c.program](c.args)
 	return nil
 }
 
 func (c *Cmd) Wait() error { return nil }
 
 func (p *Process) Kill() error {
-	raftkit.HaltProcess(p.ends[0])
+	mit.HaltProcess(p.ends[0])
 	for _, end := range p.ends {
 		net.Hangup(end)
 	}

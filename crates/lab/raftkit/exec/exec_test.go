@@ -3,14 +3,14 @@ package exec
 import (
 	"errors"
 	"os"
-	"raftkit"
+	"raftkit/hooks/mit"
 	"raftkit/net"
 	"testing"
 	"time"
 )
 
 func TestKillClosesProcessConnections(t *testing.T) {
-	raftkit.Programs["server"] = func([]string) {}
+	mit.Programs["server"] = func([]string) {}
 	command := Command("/src/main/server", "--flag", "0", "1", "2", "tester", "first", "own")
 	if err := command.Start(); err != nil {
 		t.Fatal(err)

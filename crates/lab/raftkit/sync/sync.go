@@ -4,7 +4,8 @@ package sync
 
 import (
 	"io"
-	"raftkit"
+	"raftkit/hooks/mit"
+	"raftkit/internal/sched"
 	"sync"
 	"time"
 )
@@ -24,7 +25,7 @@ func OnceValue[T any](f func() T) func() T               { return sync.OnceValue
 func OnceValues[A, B any](f func() (A, B)) func() (A, B) { return sync.OnceValues(f) }
 
 type Mutex struct {
-	hook  raftkit.MutexHook
+	hook  mit.MutexHook
 	mutex sync.Mutex
 }
 
@@ -33,7 +34,7 @@ func (m *Mutex) TryLock() bool { return tryLock(&m.hook, &m.mutex) }
 func (m *Mutex) Unlock()       { unlock(&m.hook, &m.mutex) }
 
 type RWMutex struct {
-	hook  raftkit.MutexHook
+	hook  mit.MutexHook
 	mutex sync.RWMutex
 }
 
@@ -63,16 +64,16 @@ type reader RWMutex
 func (r *reader) Lock()   { (*RWMutex)(r).RLock() }
 func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
-func lock(hook *raftkit.MutexHook, mutex Locker) {
+func lock(hook *mit.MutexHook, mutex Locker) {
 	if !hook.ShouldSkip() {
-		raftkit.MaybeYield()
+		sched.MaybeYield()
 		hook.BeforeLock()
 		mutex.Lock()
 		hook.Locked()
 	}
 }
 
-func tryLock(hook *raftkit.MutexHook, mutex interface{ TryLock() bool }) bool {
+func tryLock(hook *mit.MutexHook, mutex interface{ TryLock() bool }) bool {
 	if hook.ShouldSkip() {
 		return true
 	}
@@ -83,7 +84,7 @@ func tryLock(hook *raftkit.MutexHook, mutex interface{ TryLock() bool }) bool {
 	return isLocked
 }
 
-func unlock(hook *raftkit.MutexHook, mutex Locker) {
+func unlock(hook *mit.MutexHook, mutex Locker) {
 	if !hook.ShouldSkip() {
 		hook.BeforeUnlock()
 		hook.IsHeld = false

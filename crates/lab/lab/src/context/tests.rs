@@ -277,7 +277,7 @@ fn rpc_with_wrong_arguments_points_to_their_construction() {
 
 #[test]
 fn panic_inside_the_kit_is_inconclusive() {
-    let kit = ("raftkit.(*field).readValue", "field.go:72");
+    let kit = ("raftkit/internal/inspect.(*Field).ReadValue", "field.go:72");
     let student = ("raft.(*Raft).entry", "raft.go:9");
     let verdict = |frames: &[_]| run(1, &panic_at(frames)).verdict();
     assert_eq!(verdict(&[kit, student]), crate::Verdict::Inconclusive);

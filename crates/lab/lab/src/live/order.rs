@@ -112,7 +112,7 @@ fn encode_links(blocked: &[(StoreId, StoreId)], servers: usize) -> String {
     for from in 0..servers as u64 {
         for to in 0..servers as u64 {
             let is_cut = blocked.contains(&(StoreId::new(from), StoreId::new(to)));
-            lines += &format!("{} {from} {to}\n", if is_cut { "cut" } else { "mend" });
+            lines += &format!("{} {from} {to}\n", if is_cut { "cut" } else { "heal" });
         }
     }
     lines
@@ -199,9 +199,9 @@ mod tests {
     #[test]
     fn cutting_links_restores_unlisted_links() {
         let encode = |action| encode_order(&action, false, 2, None).expect("links are valid");
-        assert_eq!(encode(block(1, 0)), "mend 0 0\nmend 0 1\ncut 1 0\nmend 1 1\n");
+        assert_eq!(encode(block(1, 0)), "heal 0 0\nheal 0 1\ncut 1 0\nheal 1 1\n");
         let groups = vec![vec![StoreId::new(0)], vec![StoreId::new(1)]];
         let lines = encode(Action::Partition { groups });
-        assert_eq!(lines, "mend 0 0\ncut 0 1\ncut 1 0\nmend 1 1\n");
+        assert_eq!(lines, "heal 0 0\ncut 0 1\ncut 1 0\nheal 1 1\n");
     }
 }

@@ -1,0 +1,2 @@
+// Package source parses Go files and edits them without changing their line numbers.
+package source

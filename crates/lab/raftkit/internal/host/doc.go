@@ -1,0 +1,2 @@
+// Package host is the interface to the program that runs the WebAssembly module.
+package host

@@ -1,0 +1,2 @@
+// Package sched controls preemption and provides the random delays that make up a schedule.
+package sched

@@ -1,0 +1,2 @@
+// Package trace formats trace lines and passes them to the host.
+package trace
