@@ -1,9 +1,11 @@
-//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc and our style checks.
+//! `cargo xtask lint`: runs rustfmt, native and WebAssembly Clippy, rustdoc, `gofmt`, `go vet` and
+//! our style checks.
 
 use anyhow::{Result, ensure};
 use clap::Args;
 
 use crate::exec;
+use crate::go_lint;
 use crate::steps::Steps;
 use crate::style_checks;
 use crate::tools;
@@ -29,6 +31,7 @@ pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
             failed.push(name);
         }
     }
+    failed.extend(go_lint::run(options.fix, steps)?);
     if steps.run("tidy", style_checks::run).is_err() {
         failed.push("tidy");
     }

@@ -16,6 +16,7 @@ mod examples;
 mod exec;
 mod figures;
 mod files;
+mod go_lint;
 mod go_tests;
 mod layering;
 mod links;
