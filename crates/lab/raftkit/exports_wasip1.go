@@ -33,7 +33,7 @@ const maxCommandBytes = 4096
 
 // readCommands reads the user's commands from standard input. They run during the next step.
 //
-//go:wasmexport raftkit_take_orders
+//go:wasmexport raftkit_read_commands
 func readCommands() {
 	buffer := make([]byte, maxCommandBytes)
 	if size, _ := syscall.Read(0, buffer); size > 0 {

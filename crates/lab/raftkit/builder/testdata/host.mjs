@@ -164,7 +164,7 @@ try {
     while (left() > 0) exports.raftkit_step(Math.min(left(), 100_000));
     if (command === 'end') throw new Exit(0);
     input = command;
-    exports.raftkit_take_orders();
+    exports.raftkit_read_commands();
   }
   for (;;) exports.raftkit_step(100_000);
 } catch (error) {

@@ -89,7 +89,7 @@ impl WasmMachine {
             let function: Function = get(name)?.dyn_into()?;
             function.call0(&JsValue::NULL)?;
         }
-        let take_orders = get("raftkit_take_orders")?.dyn_into().ok();
+        let take_orders = get("raftkit_read_commands")?.dyn_into().ok();
         self.exports = Some(Exports { step, take_orders });
         Ok(())
     }
