@@ -260,6 +260,7 @@ heading-regions = Regions
 heading-apply = Apply state
 regions-led = { $regions } here, leads { $leads }
 field-range = keys
+field-generation = epoch generation
 field-conf-ver = epoch conf_ver
 field-version = epoch version
 field-voters = voters

@@ -94,6 +94,7 @@ field-durable = The sequence number of the last completed disk write. Votes and 
     .source = Raft figure 2: persistent state
 field-tick = Raft measures timeouts in ticks of this length.
     .source = TinyKV: RaftBaseTickInterval
+field-generation = Increases with every unsafe recovery. An epoch of a later generation is newer, whatever its other parts.
 field-conf-ver = The first part of the epoch. It increases with every membership change.
     .source = TinyKV: RegionEpoch.ConfVer
 field-version = The second part of the epoch. It increases when the key range changes. Stores reject commands with a stale epoch.

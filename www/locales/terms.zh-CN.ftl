@@ -94,6 +94,7 @@ field-durable = 最近一次完成的磁盘写入的编号。投票和响应都�
     .source = Raft figure 2: persistent state
 field-tick = Raft 以此长度的 tick 计算超时。
     .source = TinyKV: RaftBaseTickInterval
+field-generation = 每次有损恢复时递增。无论其他部分如何，代数更大的 epoch 总是更新。
 field-conf-ver = epoch 的第一部分，每次成员变更时递增。
     .source = TinyKV: RegionEpoch.ConfVer
 field-version = epoch 的第二部分，键范围改变时递增。节点拒绝带有旧 epoch 的命令。

@@ -244,6 +244,7 @@ heading-regions = Region
 heading-apply = 应用状态
 regions-led = 共 { $regions } 个，{ $leads } 个是 Leader
 field-range = 键
+field-generation = epoch generation
 field-conf-ver = epoch conf_ver
 field-version = epoch version
 field-voters = 投票者

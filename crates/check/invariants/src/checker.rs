@@ -141,8 +141,10 @@ impl Checker {
             FactBody::Recovering(state) => {
                 for region in &state.plan.regions {
                     let voters = region.peers.iter().map(|peer| peer.id).collect();
-                    let group = self.groups.entry((region.id, region.epoch.generation()));
-                    group.or_default().bootstrap(&ConfState::from_voters(voters));
+                    // If a crash undid an earlier attempt, this one can have the same generation.
+                    let mut group = Group::default();
+                    group.bootstrap(&ConfState::from_voters(voters));
+                    self.groups.insert((region.id, region.epoch.generation), group);
                 }
             }
             FactBody::PeerRemoved { .. } if self.generations.is_superseded(store, fact.region) => {
@@ -184,7 +186,7 @@ impl Checker {
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for reported in peers {
-            let version = |reported: &ReportedPeer| reported.shape.epoch.version;
+            let version = |reported: &ReportedPeer| reported.shape.epoch.range_version();
             let known = newest.entry(reported.region).or_insert(reported);
             if version(known) < version(reported) {
                 *known = reported;

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use types::id::{PeerId, RegionId};
 use types::raft::{EntryBrief, HardState, LogIndex, LogPosition, ProgressKind, Term};
 use types::scheduler::RouteReply;
-use types::store::{ColumnFamily, Region, Reply, Request, StoreMessage};
+use types::store::{ColumnFamily, Region, RegionEpoch, Reply, Request, StoreMessage};
 use types::view::Fact;
 
 pub use types::verdict::Moment;
@@ -79,8 +79,8 @@ pub enum PeerOnDisk {
     },
     Tombstone {
         peer: PeerId,
-        /// The region's `conf_ver` when the peer was removed.
-        conf_ver: u64,
+        /// The region's epoch when the peer was removed.
+        epoch: RegionEpoch,
     },
 }
 

@@ -69,6 +69,8 @@ bugs! {
             raftstore::rules::peers_of_new_region(own, peers, &ids)
         },
     }
+    scan_skips_start_key { is_in_scan: |check| check.key > check.start }
+    scan_only_in_first_region { is_in_scan: |check| check.region_start.is_empty() }
     merge_source_keeps_serving { should_serve_request: |_| true }
     merge_without_catching_up { should_catch_up_source: || false }
     merge_without_epoch_check { is_merge_target_current: |_, _| true }

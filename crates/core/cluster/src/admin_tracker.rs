@@ -2,7 +2,11 @@
 //!
 //! Stores and the scheduler respond when they accept or reject a request. A store may lose its
 //! leadership, or its peer, before an accepted request takes effect, so completion is detected from
-//! the facts of all stores. The tracker only observes: it never influences a run.
+//! the facts of all stores.
+//!
+//! A request that is reported as failed never takes effect afterward, unless its error says that it
+//! [may](AdminError::may_take_effect). In particular, a request that is still waiting for a paused
+//! process at its deadline is withdrawn.
 
 use types::{
     action::Action,
@@ -31,6 +35,8 @@ struct TrackedRequest {
     operation: AdminOperation,
     /// The event that delivered the request, or `None` while it is in flight.
     delivery: Option<EventId>,
+    /// Whether the recipient has started to process the request. Until then, it can be withdrawn.
+    is_handed_over: bool,
     /// The newest known version of the region when the request was accepted. Facts about this or
     /// an older version come from lagging peers and do not complete the request.
     accepted_in: Option<Region>,
@@ -48,7 +54,9 @@ impl AdminTracker {
     }
 
     pub(crate) fn submit(&mut self, action: Action, now: VirtualTime) -> AdminId {
-        let is_finished = |request: &TrackedRequest| request.state(now) != AdminState::Pending;
+        let is_finished = |request: &TrackedRequest| {
+            request.state(now) != AdminState::Pending && !request.is_queued()
+        };
         let finished = self.requests.iter().filter(|request| is_finished(request)).count();
         let mut surplus = finished.saturating_sub(MAX_FINISHED_REQUESTS);
         self.requests.retain(|request| {
@@ -65,6 +73,7 @@ impl AdminTracker {
                 updated_at: now,
             },
             delivery: None,
+            is_handed_over: false,
             accepted_in: None,
         });
         self.last_id
@@ -85,6 +94,21 @@ impl AdminTracker {
         if let Some(request) = self.pending_mut().find(|request| request.operation.id == id) {
             request.delivery = Some(event);
         }
+    }
+
+    /// Records that the recipient is about to process the request that `event` delivered. Returns
+    /// `false` if the request has expired, in which case it must not be processed.
+    pub(crate) fn hand_over(&mut self, event: EventId, now: VirtualTime) -> bool {
+        let Some(request) = self.pending_mut().find(|request| request.delivery == Some(event))
+        else {
+            // The conductor's own requests are not tracked.
+            return true;
+        };
+        match request.state(now) {
+            AdminState::Pending => request.is_handed_over = true,
+            expired => request.finish(expired, now),
+        }
+        request.is_handed_over
     }
 
     pub(crate) fn fail_request(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
@@ -126,11 +150,12 @@ impl AdminTracker {
         for request in self.pending_mut().filter(|request| request.delivery.is_some()) {
             let error = match request.operation.action {
                 Action::Operator { .. } if process == StoreId::SCHEDULER => AdminError::Interrupted,
-                Action::Admin { store, .. }
-                    if store == process && request.accepted_in.is_none() =>
-                {
+                Action::Admin { store, .. } if store != process => continue,
+                Action::Admin { store, .. } if !request.is_handed_over => {
                     AdminError::StoreDown(store)
                 }
+                // A crash can discard the response but keep the disk write with the proposal.
+                Action::Admin { .. } if request.accepted_in.is_none() => AdminError::Interrupted,
                 _ => continue,
             };
             request.finish(AdminState::Failed(error), now);
@@ -150,11 +175,17 @@ impl TrackedRequest {
         self.operation.updated_at.plus(ADMIN_TIMEOUT_MS * US_PER_MS)
     }
 
+    /// Whether the request is among the inputs that wait for a paused or late process.
+    fn is_queued(&self) -> bool {
+        let is_open = self.operation.state == AdminState::Pending;
+        is_open && self.delivery.is_some() && !self.is_handed_over
+    }
+
     fn state(&self, now: VirtualTime) -> AdminState {
         match self.operation.state {
-            AdminState::Pending if now >= self.deadline() => {
-                AdminState::Failed(AdminError::TimedOut)
-            }
+            AdminState::Pending if now < self.deadline() => AdminState::Pending,
+            AdminState::Pending if self.is_handed_over => AdminState::Failed(AdminError::TimedOut),
+            AdminState::Pending => AdminState::Failed(AdminError::Expired),
             state => state,
         }
     }
@@ -171,6 +202,12 @@ impl TrackedRequest {
     /// completed or failed.
     fn outcome_from_fact(&self, store: StoreId, fact: &Fact) -> Option<AdminState> {
         let before = self.accepted_in.as_ref()?;
+        if let Action::Admin { store: survivor, request } = &self.operation.action
+            && let AdminCommand::Recover(_) = request.command
+        {
+            let is_done = store == *survivor && shows_recovery(&fact.body, before);
+            return is_done.then_some(AdminState::Done);
+        }
         if fact.region != before.id {
             return None;
         }
@@ -205,6 +242,17 @@ impl TrackedRequest {
     }
 }
 
+/// Whether `fact` shows a durable recovery of the keys of `before`. A survivor that crashes during
+/// the recovery reports it when it starts.
+fn shows_recovery(fact: &FactBody, before: &Region) -> bool {
+    match fact {
+        FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
+            region.supersedes(before.epoch, &before.start)
+        }
+        _ => false,
+    }
+}
+
 /// Returns the final state of a request if `fact` ends a merge of its region, or prevents the merge
 /// that `action` requests. `before` is the region's epoch when the request was accepted.
 fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Option<AdminState> {
@@ -225,6 +273,12 @@ fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Optio
             if requested.is_some() && region.epoch > before =>
         {
             match by {
+                // The scheduler tries again after the rollback of a merge that preceded its own.
+                RegionChange::RollbackMerge
+                    if !is_direct && region.epoch.version == before.version + 1 =>
+                {
+                    return None;
+                }
                 RegionChange::RollbackMerge => AdminError::MergeRolledBack,
                 RegionChange::Recovery => AdminError::RegionChanged,
                 // `PrepareMerge` is a no-op at the new epoch. Only the scheduler proposes it again.
@@ -250,7 +304,8 @@ fn is_region_change_applied(
     members: &ConfState,
 ) -> bool {
     let is_split_at = |key: &Option<bytes::Bytes>| {
-        region.epoch.version > before.version && key.as_ref().is_none_or(|key| region.end == *key)
+        region.epoch.range_version() > before.range_version()
+            && key.as_ref().is_none_or(|key| region.end == *key)
     };
     let command = match action {
         Action::Admin { request, .. } => &request.command,
@@ -261,7 +316,8 @@ fn is_region_change_applied(
         }
         _ => return false,
     };
-    let has_changed = region.epoch.conf_ver > before.conf_ver && !members.is_joint();
+    let has_changed =
+        region.epoch.membership_version() > before.membership_version() && !members.is_joint();
     let is_voter =
         |store: &StoreId| region.peer_on(*store).is_some_and(|peer| members.is_voter(peer.id));
     match command {
@@ -272,7 +328,6 @@ fn is_region_change_applied(
         AdminCommand::Step(OperatorStep::PromoteLearner { peer }) => {
             has_changed && members.is_voter(peer.id)
         }
-        AdminCommand::Recover(_) => region.epoch.generation() > before.generation(),
         AdminCommand::AddVoter { store } => has_changed && is_voter(store),
         AdminCommand::ChangeVoters { voters } => {
             has_changed && voters.len() == members.voters.len() && voters.iter().all(is_voter)
@@ -316,4 +371,34 @@ fn raft_command_outcome(
         _ => false,
     };
     is_done.then_some(AdminState::Done)
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{id::RegionId, store::AdminRequest};
+
+    use super::*;
+
+    /// The error of a request whose store crashes before it responds.
+    fn error_after_crash(is_handed_over: bool) -> AdminState {
+        let store = StoreId::new(1);
+        let now = VirtualTime::ZERO;
+        let event = EventId::default();
+        let request = AdminRequest { region: RegionId::new(1), command: AdminCommand::Campaign };
+        let mut tracker = AdminTracker::default();
+        let id = tracker.submit(Action::Admin { store, request }, now);
+        tracker.mark_delivered(id, event);
+        if is_handed_over {
+            assert!(tracker.hand_over(event, now));
+        }
+        tracker.on_process_end(store, now);
+        tracker.operations(now).next().expect("the request is tracked").state
+    }
+
+    #[test]
+    fn crash_leaves_the_result_unknown_only_if_the_store_saw_the_request() {
+        let store_down = AdminError::StoreDown(StoreId::new(1));
+        assert_eq!(error_after_crash(false), AdminState::Failed(store_down));
+        assert_eq!(error_after_crash(true), AdminState::Failed(AdminError::Interrupted));
+    }
 }

@@ -376,6 +376,14 @@ impl Client {
         ctx.queue.push(due, Event::Request { store, request });
     }
 
+    /// The operation that `request` belongs to, if the history shows it without a result.
+    pub(crate) fn unresolved_operation(&self, request: RequestId) -> Option<OperationId> {
+        let id = *self.unanswered.get(&request)?;
+        let state = self.operation_state(id)?;
+        let is_unresolved = matches!(state, OperationState::Open | OperationState::Unknown { .. });
+        (self.is_recorded && is_unresolved).then_some(id)
+    }
+
     /// Handles a reply from a store.
     pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.last_reply_at.insert(from, ctx.now);

@@ -49,7 +49,10 @@ use crate::{
     request_costs::RequestCosts,
     rng::Rng,
     round::{HostEffect, Round},
-    saved::{MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedStore, newest_operations},
+    saved::{
+        MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedRegions, SavedStore,
+        newest_operations,
+    },
     slot::{Load, ProcessState, Slot},
     workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
@@ -186,7 +189,7 @@ impl Conductor {
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
-            recovery: RecoveryTracker::new(segment),
+            recovery: RecoveryTracker::new(segment, saved.regions.recoveries.clone()),
             history: History::default(),
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
@@ -195,6 +198,7 @@ impl Conductor {
             buffers: BufferPool::default(),
             region,
         };
+        conductor.projection.restore(&saved.regions);
         conductor.restore_stores(&saved.stores);
         conductor.restore_clients(saved);
         conductor
@@ -301,6 +305,11 @@ impl Conductor {
             last_operation: ui_client.last_operation(),
             ids: self.ids,
             pending_admin: pending.take(MAX_PENDING_ADMIN).collect(),
+            regions: SavedRegions::new(
+                self.projection.saved_regions(),
+                self.projection.merge_attempts(),
+                self.recovery.started.iter().cloned(),
+            ),
         }
     }
 
@@ -401,7 +410,7 @@ impl Conductor {
     /// Takes the workload clients' history since the last call. See also
     /// [`Conductor::enable_ui_client_history`].
     pub fn take_history(&mut self) -> History {
-        self.recovery.mask_results(&mut self.history);
+        self.recovery.correct_history(&mut self.history);
         std::mem::take(&mut self.history)
     }
 
@@ -576,7 +585,7 @@ fn first_region(settings: &Settings) -> Region {
         id: RegionId::new(1),
         start: Bytes::new(),
         end: Bytes::new(),
-        epoch: RegionEpoch { conf_ver: 1, version: 1 },
+        epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
         peers: (1..=settings.replicas.min(settings.stores)).map(peer).collect(),
     }
 }

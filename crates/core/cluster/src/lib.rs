@@ -51,7 +51,9 @@ pub use crate::recording::{
     Position, RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
-pub use crate::saved::{SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedStore};
+pub use crate::saved::{
+    SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedRegions, SavedStore,
+};
 pub use crate::workload::{
     ClientLoop, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,
     MAX_HISTORY_LENGTH, MAX_OPEN_OPERATIONS, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS,

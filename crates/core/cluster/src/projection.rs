@@ -1,10 +1,11 @@
 //! The UI's view of the stores, derived from their facts (trace events) and completed writes.
 //!
-//! The view is excluded from the state hash. It affects the simulation only through the plan of an
-//! unsafe recovery.
+//! The view is excluded from the state hash. It affects the simulation only through unsafe
+//! recoveries, which the conductor plans and completes from it.
 
+mod generations;
 mod merge;
-pub(crate) mod quorum;
+mod quorum;
 
 use std::collections::VecDeque;
 
@@ -28,6 +29,9 @@ use types::{
     view::{Fact, FactBody},
 };
 
+pub(crate) use self::{merge::MergeAttempt, quorum::Replica};
+use crate::saved::{SavedRegion, SavedRegions};
+
 /// A second of virtual time, in microseconds.
 const US_PER_SECOND: u64 = 1_000_000;
 /// The maximum number of lost messages retained.
@@ -46,6 +50,10 @@ pub(crate) struct Projection {
     store_of: SortedMap<PeerId, StoreId>,
     /// The regions of later generations, each as it was first reported.
     recovered: Vec<Region>,
+    /// Each region's last attempt to merge into its right neighbor.
+    merges: SortedMap<RegionId, MergeAttempt>,
+    /// The stores that have started since the cluster was opened, so that their peers are known.
+    started_stores: SortedSet<StoreId>,
     /// For each store, the times at which its writes became durable during the last second.
     durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
     /// The injected bug that each store reported, if any.
@@ -80,8 +88,6 @@ struct RegionView {
     /// Whether a newer region contains this one's start key, which happens only after a merge or a
     /// recovery. The view is hidden but kept, because lagging stores may still have its peers.
     is_replaced: bool,
-    /// The region's last attempt to merge into its right neighbor.
-    merge: Option<merge::Attempt>,
 }
 
 impl RegionView {
@@ -94,7 +100,6 @@ impl RegionView {
             joint: None,
             loaded_by: None,
             is_replaced: false,
-            merge: None,
         }
     }
 }
@@ -112,9 +117,7 @@ struct PeerProjection {
 impl RegionView {
     /// Updates the region unless `region` is older or has no peers. Returns whether it was updated.
     fn update_region(&mut self, region: &Region) -> bool {
-        let (old, new) = (self.region.epoch, region.epoch);
-        let is_behind = new.version < old.version || new.conf_ver < old.conf_ver;
-        let is_newest = !is_behind && !region.peers.is_empty();
+        let is_newest = !region.epoch.is_stale(self.region.epoch) && !region.peers.is_empty();
         if is_newest {
             self.region = region.clone();
         }
@@ -142,8 +145,8 @@ impl RegionView {
     }
 
     fn leader(&self) -> Option<&StoreFrame> {
-        let generation = self.region.epoch.generation();
-        let is_old = |region: &Region| region.epoch.generation() < generation;
+        let generation = self.region.epoch.generation;
+        let is_old = |region: &Region| region.epoch.generation < generation;
         let peers = self.peers.values().filter(|it| !it.region.as_ref().is_some_and(is_old));
         let frames = peers.map(|entry| &entry.frame);
         let leaders = frames.filter(|frame| frame.role == Role::Leader);
@@ -163,6 +166,45 @@ impl Projection {
             store_of: peers.map(|peer| (peer.id, peer.store)).collect(),
             ..Self::default()
         }
+    }
+
+    /// Adds the regions and merges from before a reload.
+    pub(crate) fn restore(&mut self, saved: &SavedRegions) {
+        for SavedRegion { region, learners, joint } in &saved.regions {
+            self.store_of.extend(region.peers.iter().map(|peer| (peer.id, peer.store)));
+            self.record_generation(region);
+            let view = self.region_view_mut(region);
+            view.region = region.clone();
+            view.learners.clone_from(learners);
+            view.joint.clone_from(joint);
+            self.mark_replaced_views(region);
+        }
+        self.merges.extend(saved.merges.iter().map(|attempt| (attempt.source, *attempt)));
+    }
+
+    /// The regions that [`Projection::restore`] needs.
+    pub(crate) fn saved_regions(&self) -> impl Iterator<Item = SavedRegion> {
+        self.current_views().filter(|view| !view.region.peers.is_empty()).map(|view| SavedRegion {
+            region: view.region.clone(),
+            learners: view.learners.clone(),
+            joint: view.joint.clone(),
+        })
+    }
+
+    /// Records that `store` has started, and has reported all of its peers.
+    pub(crate) fn on_store_started(&mut self, store: StoreId) {
+        self.started_stores.insert(store);
+    }
+
+    /// The newest version of every region that currently exists, in the order of their keys.
+    pub(crate) fn current_regions(&self) -> Vec<&Region> {
+        let mut regions: Vec<&Region> = self
+            .current_views()
+            .map(|view| &view.region)
+            .filter(|region| !region.peers.is_empty())
+            .collect();
+        regions.sort_by_key(|region| &region.start);
+        regions
     }
 
     /// Selects the region to show.
@@ -189,7 +231,8 @@ impl Projection {
     /// Updates [`RegionView::is_replaced`] after `region` was reported with a new `version`.
     fn mark_replaced_views(&mut self, region: &Region) {
         let replaces = |new: &Region, old: &Region| {
-            let is_newer = new.epoch.version > old.epoch.version && !new.peers.is_empty();
+            let is_newer =
+                new.epoch.range_version() > old.epoch.range_version() && !new.peers.is_empty();
             new.id != old.id && is_newer && new.contains(&old.start)
         };
         let mut is_replaced = false;
@@ -250,10 +293,10 @@ impl Projection {
             let peers = region.peers.iter();
             self.store_of.extend(peers.map(|peer| (peer.id, peer.store)));
             let known = self.newest_region(region.id).filter(|it| !it.peers.is_empty());
-            let known = known.map(|known| known.epoch.version);
+            let known = known.map(|known| known.epoch.range_version());
             self.record_generation(region);
             let is_newest = self.region_view_mut(region).update_region(region);
-            if is_newest && known != Some(region.epoch.version) {
+            if is_newest && known != Some(region.epoch.range_version()) {
                 self.mark_replaced_views(region);
             }
             is_newest

@@ -33,9 +33,9 @@ mod link;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 16 + cfg!(feature = "next-engine") as u32;
+pub const ENGINE_VERSION: u32 = 17 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording format.
-pub const RECORDING_VERSION: u16 = 6;
+pub const RECORDING_VERSION: u16 = 7;
 /// The maximum size of a chunk's payload, in bytes.
 pub const MAX_CHUNK_BYTES: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.

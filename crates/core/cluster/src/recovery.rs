@@ -1,141 +1,233 @@
 //! Works out the consequences of unsafe recoveries: which writes they lose or commit, and how they
 //! appear in the client history.
 
+mod history;
 mod ledger;
 
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId,
-    frame::OperationState,
+    admin::{AdminReply, AdminState},
+    event::EventId,
     id::{ClientId, RegionId, StoreId},
-    raft::LogPosition,
-    recovery::{RecoveredState, RecoveryReport},
-    sorted::SortedSet,
-    store::{Change, Command, CommandResult, Region, Reply, Request},
+    raft::LogIndex,
+    recovery::{RecoveredState, RecoveryPlan, RecoveryReport},
+    sorted::{SortedMap, SortedSet},
+    store::{Change, CommandResult, Region, Reply, Request},
     time::VirtualTime,
     view::{Fact, FactBody},
 };
 
-use self::ledger::{
-    Damage, Ledger, MAX_DETAILED_WRITES, Write, is_affected, is_kept, is_same_operation,
+use self::{
+    history::{Correction, HistoryEditor},
+    ledger::{KeySet, Ledger, MAX_DETAILED_WRITES, Write, is_affected, is_kept, is_same_operation},
 };
-use crate::{
-    projection::Projection,
-    workload::{History, HistoryEvent},
-};
+use crate::{client::Client, projection::Projection, workload::History};
 
-/// The client to which the history attributes the changes that recoveries make.
-const RECOVERY_CLIENT: ClientId = ClientId::ZERO;
 /// The number of requests after which the ledger is pruned.
 const PRUNE_INTERVAL: u64 = 256;
 const MAX_REPORTS: usize = 64;
 
+/// A recovery that a store has received. Until the store reports the result, or starts again after
+/// a crash, the new regions may or may not exist.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct StartedRecovery {
+    pub(crate) survivor: StoreId,
+    /// The event that delivered the request.
+    pub(crate) request: EventId,
+    pub(crate) regions: Vec<Region>,
+}
+
+impl StartedRecovery {
+    pub(crate) fn overlaps(&self, other: &Region) -> bool {
+        self.regions.iter().any(|region| region.overlaps(other))
+    }
+
+    /// Whether the recovery takes over some keys of `old`.
+    pub(crate) fn replaces(&self, old: &Region) -> bool {
+        self.regions
+            .iter()
+            .any(|region| region.epoch.generation > old.epoch.generation && region.overlaps(old))
+    }
+}
+
+/// A state that a survivor has reported, but not persisted yet.
+#[derive(Debug, Clone)]
+struct Unconfirmed {
+    survivor: StoreId,
+    state: RecoveredState,
+}
+
+/// A recovery that its survivor has persisted.
+#[derive(Debug, Clone)]
+struct Confirmed {
+    /// The recovered state, without its data.
+    state: RecoveredState,
+    report: RecoveryReport,
+}
+
+/// The first write that a Raft group acknowledged after a reload. A survivor that has applied it
+/// has all writes from before the reload.
+#[derive(Debug, Clone, Copy)]
+struct FirstWrite {
+    region: RegionId,
+    generation: u64,
+    index: LogIndex,
+}
+
+/// The parts of the conductor that the tracker uses when a recovery completes.
+pub(crate) struct RecoveryContext<'a> {
+    pub(crate) projection: &'a Projection,
+    pub(crate) clients: &'a SortedMap<ClientId, Client>,
+    pub(crate) history: &'a mut History,
+    pub(crate) now: VirtualTime,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RecoveryTracker {
-    /// The generation of the last recovery that was requested in this segment.
-    pub(crate) generation: u64,
+    pub(crate) started: Vec<StartedRecovery>,
     /// The stores whose disks were corrupted since they last ran.
     pub(crate) corrupted: SortedSet<StoreId>,
-    /// The operations whose results a recovery has invalidated.
-    pub(crate) invalidated: Vec<(ClientId, OperationId)>,
+    /// Whether the queue contains an `Event::NotifySuperseded`.
+    pub(crate) are_notices_scheduled: bool,
     /// Whether writes were acknowledged before the tracker was created.
     is_resumed: bool,
-    /// The first write that each region acknowledged after a reload. A survivor that has applied it
-    /// has all writes from before the reload.
-    first_writes: Vec<(RegionId, u64, LogPosition)>,
+    first_writes: Vec<FirstWrite>,
+    /// The keys whose values clients have observed since a reload.
+    observed_keys: KeySet,
     ledger: Ledger,
     requests: u64,
-    /// The recoveries that their survivors have not persisted yet.
-    unconfirmed: Vec<(StoreId, RecoveredState)>,
-    confirmed: Vec<(RecoveredState, RecoveryReport)>,
-    repeatable: Vec<Request>,
-    last_operation: OperationId,
+    unconfirmed: Vec<Unconfirmed>,
+    confirmed: Vec<Confirmed>,
+    editor: HistoryEditor,
 }
 
 impl RecoveryTracker {
-    pub(crate) fn new(segment: u32) -> Self {
-        Self {
-            // Recoveries from before a reload are unknown while their stores are down, so each
-            // segment has its own range of generations.
-            generation: u64::from(segment.min(1 << 20) - 1) * 100,
-            is_resumed: segment > 1,
-            ..Self::default()
-        }
+    /// Creates the tracker for a segment. `started` are the undecided recoveries of earlier ones.
+    pub(crate) fn new(segment: u32, started: Vec<StartedRecovery>) -> Self {
+        Self { started, is_resumed: segment > 1, ..Self::default() }
     }
 
     pub(crate) fn reports(&self) -> impl DoubleEndedIterator<Item = &RecoveryReport> {
-        self.confirmed.iter().map(|(_, report)| report)
+        self.confirmed.iter().map(|recovery| &recovery.report)
     }
 
-    /// The stores that are persisting a recovery of `region`.
-    pub(crate) fn recovering_stores(&self, region: RegionId) -> impl Iterator<Item = StoreId> {
-        let all = self.unconfirmed.iter();
-        let all = all.filter(move |(_, it)| it.plan.regions.iter().any(|it| it.id == region));
-        all.map(|(store, _)| *store)
+    /// Drops the undecided recoveries of a store that has reported its disk, or has lost it.
+    pub(crate) fn forget_recoveries_on(&mut self, store: StoreId) {
+        self.started.retain(|recovery| recovery.survivor != store);
+        self.unconfirmed.retain(|recovery| recovery.survivor != store);
+    }
+
+    /// Drops a recovery that its survivor has rejected.
+    pub(crate) fn on_admin_reply(&mut self, reply: AdminReply) {
+        if let AdminState::Failed(_) = reply.state {
+            self.started.retain(|recovery| recovery.request != reply.request);
+        }
     }
 
     pub(crate) fn on_request(&mut self, request: &Request, projection: &Projection) {
         if request.is_probe() {
             return;
         }
-        self.ledger.on_request(request);
+        let is_late =
+            request.command.keys().all(|(_, key)| projection.is_superseded(request.epoch, key));
+        self.ledger.on_request(request, is_late);
         self.requests += 1;
-        if !self.requests.is_multiple_of(PRUNE_INTERVAL) {
-            return;
+        if self.requests.is_multiple_of(PRUNE_INTERVAL) {
+            self.prune_ledger(projection);
         }
+    }
+
+    fn prune_ledger(&mut self, projection: &Projection) {
         let outdated = projection.outdated_replicas();
-        self.ledger.prune(&|region, epoch, key, at| {
-            // A replica that has missed a split can be the survivor for both halves.
-            let is_missed = outdated.iter().any(|(it, _)| {
-                it.epoch.generation() == epoch.generation()
-                    && it.epoch.version < epoch.version
-                    && it.contains(key)
-            });
-            let is_everywhere = !is_missed && at.index <= projection.flushed_everywhere(region);
-            !self.unconfirmed.iter().any(|(_, it)| it.plan.source.contains(key))
-                && (is_everywhere || projection.is_superseded(epoch, key))
+        self.ledger.prune(&|write| {
+            // A replica that has missed a split or a recovery can still become the survivor.
+            let may_be_missed = outdated.iter().any(|replica| replica.region.contains(write.key))
+                || self
+                    .unconfirmed
+                    .iter()
+                    .any(|recovery| recovery.state.plan.source.contains(write.key));
+            let is_everywhere = write.at.index <= projection.flushed_everywhere(write.region);
+            !may_be_missed && (is_everywhere || projection.is_superseded(write.epoch, write.key))
         });
     }
 
-    /// Records a store's reply, and returns whether a recovery has invalidated its result.
-    pub(crate) fn on_reply(&mut self, reply: &Reply, projection: &Projection) -> bool {
+    /// Records a store's reply. `operation` is the one that the client would complete with it.
+    pub(crate) fn on_reply(
+        &mut self,
+        reply: &Reply,
+        operation: Option<OperationId>,
+        projection: &Projection,
+    ) {
         let (Some(write), Ok(result)) = (self.ledger.take_request(reply), &reply.result) else {
-            return false;
+            return;
         };
         let request = &write.request;
-        let is_superseded = |(_, key): (_, &Bytes)| projection.is_superseded(request.epoch, key);
-        let is_stale = request.command.keys().any(is_superseded);
-        let is_repeated = self.repeatable.iter().any(|it| is_same_operation(it, request));
-        if self.is_resumed && !result.has_written() {
-            // The result may show a write from before the reload.
-            self.ledger.add_untracked_keys(&request.command);
+        let is_stale =
+            accessed_keys(request, result).any(|key| projection.is_superseded(request.epoch, key));
+        if self.is_resumed {
+            let cf = request.command.keys().map(|(cf, _)| cf).next().unwrap_or_default();
+            self.observed_keys.add_command(&request.command);
+            self.observed_keys.extend(scanned_keys(result).map(|key| (cf, key.clone())));
+        }
+        if let Some(operation) = operation
+            && let Some(correction) = self.correction_for(&write, is_stale)
+        {
+            self.editor.correct(request.id.client, operation, correction);
         }
         if result.has_written() && self.ledger.is_first_acknowledgment(request) {
-            match is_stale {
-                true => self.on_stale_write(write),
-                false => self.on_write(write),
+            if is_stale {
+                self.on_stale_write(write);
+            } else {
+                self.on_write(write);
             }
         }
-        is_stale || is_repeated
+    }
+
+    /// How the history must change a successful response to `write`, if at all. `is_stale` is set
+    /// if the response comes from a replica that a recovery has replaced.
+    fn correction_for(&self, write: &Write, is_stale: bool) -> Option<Correction> {
+        if write.is_late && write.request.session.is_none() {
+            // Only a session would let the client send the operation to the new generation too.
+            Some(Correction::NoEffect)
+        } else if is_stale || self.editor.is_result_unreliable(&write.request) {
+            Some(Correction::Unknown)
+        } else {
+            None
+        }
     }
 
     fn on_write(&mut self, write: Write) {
-        let group = (write.request.region, write.request.epoch.generation());
-        if self.is_resumed && !self.first_writes.iter().any(|it| (it.0, it.1) == group) {
-            self.first_writes.extend(write.at.map(|at| (group.0, group.1, at)));
+        let region = write.request.region;
+        let generation = write.request.epoch.generation;
+        if self.is_resumed
+            && self.first_write(region, generation).is_none()
+            && let Some(at) = write.at
+        {
+            self.first_writes.push(FirstWrite { region, generation, index: at.index });
         }
         self.ledger.add_acknowledged(write);
     }
 
+    fn first_write(&self, region: RegionId, generation: u64) -> Option<&FirstWrite> {
+        self.first_writes
+            .iter()
+            .find(|first| first.region == region && first.generation == generation)
+    }
+
     /// Records a write that old replicas acknowledged after a recovery.
     fn on_stale_write(&mut self, write: Write) {
-        let mut all = self.confirmed.iter_mut();
-        let Some((state, report)) = all.find(|(it, _)| is_affected(it, &write.request)) else {
+        // One of those replicas can become the survivor of a later recovery.
+        self.ledger.add_untracked_keys(&write.request.command);
+        let recovery =
+            self.confirmed.iter_mut().find(|recovery| is_affected(&recovery.state, &write.request));
+        let Some(Confirmed { state, report }) = recovery else {
             return;
         };
         if is_kept(state, &write) {
             let committed = &mut report.committed;
-            committed.listed.retain(|it| !is_same_operation(it, &write.request));
+            committed.listed.retain(|request| !is_same_operation(request, &write.request));
             committed.count = committed.listed.len() as u64;
             return;
         }
@@ -147,118 +239,124 @@ impl RecoveryTracker {
     }
 
     /// Observes a fact before the projection does.
-    pub(crate) fn on_fact(
-        &mut self,
-        (store, fact): (StoreId, &Fact),
-        projection: &Projection,
-        history: &mut History,
-        now: VirtualTime,
-    ) {
+    pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact, ctx: &mut RecoveryContext<'_>) {
         match &fact.body {
             FactBody::Proposed { request, at } => self.ledger.on_proposed(*request, *at),
-            FactBody::Recovering(state) => self.unconfirmed.push((store, (**state).clone())),
-            FactBody::PeerRemoved { .. } if !self.confirmed.is_empty() => {
-                let outdated = projection.outdated_replicas();
-                let own = outdated.iter().find(|it| (it.0.id, it.1.id) == (fact.region, store));
-                for (_, report) in &mut self.confirmed {
-                    let replaces = |old: &Region| {
-                        report.regions.iter().any(|it| it.supersedes(old.epoch, &old.start))
-                    };
-                    if own.is_some_and(|(old, _)| replaces(old))
-                        && !report.tombstoned.contains(&store)
-                    {
-                        report.tombstoned.push(store);
-                    }
+            FactBody::Recovering(state) => {
+                self.unconfirmed.push(Unconfirmed { survivor: store, state: (**state).clone() });
+            }
+            FactBody::PeerRemoved { .. } => {
+                if let Some(replica) = ctx.projection.replica_on(fact.region, store) {
+                    self.on_replica_destroyed(store, replica.region);
                 }
             }
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
                 self.corrupted.remove(&store);
-                // After a crash, the epoch on disk shows whether the recovery was persisted.
-                let is_decided = |(on, it): &(StoreId, RecoveredState)| {
-                    *on == store && it.plan.source.id == region.id && !region.peers.is_empty()
-                };
-                if let Some(found) = self.unconfirmed.iter().position(is_decided) {
-                    let (_, state) = self.unconfirmed.remove(found);
-                    let is_current = !projection.is_superseded(region.epoch, &region.start);
-                    if state.plan.regions.contains(region) && is_current {
-                        self.confirm(store, state, history, now);
-                    }
-                }
+                self.on_region_reported(store, region, ctx);
             }
             _ => {}
         }
     }
 
-    fn confirm(
+    fn on_replica_destroyed(&mut self, store: StoreId, region: &Region) {
+        for Confirmed { report, .. } in &mut self.confirmed {
+            if report.replaces(region) && !report.tombstoned.contains(&store) {
+                report.tombstoned.push(store);
+            }
+        }
+    }
+
+    /// Confirms the recovery that has created `region` on `store`, if there is one. The store
+    /// reports the region once the recovery is durable, or when it starts after a crash.
+    fn on_region_reported(
         &mut self,
-        survivor: StoreId,
-        mut state: RecoveredState,
-        history: &mut History,
-        at: VirtualTime,
+        store: StoreId,
+        region: &Region,
+        ctx: &mut RecoveryContext<'_>,
     ) {
-        let Damage { lost, committed, is_exact, keys, repeatable } = self.ledger.assess(&state);
-        // To the linearizability checker, a recovery is one write that sets the damaged keys to the
-        // survivor's values. All other keys, and all later operations, are checked as usual.
+        self.started
+            .retain(|recovery| recovery.survivor != store || !recovery.regions.contains(region));
+        let position = self.unconfirmed.iter().position(|recovery| {
+            recovery.survivor == store && recovery.state.plan.regions.contains(region)
+        });
+        if let Some(position) = position {
+            let recovery = self.unconfirmed.remove(position);
+            if !ctx.projection.is_superseded(region.epoch, &region.start) {
+                self.confirm(recovery, ctx);
+            }
+        }
+    }
+
+    fn confirm(&mut self, recovery: Unconfirmed, ctx: &mut RecoveryContext<'_>) {
+        let Unconfirmed { survivor, mut state } = recovery;
         let data = std::mem::take(&mut state.data);
-        let changes = keys.into_iter().map(|(cf, key)| {
-            let found = data.binary_search_by(|it| (it.cf, &it.key).cmp(&(cf, &key)));
-            let value = found.ok().and_then(|found| data[found].value.clone());
-            Change { cf, key, value }
-        });
-        let (changes, result) = (changes.collect::<Vec<_>>(), CommandResult::Batch);
-        if !changes.is_empty() {
-            let done = OperationState::Done { at, result };
-            self.record_operation(Command::Batch { changes }, done, history, at);
-        }
-        for request in repeatable {
-            let unknown = OperationState::Unknown { since: at };
-            self.record_operation(request.command.clone(), unknown, history, at);
-            self.repeatable.push(request);
-        }
         let source = &state.plan.source;
-        let has_earlier_writes = self.first_writes.iter().any(|(region, generation, at)| {
-            (*region, *generation) == (source.id, source.epoch.generation())
-                && at.index <= state.applied
-        });
-        let is_known = !self.is_resumed || has_earlier_writes && state.plan.regions.len() == 1;
+        let is_from_old_generation = ctx.projection.is_superseded(source.epoch, &source.start);
+        let has_known_past = !self.is_resumed
+            || (!is_from_old_generation && self.has_writes_from_before_reload(&state));
+        if is_from_old_generation {
+            self.ledger.stop_tracking_keys();
+        }
+        let mut damage = self.ledger.assess(&state);
+        if is_from_old_generation || !has_known_past {
+            // The survivor's values may come from writes that are not in the history.
+            damage.keys.extend(data.iter().map(|pair| (pair.cf, pair.key.clone())));
+            damage.keys.extend(self.observed_keys.iter().cloned());
+        }
+        self.editor.record_recovery(
+            recovered_values(&state.plan, &damage.keys, &data),
+            &damage,
+            ctx,
+        );
         let report = RecoveryReport {
             regions: state.plan.regions.clone(),
             survivor,
-            lost,
-            committed,
-            is_exact: is_exact && is_known,
+            lost: damage.lost,
+            committed: damage.committed,
+            is_exact: damage.is_exact && has_known_past,
             ..RecoveryReport::default()
         };
         if self.confirmed.len() == MAX_REPORTS {
             self.confirmed.remove(0);
         }
-        self.confirmed.push((state, report));
+        self.confirmed.push(Confirmed { state, report });
     }
 
-    fn record_operation(
-        &mut self,
-        command: Command,
-        state: OperationState,
-        history: &mut History,
-        at: VirtualTime,
-    ) {
-        self.last_operation = self.last_operation.next();
-        let (client, operation) = (RECOVERY_CLIENT, self.last_operation);
-        history.push(HistoryEvent::Invoked { client, operation, at, command });
-        history.push(HistoryEvent::Returned { client, operation, at, state });
+    fn has_writes_from_before_reload(&self, state: &RecoveredState) -> bool {
+        let source = &state.plan.source;
+        let first = self.first_write(source.id, source.epoch.generation);
+        state.plan.regions.len() == 1 && first.is_some_and(|first| first.index <= state.applied)
     }
 
-    /// Replaces the invalidated results in `history` with unknown outcomes.
-    pub(crate) fn mask_results(&mut self, history: &mut History) {
-        for event in &mut history.events {
-            if let HistoryEvent::Returned { client, operation, at, state } = event
-                && matches!(state, OperationState::Done { .. })
-                && let Some(found) =
-                    self.invalidated.iter().position(|it| *it == (*client, *operation))
-            {
-                self.invalidated.remove(found);
-                *state = OperationState::Unknown { since: *at };
-            }
-        }
+    /// Corrects the results in `history` that recoveries have invalidated or anticipated.
+    pub(crate) fn correct_history(&mut self, history: &mut History) {
+        self.editor.apply_corrections(history);
     }
+}
+
+fn scanned_keys(result: &CommandResult) -> impl Iterator<Item = &Bytes> {
+    let pairs = match result {
+        CommandResult::Scan { pairs } => &pairs[..],
+        _ => &[],
+    };
+    pairs.iter().map(|(key, _)| key)
+}
+
+fn accessed_keys<'a>(
+    request: &'a Request,
+    result: &'a CommandResult,
+) -> impl Iterator<Item = &'a Bytes> {
+    request.command.keys().map(|(_, key)| key).chain(scanned_keys(result))
+}
+
+/// The values in `data`, which is sorted, of those `keys` that `plan` recovers.
+fn recovered_values(plan: &RecoveryPlan, keys: &KeySet, data: &[Change]) -> Vec<Change> {
+    keys.iter()
+        .filter(|(_, key)| plan.contains(key))
+        .map(|(cf, key)| {
+            let position = data.binary_search_by(|pair| (&pair.cf, &pair.key).cmp(&(cf, key)));
+            let value = position.ok().and_then(|position| data[position].value.clone());
+            Change { cf: *cf, key: key.clone(), value }
+        })
+        .collect()
 }

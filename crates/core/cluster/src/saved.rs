@@ -1,5 +1,7 @@
 //! The cluster state that is persisted across page reloads.
 
+mod regions;
+
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
@@ -9,12 +11,14 @@ use types::{
     id::{Incarnation, StoreId},
     io::Stop,
     link::LinkOverride,
-    settings::{SettingError, Settings, TABLE},
+    settings::{SettingError, Settings},
     sort,
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
 };
 
+pub(crate) use self::regions::SavedRegion;
+pub use self::regions::SavedRegions;
 use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::WorkloadPlan};
 
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
@@ -47,6 +51,7 @@ pub struct SavedCluster {
     /// Admin requests that were still pending. They are reported as interrupted when the cluster
     /// resumes.
     pub pending_admin: Vec<Action>,
+    pub regions: SavedRegions,
 }
 
 /// The saved state of a store, excluding its disk.
@@ -97,21 +102,8 @@ pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, kno
 }
 
 /// The version of the encoding of [`SavedCluster`].
-pub const SAVED_VERSION: u32 = 9;
+pub const SAVED_VERSION: u32 = 10;
 
-/// Converts the encoding of version 8, which lacks the settings from `merge_max_bytes` on. It
-/// starts with the segment and the settings, each of which is one varint.
-fn upgrade_version_8(bytes: &[u8]) -> Option<Vec<u8>> {
-    let known = TABLE.iter().position(|spec| spec.name == "merge_max_bytes")?;
-    let mut varint_ends = (1..).zip(bytes).filter(|(_, byte)| **byte < 0x80);
-    let (head, tail) = bytes.split_at(varint_ends.nth(known)?.0);
-    let mut upgraded = head.to_vec();
-    for spec in &TABLE[known..] {
-        upgraded.extend(codec::encode(&spec.get(&Settings::default())));
-    }
-    upgraded.extend_from_slice(tail);
-    Some(upgraded)
-}
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
 /// The maximum total size of saved commands and results, in bytes.
@@ -153,6 +145,7 @@ impl SavedCluster {
             last_operation: 0,
             ids: IdAllocator::new(settings.stores),
             pending_admin: Vec::new(),
+            regions: SavedRegions::default(),
         }
     }
 
@@ -171,9 +164,7 @@ impl SavedCluster {
             return Err(SavedError::NotACluster);
         }
         let found = u32::from_le_bytes([head[4], head[5], head[6], head[7]]);
-        let upgraded = (found == 8).then(|| upgrade_version_8(rest)).flatten();
-        let rest = upgraded.as_deref().unwrap_or(rest);
-        if found != SAVED_VERSION && upgraded.is_none() {
+        if found != SAVED_VERSION {
             let known = SAVED_VERSION;
             return Err(SavedError::OtherVersion { found, known });
         }
@@ -246,6 +237,7 @@ impl SavedCluster {
                     && self.pending_admin.len() <= MAX_PENDING_ADMIN,
                 "too many operations",
             ),
+            (self.regions.is_valid(), "invalid regions"),
             (ascending && known, "the operations are out of order"),
             (self.last_operation < MAX_COUNTER_VALUE, "too many operations in total"),
         ];
@@ -382,15 +374,11 @@ mod tests {
     }
 
     #[test]
-    fn version_8_gets_default_merge_settings() {
-        let saved = SavedCluster::fresh(Settings::default(), None);
-        let head = codec::encode(&(saved.segment, saved.settings));
-        let defaults = TABLE.iter().skip_while(|spec| spec.name != "merge_max_bytes");
-        let added: usize =
-            defaults.map(|spec| codec::encode(&spec.get(&saved.settings)).len()).sum();
-        let mut old = saved.encode();
-        old[4] = 8;
-        old.drain(8 + head.len() - added..8 + head.len());
-        assert_eq!(SavedCluster::decode(&old), Ok(saved));
+    fn invalid_region_is_rejected() {
+        let mut saved = SavedCluster::fresh(Settings::default(), None);
+        saved.regions = crate::Conductor::resume(saved.clone()).saved_state().regions;
+        assert_eq!(saved.check(), Ok(()));
+        saved.regions.regions[0].region.epoch.generation = u64::MAX;
+        assert!(matches!(saved.check(), Err(SavedError::Inconsistent { .. })));
     }
 }

@@ -9,7 +9,7 @@ use types::{
 
 use crate::{
     data::Data,
-    rules::Rules,
+    rules::{Rules, ScanCheck},
     sessions::{SessionLookup, Sessions},
 };
 
@@ -17,7 +17,7 @@ use crate::{
 const DEFAULT_CF: ColumnFamily = ColumnFamily::Default;
 
 /// Checks that a request targets `region`, matches its epoch, and touches only keys in its range.
-/// As in TinyKV, only the epoch's `version` must match. The check runs at proposal time and again
+/// As in TinyKV, only the epoch's range version must match. The check runs at proposal time and again
 /// at apply time, because the region may have changed in between.
 ///
 /// # Errors
@@ -27,7 +27,7 @@ pub(crate) fn check_request(region: &Region, request: &Request) -> Result<(), Re
     if request.region != region.id {
         return Err(ReplyError::RegionNotFound { region: request.region });
     }
-    if request.epoch.version != region.epoch.version {
+    if request.epoch.range_version() != region.epoch.range_version() {
         return Err(ReplyError::EpochNotMatch { current: vec![region.clone()] });
     }
     let mut keys = request.command.keys();
@@ -60,14 +60,16 @@ pub(crate) fn execute_request(
             CommandResult::Delete
         }
         Command::Get { cf, key } => CommandResult::Get { value: data.get(*cf, key).cloned() },
-        Command::Scan { cf, start, end, limit } => CommandResult::Scan {
-            pairs: data.scan(*cf, start, clamp_scan_end(region, end), *limit),
-        },
+        Command::Scan { cf, start, end, limit } => {
+            let pairs = data.scan(*cf, start, clamp_scan_end(region, end), *limit);
+            scan_result(rules, region, start, pairs)
+        }
         Command::ReplicaRead { cf, key, scan, .. } => match scan {
             None => CommandResult::Get { value: data.get(*cf, key).cloned() },
-            Some((end, limit)) => CommandResult::Scan {
-                pairs: data.scan(*cf, key, clamp_scan_end(region, end), *limit),
-            },
+            Some((end, limit)) => {
+                let pairs = data.scan(*cf, key, clamp_scan_end(region, end), *limit);
+                scan_result(rules, region, key, pairs)
+            }
         },
         Command::Append { key, value } => {
             let appended = append_value(data.get(DEFAULT_CF, key), value)?;
@@ -145,6 +147,17 @@ pub fn append_value(value: Option<&Bytes>, suffix: &Bytes) -> Result<Bytes, Repl
     Ok([existing, suffix].concat().into())
 }
 
+fn scan_result(
+    rules: &Rules,
+    region: &Region,
+    start: &Bytes,
+    mut pairs: Vec<(Bytes, Bytes)>,
+) -> CommandResult {
+    let region_start = &region.start;
+    pairs.retain(|(key, _)| (rules.is_in_scan)(&ScanCheck { key, start, region_start }));
+    CommandResult::Scan { pairs }
+}
+
 /// Clamps the end key of a scan to this region. The client continues the scan in the next region.
 fn clamp_scan_end<'a>(region: &'a Region, end: &'a Bytes) -> &'a Bytes {
     let ends_later = end.is_empty() || (!region.end.is_empty() && region.end < *end);
@@ -166,7 +179,7 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"y"),
-            epoch: RegionEpoch { conf_ver: 1, version: 1 },
+            epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
             peers: Vec::new(),
         }
     }

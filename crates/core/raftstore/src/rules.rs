@@ -29,6 +29,8 @@ pub struct Rules {
     pub raft: &'static raft::Rules,
     /// See [`enforce_apply_time_check`].
     pub enforce_apply_time_check: fn(Result<(), ReplyError>) -> Result<(), ReplyError>,
+    /// See [`is_in_scan`].
+    pub is_in_scan: fn(&ScanCheck<'_>) -> bool,
     /// See [`check_session`].
     pub check_session: fn(&SessionCheck) -> SessionVerdict,
     /// See [`should_record_result`].
@@ -51,6 +53,8 @@ pub struct Rules {
     pub should_send_message: fn(MessageKind) -> bool,
     /// See [`is_conf_change_current`].
     pub is_conf_change_current: fn(RegionEpoch, RegionEpoch) -> bool,
+    /// See [`must_join_as_learner`].
+    pub must_join_as_learner: fn(&JoinCheck) -> bool,
     /// See [`needs_proposal`].
     pub needs_proposal: fn(bool) -> bool,
     /// See [`should_increment_conf_ver`].
@@ -99,6 +103,7 @@ pub struct Rules {
 pub static CORRECT: Rules = Rules {
     raft: &raft::CORRECT,
     enforce_apply_time_check,
+    is_in_scan,
     check_session,
     should_record_result,
     should_copy_sessions,
@@ -110,6 +115,7 @@ pub static CORRECT: Rules = Rules {
     is_read_index_applied,
     should_send_message,
     is_conf_change_current,
+    must_join_as_learner,
     needs_proposal,
     should_increment_conf_ver,
     should_apply_conf_change,

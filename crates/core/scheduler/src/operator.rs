@@ -144,6 +144,13 @@ impl Operator {
         self.reason
     }
 
+    /// Whether the scheduler chose the steps by itself. A user who requests a merge does not choose
+    /// the moves that it needs.
+    #[must_use]
+    pub fn is_automatic(&self) -> bool {
+        self.reason != OperatorReason::Manual || self.merge_target().is_some()
+    }
+
     /// All steps in execution order, including completed ones.
     #[must_use]
     pub fn steps(&self) -> &[OperatorStep] {
@@ -186,8 +193,8 @@ impl Operator {
     }
 
     /// Whether the region's `version` has changed since the operator was created.
-    pub(crate) const fn has_version_changed(&self, info: &RegionInfo) -> bool {
-        info.epoch().version != self.epoch.version
+    pub(crate) fn has_version_changed(&self, info: &RegionInfo) -> bool {
+        info.epoch().range_version() != self.epoch.range_version()
     }
 
     /// The replica that the operator adds, as voter or learner.
@@ -206,7 +213,11 @@ impl Operator {
     /// Advances past the steps that a new region heartbeat shows as complete, and returns the next
     /// action.
     pub fn next_action(&mut self, info: &RegionInfo, rules: &Rules, now: StoreTime) -> NextAction {
-        while self.remaining_steps().first().is_some_and(|it| self.is_step_done(it, info)) {
+        if info.epoch().generation != self.epoch.generation {
+            return NextAction::End(OperatorEnd::Superseded);
+        }
+        self.promote_if_added_as_learner(info);
+        while self.remaining_steps().first().is_some_and(|step| self.is_step_done(step, info)) {
             self.done += 1;
             self.reset_step_deadline(now);
         }
@@ -234,6 +245,18 @@ impl Operator {
             return NextAction::End(OperatorEnd::Superseded);
         }
         NextAction::Send(step)
+    }
+
+    /// Replaces the current step with two if the leader has added its voter as a learner, which it
+    /// does if the quorum would depend on the new peer.
+    fn promote_if_added_as_learner(&mut self, info: &RegionInfo) {
+        if let Some(&OperatorStep::AddPeer { peer }) = self.remaining_steps().first()
+            && info.is_learner(peer.id)
+        {
+            let current = self.done as usize;
+            self.steps[current] = OperatorStep::AddLearner { peer };
+            self.steps.insert(current + 1, OperatorStep::PromoteLearner { peer });
+        }
     }
 
     fn is_step_done(&self, step: &OperatorStep, info: &RegionInfo) -> bool {

@@ -148,7 +148,12 @@ impl Operators {
         operator.set_awaits_split_report(false);
         match operator.next_action(info, rules, now) {
             NextAction::Send(step) => {
-                let message = FromScheduler::Step { region: info.id(), epoch: info.epoch(), step };
+                let message = FromScheduler::Step {
+                    region: info.id(),
+                    epoch: info.epoch(),
+                    step,
+                    is_automatic: operator.is_automatic(),
+                };
                 info.leader_store().map(|store| (store, message))
             }
             // Do not end a timed-out operator here. The periodic patrol cancels it and also removes

@@ -71,21 +71,17 @@ pub enum HeartbeatVerdict {
 ///   An unsafe recovery is exempt, because the survivor may have missed the latest terms.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
-    let is_older = |other: RegionEpoch| {
-        check.epoch.version < other.version || check.epoch.conf_ver < other.conf_ver
-    };
+    let epoch = check.epoch;
+    let mut overlapped = check.overlapped.iter().copied();
     let newer = match check.known {
-        Some(known) if is_older(known) => Some(known),
-        Some(_) => {
-            let mut overlapped = check.overlapped.iter().copied();
-            overlapped.find(|other| check.epoch.version < other.version)
-        }
+        Some(known) if epoch.is_stale(known) => Some(known),
+        Some(_) => overlapped.find(|other| epoch.range_version() < other.range_version()),
         None => {
-            let order = |epoch: RegionEpoch| (epoch.version, epoch.conf_ver);
-            check.overlapped.iter().copied().find(|it| order(check.epoch) < order(*it))
+            let order = |epoch: RegionEpoch| (epoch.range_version(), epoch.conf_ver);
+            overlapped.find(|other| order(epoch) < order(*other))
         }
     };
-    let is_recovered = |known: RegionEpoch| known.generation() < check.epoch.generation();
+    let is_recovered = |known: RegionEpoch| known.generation < check.epoch.generation;
     let known_term = check.known_term.filter(|_| !check.known.is_some_and(is_recovered));
     let successor = known_term.filter(|known| check.term < *known);
     match (newer, successor) {
@@ -173,7 +169,7 @@ mod tests {
     use super::*;
 
     const fn epoch(conf_ver: u64, version: u64) -> RegionEpoch {
-        RegionEpoch { conf_ver, version }
+        RegionEpoch { generation: 0, conf_ver, version }
     }
 
     fn is_heartbeat_accepted(
@@ -194,7 +190,7 @@ mod tests {
     #[test]
     fn recovered_region_is_accepted_in_a_lower_term() {
         let check = HeartbeatCheck {
-            epoch: RegionEpoch::in_generation(1, 1),
+            epoch: RegionEpoch { generation: 1, conf_ver: 1, version: 1 },
             known: Some(epoch(9, 9)),
             overlapped: &[epoch(9, 9)],
             term: Term::new(7),

@@ -260,27 +260,13 @@ impl Scheduler {
                 .push((peer.store, FromScheduler::RegionUnknown { region, stores }));
         }
         let excludes_peer = |known: &&Region| {
-            known.epoch.conf_ver > epoch.conf_ver && known.peer(peer.id).is_none()
+            let is_later =
+                known.epoch.generation == epoch.generation && known.epoch.conf_ver > epoch.conf_ver;
+            is_later && known.peer(peer.id).is_none()
         };
         if let Some(known) = known.filter(excludes_peer) {
             let message = FromScheduler::Removed { region: known.clone(), peer: peer.id };
             output.from_scheduler.push((peer.store, message));
-        }
-    }
-
-    /// Notifies the peers of an unknown region if a recovery has taken over its start key. Old
-    /// replicas can create such a region by a split, on stores that never contact a survivor.
-    fn notify_if_superseded(&self, old: &Region, output: &mut Output) {
-        let map = self.cluster.map();
-        let owner = map.find(&old.start).filter(|_| map.get(old.id).is_none());
-        let Some(owner) = owner.filter(|it| it.region.supersedes(old.epoch, &old.start)) else {
-            return;
-        };
-        for &PeerMeta { id: peer, store } in &old.peers {
-            let mut region = owner.region.clone();
-            region.id = old.id;
-            let message = FromScheduler::Removed { region, peer };
-            output.from_scheduler.push((store, message));
         }
     }
 
@@ -301,7 +287,6 @@ impl Scheduler {
             // with a removal notice so that it can destroy itself.
             let (id, epoch) = (report.region.id, report.region.epoch);
             self.notify_if_removed(id, epoch, report.leader, output);
-            self.notify_if_superseded(&report.region, output);
             return Err(Refused::StaleHeartbeat);
         };
         self.track_resize(displaced.before.as_ref(), &info);
@@ -347,7 +332,7 @@ impl Scheduler {
         let known = self.cluster.map().get(region.id);
         let known = known.ok_or(Refused::UnknownRegion)?.epoch();
         let epoch = region.epoch;
-        if epoch.version < known.version || epoch.conf_ver < known.conf_ver {
+        if epoch.is_stale(known) {
             return Err(Refused::StaleEpoch);
         }
         if !region.contains(key) || *key == region.start {

@@ -31,7 +31,8 @@ impl PlanContext<'_> {
     #[must_use]
     pub fn unreachable_at(&self, store: StoreId) -> Option<StoreTime> {
         let last_seen_at = self.cluster.stores().get(store)?.last_seen_at;
-        Some(last_seen_at.saturating_plus(self.options.disconnected_us))
+        let silence_us = self.options.disconnected_us.min(self.options.store_down_us);
+        Some(last_seen_at.saturating_plus(silence_us))
     }
 
     /// Whether `peer` can become the region's leader: it is a voter, does not need a snapshot, and

@@ -128,6 +128,7 @@ fn unexpected_inputs_are_rejected() {
         assert_rejected(&mut rig, &input, Refused::OutOfRange);
     }
     let step = FromScheduler::Step {
+        is_automatic: false,
         region: first_region().id,
         epoch: epoch(1, 1),
         step: OperatorStep::Split { key: None },

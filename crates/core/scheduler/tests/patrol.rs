@@ -59,7 +59,7 @@ impl MockLeaders {
     }
 
     fn handle_scheduler_message(&mut self, to: StoreId, message: &FromScheduler) {
-        let FromScheduler::Step { region, epoch, step } = message else {
+        let FromScheduler::Step { region, epoch, step, .. } = message else {
             return;
         };
         let Some(known) = self.heartbeats.get_mut(region) else {

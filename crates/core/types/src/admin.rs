@@ -17,8 +17,8 @@ number! {
     AdminId, "admin "
 }
 
-/// How long a request may stay pending before it fails with [`AdminError::TimedOut`], in
-/// milliseconds of virtual time.
+/// How long a request may stay pending before it fails with [`AdminError::TimedOut`] or
+/// [`AdminError::Expired`], in milliseconds of virtual time.
 pub const ADMIN_TIMEOUT_MS: u64 = 20_000;
 
 /// An [`Action::Admin`] or [`Action::Operator`] and its outcome.
@@ -103,7 +103,8 @@ pub enum AdminError {
     TargetUnreachable,
     #[error("a later request for the region canceled this one")]
     Canceled,
-    /// The page was reloaded, or the scheduler restarted and lost its operators.
+    /// The page was reloaded, the scheduler restarted and lost its operators, or a store crashed
+    /// before it responded.
     #[error("a restart interrupted the request; check the region and try again")]
     Interrupted,
     #[error("the request did not complete in time; check that the region has a quorum")]
@@ -120,6 +121,13 @@ pub enum AdminError {
     MergeRolledBack,
     #[error("the replica on {0} is busy or has changed; try again")]
     SurvivorChanged(StoreId),
+    #[error("the region has a quorum again and needs no recovery")]
+    QuorumRestored,
+    #[error("an unsafe recovery has replaced this replica; send the request to the new leader")]
+    Superseded,
+    /// The request was still waiting for a paused process at its deadline, and was withdrawn.
+    #[error("the request expired before it was processed; resume the store and try again")]
+    Expired,
 }
 
 impl AdminError {

@@ -11,29 +11,11 @@ use crate::{
     store::{Change, Region, RegionEpoch, Request},
 };
 
-/// The distance between the epochs of two generations. The lost replicas may have advanced the
-/// epoch by an unknown amount, and the forced epoch must be newer than any of theirs.
-const GENERATION_STRIDE: u64 = 1_000_000;
-
 impl RegionEpoch {
-    /// The recovery that the region descends from, or zero if there is none.
+    /// The lowest epoch of a generation. Only uninitialized peers have it.
     #[must_use]
-    pub const fn generation(self) -> u64 {
-        self.conf_ver / GENERATION_STRIDE
-    }
-
-    /// The epoch at `offset` within a generation. Uninitialized peers have offset 0.
-    #[must_use]
-    pub const fn in_generation(generation: u64, offset: u64) -> Self {
-        let conf_ver = generation * GENERATION_STRIDE + offset;
-        let version = conf_ver;
-        Self { conf_ver, version }
-    }
-
-    /// The highest epoch of this epoch's generation.
-    #[must_use]
-    pub const fn end_of_generation(self) -> Self {
-        Self::in_generation(self.generation(), GENERATION_STRIDE - 1)
+    pub const fn start_of_generation(generation: u64) -> Self {
+        Self { generation, conf_ver: 0, version: 0 }
     }
 }
 
@@ -42,18 +24,33 @@ impl Region {
     /// contained the key at `epoch`.
     #[must_use]
     pub fn supersedes(&self, epoch: RegionEpoch, key: &[u8]) -> bool {
-        self.epoch.generation() > epoch.generation() && !self.peers.is_empty() && self.contains(key)
+        self.epoch.generation > epoch.generation && !self.peers.is_empty() && self.contains(key)
     }
 }
 
-/// What a surviving replica must become.
+/// What the surviving replicas on one store must become.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecoveryPlan {
     /// The survivor's region when the plan was made.
     pub source: Region,
     /// The regions to create from its data, with their forced epochs and voters. There are several
-    /// if the survivor has missed a split.
+    /// if the survivor has missed a split. A region outside of `source`, such as the other side of
+    /// a merge, is created from the store's own peer of that region.
     pub regions: Vec<Region>,
+}
+
+impl RecoveryPlan {
+    /// Whether the plan replaces the region that contained `key` at `epoch`.
+    #[must_use]
+    pub fn supersedes(&self, epoch: RegionEpoch, key: &[u8]) -> bool {
+        self.regions.iter().any(|region| region.supersedes(epoch, key))
+    }
+
+    /// Whether `key` lies in one of the new regions.
+    #[must_use]
+    pub fn contains(&self, key: &[u8]) -> bool {
+        self.regions.iter().any(|region| region.contains(key))
+    }
 }
 
 /// The state from which a survivor starts a new generation.
@@ -92,7 +89,8 @@ pub struct Outage {
     /// The voters that prevent a quorum: those without a usable disk if the outage is permanent,
     /// and otherwise those that are not running.
     pub missing: Vec<StoreId>,
-    /// The running replica with the most up-to-date log, if any.
+    /// The running replica with the most up-to-date log, if any. If all data of the region's
+    /// generation is lost, this is a replica from before its recovery.
     pub survivor: Option<StoreId>,
 }
 
@@ -116,6 +114,14 @@ pub struct RecoveryReport {
     pub tombstoned: Vec<StoreId>,
     /// The leader of a second quorum that the old replicas have formed (split brain), if any.
     pub rival: Option<StoreId>,
+}
+
+impl RecoveryReport {
+    /// Whether the recovery has replaced the group of a replica whose region is `old`.
+    #[must_use]
+    pub fn replaces(&self, old: &Region) -> bool {
+        self.regions.iter().any(|region| region.supersedes(old.epoch, &old.start))
+    }
 }
 
 /// A number of writes, and the most recent of them.

@@ -141,7 +141,14 @@ pub struct VoterChange {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FromScheduler {
     /// One step of an operator, for the leader of a region.
-    Step { region: RegionId, epoch: RegionEpoch, step: OperatorStep },
+    Step {
+        region: RegionId,
+        epoch: RegionEpoch,
+        step: OperatorStep,
+        /// Whether the scheduler chose the step by itself. Such a step must not cost the region its
+        /// quorum, whereas a user may add a voter on a store that is down.
+        is_automatic: bool,
+    },
     /// The response to [`ToScheduler::AskSplit`].
     SplitIds {
         /// The region to split.
@@ -164,6 +171,9 @@ pub enum FromScheduler {
     /// The scheduler has no record of a peer's region, which may have been merged. The peer asks
     /// `stores` whether it was removed.
     RegionUnknown { region: RegionId, stores: Vec<StoreId> },
+    /// The recipient's peer of `region` has replaced the peer `old_peer` of `old_region` in an
+    /// unsafe recovery, and must notify it. The conductor sends this, with or without a scheduler.
+    NotifySuperseded { region: RegionId, old_region: RegionId, old_peer: PeerMeta },
 }
 
 /// One step of an operator, executed by the region's leader.

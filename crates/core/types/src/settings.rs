@@ -416,14 +416,16 @@ impl Settings {
             |ticks: u64| (ClockRate::MAX_DRIFT_FACTOR + 1) * ticks * self.tick_ms * US_PER_MS;
         let store_us = wait_us(self.store_heartbeat_ticks);
         let region_us = wait_us(self.region_heartbeat_ticks);
+        let store_down_us = (self.store_down_ms * US_PER_MS).max(store_us);
         SchedulerOptions {
             max_replicas: self.replicas.min(self.stores),
             balance_region: self.balance_region,
             balance_leader: self.balance_leader,
             repair: self.repair,
             via_learner: self.via_learner,
-            disconnected_us: defaults.disconnected_us.max(store_us),
-            store_down_us: (self.store_down_ms * US_PER_MS).max(store_us),
+            // A store must stop receiving new replicas well before its own are replaced.
+            disconnected_us: defaults.disconnected_us.min(store_down_us / 2).max(store_us),
+            store_down_us,
             leader_operator_us: defaults.leader_operator_us.max(region_us),
             region_operator_us: defaults.region_operator_us.max(region_us),
             // The margin keeps a merged region from being split again right away.

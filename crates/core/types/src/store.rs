@@ -21,21 +21,58 @@ pub struct PeerMeta {
     pub store: StoreId,
 }
 
-/// The version of a region's metadata. A store rejects a client request whose `version` differs
-/// from its own.
+/// The version of a region's metadata. A store rejects a client request whose
+/// [range version](Self::range_version) differs from its own.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 pub struct RegionEpoch {
+    /// Increases with every [unsafe recovery](crate::recovery), and is zero before the first. The
+    /// lost replicas may have advanced the two counters by any amount, so the counters are
+    /// comparable only within a generation.
+    pub generation: u64,
     /// Increases with every membership change.
     pub conf_ver: u64,
     /// Increases with every split and every step of a merge.
     pub version: u64,
 }
 
+/// One of the counters of a [`RegionEpoch`], in a form that is ordered across generations.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub struct EpochCounter {
+    pub generation: u64,
+    pub count: u64,
+}
+
+impl RegionEpoch {
+    /// `version`, ordered across generations. Of two overlapping regions, the one with the higher
+    /// range version is the newer one.
+    #[must_use]
+    pub const fn range_version(self) -> EpochCounter {
+        EpochCounter { generation: self.generation, count: self.version }
+    }
+
+    /// `conf_ver`, ordered across generations. It is comparable only within one region.
+    #[must_use]
+    pub const fn membership_version(self) -> EpochCounter {
+        EpochCounter { generation: self.generation, count: self.conf_ver }
+    }
+
+    /// Whether the range or the membership is older than in `other` (TinyKV: `IsEpochStale`).
+    #[must_use]
+    pub fn is_stale(self, other: Self) -> bool {
+        self.range_version() < other.range_version()
+            || self.membership_version() < other.membership_version()
+    }
+}
+
 impl fmt::Display for RegionEpoch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.conf_ver, self.version)
+        write!(f, "{}/{}", self.conf_ver, self.version)?;
+        if self.generation > 0 {
+            write!(f, " gen {}", self.generation)?;
+        }
+        Ok(())
     }
 }
 
@@ -64,6 +101,13 @@ impl Region {
     pub fn overlaps(&self, other: &Self) -> bool {
         let ends_after = |region: &Self, key: &Bytes| region.end.is_empty() || region.end > key;
         ends_after(self, &other.start) && ends_after(other, &self.start)
+    }
+
+    /// Whether every key of `other` lies in this region.
+    #[must_use]
+    pub fn covers(&self, other: &Self) -> bool {
+        let ends_in_range = self.end.is_empty() || (!other.end.is_empty() && other.end <= self.end);
+        self.start <= other.start && ends_in_range
     }
 
     /// The peer on `store`.
@@ -713,7 +757,7 @@ mod tests {
             id: RegionId::new(1),
             start: Bytes::from_static(b"b"),
             end: Bytes::from_static(b"d"),
-            epoch: RegionEpoch { conf_ver: 1, version: 1 },
+            epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 1 },
             peers: Vec::new(),
         };
         assert!(!region.contains(b"a") && region.contains(b"b"));

@@ -187,7 +187,11 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
         region: Region {
             start: from_hex(&group.keys.0).into(),
             end: from_hex(&group.keys.1).into(),
-            epoch: RegionEpoch { conf_ver: clamp_for_js(conf_ver), version: clamp_for_js(version) },
+            epoch: RegionEpoch {
+                generation: 0,
+                conf_ver: clamp_for_js(conf_ver),
+                version: clamp_for_js(version),
+            },
             peers: peers.map(|(id, _)| peer_meta(id)).collect(),
             ..placeholder_region(id)
         },

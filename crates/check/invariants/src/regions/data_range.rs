@@ -148,7 +148,10 @@ mod tests {
     fn detects_key_outside_regions_after_write_or_peer_removal() {
         let gone = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Tombstone { peer: PeerId::new(1), conf_ver: 2 }),
+            peer: Some(PeerOnDisk::Tombstone {
+                peer: PeerId::new(1),
+                epoch: types::store::RegionEpoch::default(),
+            }),
             ..DiskChange::default()
         };
         let mut left_over = two_region_disk();

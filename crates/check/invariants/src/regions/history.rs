@@ -3,7 +3,7 @@
 use types::id::{PeerId, RegionId, StoreId};
 use types::raft::ConfState;
 use types::sorted::{SortedMap, SortedSet};
-use types::store::{Region, RegionEpoch};
+use types::store::{EpochCounter, Region, RegionEpoch};
 use types::view::{Fact, FactBody, RegionChange};
 
 use super::region_failure;
@@ -17,9 +17,9 @@ pub(crate) struct RegionHistory {
     /// The metadata of each region at every observed epoch.
     by_epoch: SortedMap<(RegionId, RegionEpoch), Region>,
     /// The peers and the configuration of each region at each `conf_ver`.
-    members: SortedMap<(RegionId, u64), (SortedSet<PeerId>, ConfState)>,
-    /// For each peer that was removed from a store, the region's `conf_ver` at that time.
-    removed_at: SortedMap<(StoreId, RegionId), u64>,
+    members: SortedMap<(RegionId, EpochCounter), (SortedSet<PeerId>, ConfState)>,
+    /// For each peer that was removed from a store, the region's epoch at that time.
+    removed_at: SortedMap<(StoreId, RegionId), RegionEpoch>,
     /// The region and store that each peer ID belongs to.
     peer_locations: SortedMap<PeerId, (RegionId, StoreId)>,
 }
@@ -41,7 +41,7 @@ impl RegionHistory {
                 let held = self.held.entry(store).or_default().remove(&fact.region);
                 if let Some(region) = held {
                     let key = (store, fact.region);
-                    self.removed_at.insert(key, region.epoch.conf_ver);
+                    self.removed_at.insert(key, region.epoch);
                 }
                 Ok(())
             }
@@ -103,10 +103,9 @@ impl RegionHistory {
     /// M8: a removed peer can return to a store only by a later membership change.
     fn check_removal_is_permanent(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.removed_at.get(&(store, region.id)) {
-            Some(removed) if region.epoch.conf_ver <= *removed => {
+            Some(removed) if region.epoch.membership_version() <= removed.membership_version() => {
                 let (id, epoch) = (region.id, region.epoch);
-                let message =
-                    format!("{id} reappeared at {epoch} after its removal at conf_ver {removed}");
+                let message = format!("{id} reappeared at {epoch} after its removal at {removed}");
                 Err(region_failure(Invariant::RemovalPermanent, message))
             }
             _ => Ok(()),
@@ -131,17 +130,20 @@ impl RegionHistory {
 
     /// M4: each membership change increments `conf_ver` by one, and nothing else changes it.
     fn check_conf_ver(&mut self, region: &Region, members: &ConfState) -> CheckResult {
-        let (id, conf_ver) = (region.id, region.epoch.conf_ver);
+        let id = region.id;
+        let version = region.epoch.membership_version();
+        let conf_ver = version.count;
         let peers = region.peers.iter().map(|peer| peer.id).collect();
         let now = (peers, members.clone());
         for other in [conf_ver.saturating_sub(1), conf_ver + 1] {
-            if other != conf_ver && self.members.get(&(id, other)) == Some(&now) {
+            let neighbor = EpochCounter { count: other, ..version };
+            if other != conf_ver && self.members.get(&(id, neighbor)) == Some(&now) {
                 let message =
                     format!("{id} has the same members at conf_ver {other} and {conf_ver}");
                 return Err(region_failure(Invariant::EpochConsistency, message));
             }
         }
-        self.members.insert((id, conf_ver), now);
+        self.members.insert((id, version), now);
         Ok(())
     }
 
@@ -189,7 +191,7 @@ impl RegionHistory {
 /// M4: an epoch never decreases.
 fn check_epoch_monotonic(before: &Region, after: &Region) -> CheckResult {
     let (old, new) = (before.epoch, after.epoch);
-    if new.version >= old.version && new.conf_ver >= old.conf_ver {
+    if !new.is_stale(old) {
         return Ok(());
     }
     let message = format!("the epoch of {} decreased from {old} to {new}", after.id);

@@ -109,7 +109,10 @@ mod tests {
         let gone = DiskChange {
             region: RegionId::new(1),
             replaces_log: true,
-            peer: Some(PeerOnDisk::Tombstone { peer: PeerId::new(11), conf_ver: 2 }),
+            peer: Some(PeerOnDisk::Tombstone {
+                peer: PeerId::new(11),
+                epoch: types::store::RegionEpoch::default(),
+            }),
             ..DiskChange::default()
         };
         assert_eq!(Installs::default().check_disk_write(S1, &gone), Ok(()));

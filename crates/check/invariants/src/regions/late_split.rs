@@ -3,24 +3,24 @@
 
 use types::id::{RegionId, StoreId};
 use types::sorted::SortedMap;
-use types::store::Region;
+use types::store::{Region, RegionEpoch};
 
 use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
-/// The persisted `conf_ver` at which each peer was removed.
+/// The persisted epoch at which each peer was removed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LateSplits {
-    destroyed: SortedMap<(StoreId, RegionId), u64>,
+    destroyed: SortedMap<(StoreId, RegionId), RegionEpoch>,
 }
 
 impl LateSplits {
     pub(super) fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) {
         let key = (store, change.region);
         match &change.peer {
-            Some(PeerOnDisk::Tombstone { conf_ver, .. }) => {
-                self.destroyed.insert(key, *conf_ver);
+            Some(PeerOnDisk::Tombstone { epoch, .. }) => {
+                self.destroyed.insert(key, *epoch);
             }
             Some(PeerOnDisk::Present { .. }) => {
                 self.destroyed.remove(&key);
@@ -33,7 +33,9 @@ impl LateSplits {
     /// removed.
     pub(super) fn check_split(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.destroyed.get(&(store, region.id)) {
-            Some(removed_at) if *removed_at > region.epoch.conf_ver => {
+            Some(removed_at)
+                if removed_at.membership_version() > region.epoch.membership_version() =>
+            {
                 let (id, epoch) = (region.id, region.epoch);
                 let message =
                     format!("a split created {id} at {epoch}, but it was removed at {removed_at}");
@@ -60,7 +62,10 @@ mod tests {
         let mut splits = LateSplits::default();
         let change = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Tombstone { peer, conf_ver }),
+            peer: Some(PeerOnDisk::Tombstone {
+                peer,
+                epoch: RegionEpoch { generation: 0, conf_ver, version: 1 },
+            }),
             ..DiskChange::default()
         };
         splits.on_disk_write(S1, &change);

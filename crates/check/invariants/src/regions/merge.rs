@@ -9,7 +9,7 @@ use types::view::{Fact, FactBody, RegionChange};
 use super::{conserved::SplitHashes, region_failure};
 use crate::violation::{CheckResult, Invariant};
 
-/// The latest merge of each source region.
+/// The latest merge of each source region in each of its generations.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Merges {
     by_source: Vec<Attempt>,
@@ -52,10 +52,12 @@ impl Merges {
         hashes: &SplitHashes,
     ) -> CheckResult {
         let id = fact.region;
-        if held.is_some_and(|held| self.is_superseded(held)) {
-            return Ok(());
-        }
-        let position = self.by_source.iter().position(|attempt| attempt.source.id == id);
+        let is_superseded = held.is_some_and(|held| self.is_superseded(held));
+        let generation = held.map(|held| held.epoch.generation);
+        let position = self.by_source.iter().position(|attempt| {
+            attempt.source.id == id
+                && generation.is_none_or(|own| own == attempt.source.epoch.generation)
+        });
         let attempt = position.map(|at| &mut self.by_source[at]);
         match (&fact.body, attempt) {
             (FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. }, _) => {
@@ -75,7 +77,7 @@ impl Merges {
             (
                 FactBody::RegionChanged { region, by: RegionChange::RollbackMerge, .. },
                 Some(attempt),
-            ) if region.epoch.version > attempt.source.epoch.version => {
+            ) if region.epoch.version > attempt.source.epoch.version && !is_superseded => {
                 attempt.end(Outcome::RolledBack)
             }
             (FactBody::Merged { target }, Some(attempt)) => {
@@ -100,15 +102,16 @@ impl Merges {
         self.recovered.extend_from_slice(regions);
     }
 
-    /// Whether a recovery has replaced `old`. Its replicas are not checked, because they can take
-    /// the target's new generation as proof for a rollback even if others have merged.
+    /// Whether a recovery has replaced `old`. Its rollbacks are not checked, because its replicas
+    /// can take the target's new generation as proof for one even if others have merged.
     fn is_superseded(&self, old: &Region) -> bool {
-        let mut recovered = self.recovered.iter();
-        recovered.any(|it| it.id == old.id && it.epoch.generation() > old.epoch.generation())
+        self.recovered
+            .iter()
+            .any(|new| new.id == old.id && new.epoch.generation > old.epoch.generation)
     }
 
     pub(super) fn on_snapshot(&mut self, store: StoreId, region: RegionId) {
-        if let Some(attempt) = self.by_source.iter_mut().find(|it| it.source.id == region) {
+        for attempt in self.by_source.iter_mut().filter(|attempt| attempt.source.id == region) {
             attempt.restored.push(store);
         }
     }
@@ -116,7 +119,10 @@ impl Merges {
     fn on_prepare(&mut self, source: &Region, data_hash: Option<u64>) {
         let new =
             Attempt { source: source.clone(), data_hash, outcome: None, restored: Vec::new() };
-        match self.by_source.iter_mut().find(|known| known.source.id == source.id) {
+        let known = self.by_source.iter_mut().find(|known| {
+            known.source.id == source.id && known.source.epoch.generation == source.epoch.generation
+        });
+        match known {
             Some(known) if known.source.epoch.version < source.epoch.version => *known = new,
             Some(_) => {}
             None => self.by_source.push(new),
@@ -194,6 +200,32 @@ mod tests {
         violated_invariant(
             facts.try_for_each(|fact| regions.observe(event_id(1), S1, Observation::Fact(fact))),
         )
+    }
+
+    /// Prepares a merge, recovers the source elsewhere, and then observes `last` on the old replica.
+    fn check_superseded_source(last: FactBody) -> Option<Invariant> {
+        let source = region(1, "", "m", (1, 3));
+        let mut recovered = source.clone();
+        recovered.epoch.generation = 1;
+        let mut regions = Regions::default();
+        regions.merges.on_recovery(&[recovered]);
+        let facts = [
+            fact(source.id, FactBody::Applied { to: LogIndex::ZERO, data_hash: 3 }),
+            region_changed_fact(&source, RegionChange::PrepareMerge),
+            fact(source.id, FactBody::Merged { target: RegionId::new(2) }),
+            fact(source.id, last),
+        ];
+        let observe = |fact| regions.observe(event_id(1), S1, Observation::Fact(fact));
+        violated_invariant(facts.iter().try_for_each(observe))
+    }
+
+    #[test]
+    fn recovery_exempts_only_the_rollback_of_an_old_replica() {
+        let rollback =
+            region_changed_fact(&region(1, "", "m", (1, 4)), RegionChange::RollbackMerge);
+        assert_eq!(check_superseded_source(rollback.body), None);
+        let write = FactBody::Applied { to: LogIndex::ZERO, data_hash: 4 };
+        assert_eq!(check_superseded_source(write), Some(Invariant::MergeSafety));
     }
 
     #[test]

@@ -145,7 +145,7 @@ impl Regions {
 
 /// Helpers that build regions and facts for tests.
 #[cfg(test)]
-mod test_regions {
+pub(crate) mod test_regions {
     use bytes::Bytes;
     use types::event::EventId;
     use types::id::{PeerId, RegionId, StoreId};
@@ -155,14 +155,14 @@ mod test_regions {
 
     use crate::violation::{CheckResult, Invariant};
 
-    pub(super) const S1: StoreId = StoreId::new(1);
+    pub(crate) const S1: StoreId = StoreId::new(1);
 
     pub(super) fn event_id(seq: u64) -> EventId {
         EventId { segment: 1, seq }
     }
 
     /// Builds a region with peers on stores 1 to 3. Peer IDs are derived from the region ID.
-    pub(super) fn region(
+    pub(crate) fn region(
         id: u64,
         start: &'static str,
         end: &'static str,
@@ -173,7 +173,7 @@ mod test_regions {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch { conf_ver: epoch.0, version: epoch.1 },
+            epoch: RegionEpoch { generation: 0, conf_ver: epoch.0, version: epoch.1 },
             peers: (1..=3).map(peer).collect(),
         }
     }
@@ -191,7 +191,7 @@ mod test_regions {
         fact(region.id, body)
     }
 
-    pub(super) fn started_fact(region: &Region) -> Fact {
+    pub(crate) fn started_fact(region: &Region) -> Fact {
         let body = FactBody::Started {
             incarnation: types::id::Incarnation::new(1),
             peer: region.peers[0].id,

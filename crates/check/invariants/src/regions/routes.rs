@@ -22,17 +22,18 @@ impl Routes {
             return Ok(());
         };
         let current = &route.region;
-        let is_older = |known: &Region| {
-            let (current, known) = (current.epoch, known.epoch);
-            current.version < known.version || current.conf_ver < known.conf_ver
-        };
-        if let Some(known) = self.returned.get(&current.id).filter(|known| is_older(known)) {
+        if let Some(known) = self.returned.get(&current.id)
+            && current.epoch.is_stale(known.epoch)
+        {
             let message = format!("{current:?} was returned after {known:?}");
             return Err(region_failure(Invariant::MonotonicRoutes, message));
         }
-        let others = self.returned.values().filter(|known| known.id != current.id);
-        let mut others = others.filter(|known| known.overlaps(current));
-        if let Some(newer) = others.find(|known| known.epoch.version > current.epoch.version) {
+        let newer = self
+            .returned
+            .values()
+            .filter(|known| known.id != current.id && known.overlaps(current))
+            .find(|known| known.epoch.range_version() > current.epoch.range_version());
+        if let Some(newer) = newer {
             let message = format!("{current:?} was returned but overlaps the newer {newer:?}");
             return Err(region_failure(Invariant::MonotonicRoutes, message));
         }

@@ -2,14 +2,14 @@
 //! `version` matches the request's (M5).
 //!
 //! The check runs when a store replies. The region may have changed during the same event, so any
-//! range and epoch it had in that event is accepted. Retried session operations are skipped because
-//! they may have been executed before a split.
+//! range and epoch it had in that event is accepted. A session's operation is exempt only if
+//! another attempt of it may have been executed, before a split that the response does not reflect.
 
 use bytes::Bytes;
 use types::event::EventId;
 use types::id::{ClientId, RegionId, StoreId};
 use types::sorted::SortedMap;
-use types::store::{Region, RegionEpoch, Reply, Request, RequestId};
+use types::store::{Command, Region, RegionEpoch, Reply, ReplyError, Request, RequestId};
 use types::view::{Fact, FactBody};
 
 use super::region_failure;
@@ -24,8 +24,15 @@ const MAX_TRACKED_REQUESTS: usize = 4_096;
 pub(super) struct RequestTracker {
     tracked: SortedMap<(StoreId, RequestId), TrackedRequest>,
     versions: SortedMap<(StoreId, RegionId), RecentVersions>,
-    /// The highest sequence number seen in each session.
-    sessions: SortedMap<ClientId, u64>,
+    sessions: SortedMap<ClientId, LastOperation>,
+}
+
+/// The operation with the highest sequence number in a session.
+#[derive(Debug, Clone, Default)]
+struct LastOperation {
+    seq: u64,
+    /// The attempts that reached a store, except for those that it rejected.
+    attempts: Vec<RequestId>,
 }
 
 #[derive(Debug, Clone)]
@@ -33,6 +40,8 @@ struct TrackedRequest {
     region: RegionId,
     epoch: RegionEpoch,
     keys: Vec<Bytes>,
+    /// The sequence number under which a store may answer from its session table.
+    session: Option<u64>,
 }
 
 /// All versions of a region's metadata that a store had during one event, ending with the current
@@ -46,12 +55,16 @@ struct RecentVersions {
 impl RequestTracker {
     /// Records a request that has reached a store.
     pub(super) fn on_request(&mut self, store: StoreId, request: &Request) {
-        if let Some(seq) = request.session {
-            let newest = self.sessions.entry(request.id.client).or_default();
-            let is_repeated = seq <= *newest;
-            *newest = seq.max(*newest);
-            if is_repeated {
-                return;
+        // A store executes every attempt of a scan.
+        let is_scan = matches!(request.command, Command::Scan { .. });
+        let session = request.session.filter(|_| !is_scan);
+        if let Some(seq) = session {
+            let last = self.sessions.entry(request.id.client).or_default();
+            if seq > last.seq {
+                *last = LastOperation { seq, attempts: Vec::new() };
+            }
+            if seq == last.seq && last.attempts.len() < MAX_TRACKED_REQUESTS {
+                last.attempts.push(request.id);
             }
         }
         if self.tracked.len() == MAX_TRACKED_REQUESTS {
@@ -61,6 +74,7 @@ impl RequestTracker {
             region: request.region,
             epoch: request.epoch,
             keys: request.command.keys().map(|(_, key)| key.clone()).collect(),
+            session,
         };
         self.tracked.insert((store, request.id), tracked);
     }
@@ -93,7 +107,12 @@ impl RequestTracker {
         reply: &Reply,
     ) -> CheckResult {
         let tracked = self.tracked.remove(&(store, reply.id));
-        let (Some(tracked), Ok(_)) = (tracked, &reply.result) else {
+        if let Err(error) = &reply.result {
+            self.on_error(reply.id, error);
+            return Ok(());
+        }
+        let Some(tracked) = tracked.filter(|tracked| !self.may_be_repeated(reply.id, tracked))
+        else {
             return Ok(());
         };
         let Some(versions) = self.versions.get(&(store, tracked.region)) else {
@@ -101,9 +120,10 @@ impl RequestTracker {
         };
         let from = if versions.event == event { 0 } else { versions.all.len().saturating_sub(1) };
         let possible = &versions.all[from..];
-        let has_version = |metadata: &&Region| metadata.epoch.version == tracked.epoch.version;
+        let has_version =
+            |metadata: &&Region| metadata.epoch.range_version() == tracked.epoch.range_version();
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
-        let TrackedRequest { region, epoch, keys } = tracked;
+        let TrackedRequest { region, epoch, keys, .. } = tracked;
         if matching.is_empty() {
             let message = format!("a request for {region} at {epoch} was served by {possible:?}");
             return Err(region_failure(Invariant::EpochChecked, message));
@@ -114,6 +134,22 @@ impl RequestTracker {
         }
         let message = format!("{keys:?} was served by {matching:?}");
         Err(region_failure(Invariant::ServedInRange, message))
+    }
+
+    fn on_error(&mut self, request: RequestId, error: &ReplyError) {
+        if !matches!(error, ReplyError::Undetermined { .. })
+            && let Some(last) = self.sessions.get_mut(&request.client)
+        {
+            last.attempts.retain(|attempt| *attempt != request);
+        }
+    }
+
+    /// Whether the response to `id` may be the recorded result of another attempt.
+    fn may_be_repeated(&self, id: RequestId, request: &TrackedRequest) -> bool {
+        let (Some(seq), Some(last)) = (request.session, self.sessions.get(&id.client)) else {
+            return false;
+        };
+        seq < last.seq || last.attempts.iter().any(|attempt| *attempt != id)
     }
 
     /// Drops the pending requests and the regions of a stopped store.
@@ -137,7 +173,7 @@ mod tests {
         Request {
             id: RequestId { client: ClientId::new(1), seq: 1 },
             region: RegionId::new(1),
-            epoch: RegionEpoch { conf_ver: 1, version },
+            epoch: RegionEpoch { generation: 0, conf_ver: 1, version },
             command: Command::get(Bytes::from_static(key.as_bytes())),
             session,
         }
@@ -198,11 +234,32 @@ mod tests {
         );
     }
 
+    /// A second attempt of operation 7, which the region must not execute.
+    fn misrouted_retry() -> Request {
+        let mut retry = build_get_request("x", 1, Some(7));
+        retry.id.seq = 2;
+        retry
+    }
+
     #[test]
-    fn retried_session_operation_is_not_checked() {
+    fn retry_of_executed_operation_is_not_checked() {
         let mut served = tracker_after_split();
         let first = build_get_request("a", 2, Some(7));
         assert_eq!(serve_request(&mut served, 6, &first), None);
-        assert_eq!(serve_request(&mut served, 7, &build_get_request("x", 1, Some(7))), None);
+        assert_eq!(serve_request(&mut served, 7, &misrouted_retry()), None);
+    }
+
+    #[test]
+    fn retry_of_rejected_operation_is_checked() {
+        let mut served = tracker_after_split();
+        let first = build_get_request("x", 1, Some(7));
+        served.on_request(S1, &first);
+        let result = Err(ReplyError::NotLeader { region: first.region, leader: None });
+        let rejection = Reply { id: first.id, result };
+        assert_eq!(violated_invariant(served.on_reply(event_id(6), S1, &rejection)), None);
+        assert_eq!(
+            serve_request(&mut served, 7, &misrouted_retry()),
+            Some(Invariant::EpochChecked)
+        );
     }
 }

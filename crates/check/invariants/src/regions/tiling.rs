@@ -44,10 +44,10 @@ impl Tiling {
 
     /// Records that `source` was merged. The same batch must report the target's larger range.
     pub(super) fn record_merge(&mut self, output: OutputId, source: &Region) {
-        let generation = source.epoch.generation();
+        let generation = source.epoch.generation;
         self.merged.insert((source.id, generation));
         let known = self.newest.get(&source.id);
-        if known.is_some_and(|known| known.epoch.generation() == generation) {
+        if known.is_some_and(|known| known.epoch.generation == generation) {
             self.newest.remove(&source.id);
             self.open = Some(output);
         }
@@ -56,11 +56,12 @@ impl Tiling {
     /// Records a region that a store has reported.
     pub(super) fn record_region(&mut self, output: OutputId, region: &Region) {
         let known = self.newest.get(&region.id);
-        let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
+        let is_newer =
+            known.is_none_or(|known| known.epoch.range_version() < region.epoch.range_version());
         // Replicas from before an unsafe recovery can go on splitting keys that they no longer own.
         let is_superseded =
             || self.newest.values().any(|it| it.supersedes(region.epoch, &region.start));
-        let is_merged = self.merged.contains(&(region.id, region.epoch.generation()));
+        let is_merged = self.merged.contains(&(region.id, region.epoch.generation));
         let exists = !region.peers.is_empty() && !is_merged;
         if self.sees_whole_run && is_newer && exists && !is_superseded() {
             self.newest.retain(|_, old| !region.supersedes(old.epoch, &old.start));

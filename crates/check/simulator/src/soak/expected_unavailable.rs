@@ -13,9 +13,6 @@ pub enum ExpectedUnavailable {
     DisksCorrupt,
     /// A quorum would require voters whose disks were wiped.
     DisksWiped,
-    /// Replicas from before an unsafe recovery merged with a region that was not recovered, whose
-    /// keys are destroyed with them.
-    SplitBrainMerge,
 }
 
 /// The health of a store after the fault phase. It applies to every voter on that store.

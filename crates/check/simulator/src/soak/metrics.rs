@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use types::{
     id::{RegionId, StoreId},
-    raft::{RaftFact, Role, Term},
+    raft::{MessageKind, RaftFact, Role, Term},
     store::Region,
     time::VirtualTime,
     view::{Fact, FactBody, RegionChange},
@@ -42,6 +42,8 @@ pub(crate) struct RegionCounts {
     /// Number of splits during which a leader was elected after the first store applied the split
     /// and before the last store did.
     pub(crate) split_leader_changes: u64,
+    /// Hibernation requests that a follower agreed to.
+    pub(crate) hibernations: u64,
     /// Snapshots installed.
     pub(crate) snapshots: u64,
     /// Peers removed.
@@ -81,6 +83,11 @@ impl SoakMetrics {
         for Observed { store, at, host_event, .. } in observed {
             match host_event {
                 HostEvent::Fact(fact) => self.record_fact(*store, fact, *at),
+                HostEvent::Sent(message)
+                    if message.body.kind() == MessageKind::HibernateResponse =>
+                {
+                    self.counts.hibernations += 1;
+                }
                 HostEvent::Down => self.update_leader_status(*store, false, *at),
                 _ => {}
             }
@@ -279,7 +286,7 @@ mod tests {
                 id: RegionId::new(1),
                 start: Bytes::new(),
                 end: Bytes::from_static(b"m"),
-                epoch: RegionEpoch { conf_ver: 1, version: 2 },
+                epoch: RegionEpoch { generation: 0, conf_ver: 1, version: 2 },
                 peers: (1..=3).map(peer).collect(),
             }),
             members: Box::default(),

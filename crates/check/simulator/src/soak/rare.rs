@@ -45,6 +45,8 @@ pub enum RareEvent {
     ReadByLease,
     /// A store received a duplicate of an operation that a client retried within its session.
     SessionRetry,
+    /// A follower of an idle region agreed to hibernate.
+    Hibernation,
     Split,
     /// The leader changed after some stores, but not all, had applied a split.
     SplitLeaderChange,
@@ -116,6 +118,7 @@ impl RareEvent {
             | Self::ReadByRound
             | Self::ReadByLease => profile.has_raw_groups() || profile.has_multi_region(),
             Self::SessionRetry
+            | Self::Hibernation
             | Self::Split
             | Self::SplitLeaderChange
             | Self::StoreSnapshot

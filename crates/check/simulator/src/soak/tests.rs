@@ -50,13 +50,17 @@ static DROPS_VOTE_REQUESTS: raftstore::Rules = raftstore::Rules {
     should_send_message: |kind| kind != types::raft::MessageKind::RequestVote,
     ..raftstore::CORRECT
 };
+static ADDS_VOTERS_DIRECTLY: raftstore::Rules =
+    raftstore::Rules { must_join_as_learner: |_| false, ..raftstore::CORRECT };
 static ACCEPTS_STALE_HEARTBEATS: scheduler::rules::Rules = scheduler::rules::Rules {
     check_heartbeat: |_| scheduler::rules::HeartbeatVerdict::Fresh,
     ..scheduler::rules::CORRECT
 };
 pub(super) const REGISTRIES: RuleRegistries = RuleRegistries {
-    stores: raftstore::RuleRegistry::new(|name| {
-        (name == "drops_votes").then_some(&DROPS_VOTE_REQUESTS)
+    stores: raftstore::RuleRegistry::new(|name| match name {
+        "drops_votes" => Some(&DROPS_VOTE_REQUESTS),
+        "adds_voters_directly" => Some(&ADDS_VOTERS_DIRECTLY),
+        _ => None,
     }),
     scheduler: raftstore::RuleRegistry::new(|name| {
         (name == "accepts_stale").then_some(&ACCEPTS_STALE_HEARTBEATS)

@@ -109,15 +109,39 @@ fn undone_source_replaces_its_merged_tombstones() {
 }
 
 #[test]
+fn regions_from_the_same_outage_merge_again() {
+    for reloads in [false, true] {
+        let (mut sim, stores, ids) = two_regions(false);
+        crash_all(&mut sim, &stores[..2]);
+        for region in ids {
+            act(&mut sim, Action::Recover { region });
+            sim.run_ms(2_000);
+            if reloads {
+                sim.reload();
+                sim.run_ms(2_000);
+            }
+        }
+        assert_eq!(frame(&mut sim).regions[1].region.epoch.to_string(), "2/2 gen 1");
+        start_merge(&mut sim, stores[2], ids);
+        assert_eq!(last_result(&mut sim), Some(AdminState::Done));
+        for key in ["a", "x"] {
+            assert_eq!(read(&mut sim, key).as_deref(), Some("1"), "{key}");
+        }
+    }
+}
+
+#[test]
 fn regions_of_different_generations_do_not_merge() {
     let (mut sim, stores, ids @ [region, target]) = two_regions(true);
     crash_all(&mut sim, &stores[..2]);
-    for region in ids {
-        act(&mut sim, Action::Recover { region });
-        sim.run_ms(2_000);
-    }
+    act(&mut sim, Action::Recover { region });
+    sim.run_ms(2_000);
+    start_store(&mut sim, stores[0]);
+    start_store(&mut sim, stores[1]);
+    sim.run_ms(10_000);
     let refused = Some(AdminState::Failed(AdminError::NotAligned));
-    start_merge(&mut sim, stores[2], ids);
+    let leader = frame(&mut sim).regions[0].leader.expect("no leader");
+    start_merge(&mut sim, leader, ids);
     assert_eq!(last_result(&mut sim), refused);
     let request = OperatorRequest::Merge { region, target };
     act(&mut sim, Action::Operator { request });

@@ -57,8 +57,11 @@ impl Route {
 /// higher `version` than the parent, but `conf_ver` is per region and is comparable only within
 /// one. PD uses the same comparison.
 fn is_older(region: &Region, other: &Region) -> bool {
-    let (epoch, cached) = (region.epoch, other.epoch);
-    epoch.version < cached.version || region.id == other.id && epoch.conf_ver < cached.conf_ver
+    if region.id == other.id {
+        region.epoch.is_stale(other.epoch)
+    } else {
+        region.epoch.range_version() < other.epoch.range_version()
+    }
 }
 
 impl Routes {
@@ -193,7 +196,7 @@ mod tests {
             id: RegionId::new(id),
             start: Bytes::from_static(start.as_bytes()),
             end: Bytes::from_static(end.as_bytes()),
-            epoch: RegionEpoch { conf_ver: 1, version },
+            epoch: RegionEpoch { generation: 0, conf_ver: 1, version },
             peers: (1..=3).map(peer).collect(),
         }
     }

@@ -5,8 +5,10 @@
 use types::{
     action::{Action, MAX_KEY_BYTES, Misuse},
     admin::{AdminError, AdminReply, AdminState},
+    event::EventId,
     id::StoreId,
-    scheduler::{OperatorRequest, OperatorStep, VoterChange},
+    io::{Delivered, Input},
+    scheduler::{FromScheduler, OperatorRequest, OperatorStep, VoterChange},
     sorted::SortedSet,
     store::{AdminCommand, AdminRequest},
 };
@@ -75,6 +77,54 @@ impl Conductor {
         self.schedule_with_client_latency(Event::Operator { id, request });
     }
 
+    /// Checks an input immediately before `store` processes it, and withdraws it if it is an
+    /// administrative request that must not run anymore. A paused store can receive a request long
+    /// after it was validated.
+    pub(super) fn review_input(&mut self, store: StoreId, delivered: &mut Delivered) {
+        let event = delivered.event;
+        let is_withdrawn = match &mut delivered.input {
+            Input::Admin(_) | Input::Operator(_) if !self.admin.hand_over(event, self.now) => true,
+            Input::Admin(request) => {
+                let review = self.review_admin_request(store, request, event);
+                if let Err(error) = review {
+                    self.reject_admin_request(event, error);
+                }
+                review.is_err()
+            }
+            Input::FromScheduler(FromScheduler::Step {
+                region,
+                step: OperatorStep::Merge { target },
+                ..
+            }) => self.check_merge_is_current(store, *region, *target).is_err(),
+            _ => false,
+        };
+        if is_withdrawn {
+            delivered.input = Input::Wake;
+        }
+    }
+
+    fn review_admin_request(
+        &mut self,
+        store: StoreId,
+        request: &mut AdminRequest,
+        event: EventId,
+    ) -> Result<(), AdminError> {
+        match &mut request.command {
+            AdminCommand::Recover(plan) => {
+                **plan = self.commit_to_recovery(store, request.region, event)?;
+                Ok(())
+            }
+            AdminCommand::Step(OperatorStep::Merge { target }) => {
+                self.check_merge_is_current(store, request.region, *target)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn reject_admin_request(&mut self, request: EventId, error: AdminError) {
+        self.on_admin_reply(AdminReply { request, state: AdminState::Failed(error) });
+    }
+
     pub(super) fn on_admin_reply(&mut self, reply: AdminReply) {
         self.admin.on_reply(reply, self.now, |action| {
             self.projection.newest_region(action.region()?).cloned()
@@ -84,9 +134,6 @@ impl Conductor {
     /// Fails a membership change because the request for its new peer IDs, or the response, was
     /// lost.
     pub(super) fn on_peer_id_request_failed(&mut self, change: &VoterChange, error: AdminError) {
-        self.on_admin_reply(AdminReply {
-            request: change.request,
-            state: AdminState::Failed(error),
-        });
+        self.reject_admin_request(change.request, error);
     }
 }

@@ -117,6 +117,7 @@ impl Conductor {
         self.network.rename_store(store, replacement);
         self.reschedule_link_messages();
         self.recovery.corrupted.remove(&store);
+        self.recovery.forget_recoveries_on(store);
         self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.sample_write_completion_time();
@@ -158,6 +159,7 @@ impl Conductor {
         self.report_store_removal(store);
         self.network.remove_store(store);
         self.reschedule_link_messages();
+        self.recovery.forget_recoveries_on(store);
         self.projection.remove_store(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });

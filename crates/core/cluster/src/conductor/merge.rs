@@ -71,6 +71,7 @@ impl Conductor {
             self.schedule_with_client_latency(Event::Route { reply });
         }
         for reply in output.admin_replies.drain(..) {
+            self.recovery.on_admin_reply(reply);
             self.on_admin_reply(reply);
         }
         for fact in output.facts.drain(..) {
@@ -78,7 +79,7 @@ impl Conductor {
             let is_local = |peer| self.projection.store_of(peer) == Some(store);
             let unanswered = &self.clients[&UI_CLIENT].unanswered;
             self.costs.on_fact((store, &fact), unanswered, &is_local);
-            self.recovery.on_fact((store, &fact), &self.projection, &mut self.history, self.now);
+            self.track_recovery_fact(store, &fact);
             if let FactBody::Proposed { request, at } = fact.body
                 && let Some(operation) = self.ui_operation_for_request(request)
             {
@@ -88,7 +89,12 @@ impl Conductor {
             if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
                 self.meter.sample_at(self.now).entries += entries.len() as u64;
             }
+            let reports_region =
+                matches!(fact.body, FactBody::Started { .. } | FactBody::RegionChanged { .. });
             self.projection.on_fact(store, &clock, self.now, fact);
+            if reports_region {
+                self.schedule_superseded_notices();
+            }
         }
         if is_alive {
             self.apply_write_and_timer(store, event, &mut output);
@@ -106,7 +112,11 @@ impl Conductor {
             self.on_stop(store, stop);
             return;
         }
-        self.slot_mut(store).state = ProcessState::Up;
+        let before = std::mem::replace(&mut self.slot_mut(store).state, ProcessState::Up);
+        if before != ProcessState::Up {
+            self.projection.on_store_started(store);
+            self.recovery.forget_recoveries_on(store);
+        }
         if let Some(write) = &output.write {
             self.start_write(store, write);
         }

@@ -11,13 +11,13 @@ use types::{
     io::{Delivered, Envelope, Input, Output},
     scheduler::{FromScheduler, ToScheduler},
     sorted::SortedMap,
+    store::Request,
     time::VirtualTime,
 };
 
 use super::{Conductor, OpenRound, PendingOutput};
 use crate::{
-    network::sample_client_latency,
-    queue::{Event, Flight, Key, after_ms},
+    queue::{Event, Flight, Key},
     recording::ExternalInput,
     round::{Delivery, Next, Round, StoreRequest},
     slot::{Load, ProcessState, Slot},
@@ -158,19 +158,7 @@ impl Conductor {
             }
             Event::Request { request, .. } if self.try_drop_client_message(request.id, false) => {}
             Event::Request { store, request } => {
-                if self.is_up(store) {
-                    self.counter.on_request(&request);
-                    self.recovery.on_request(&request, &self.projection);
-                    self.notify_monitor(|invariant_monitor, moment| {
-                        invariant_monitor.on_request(moment, store, &request);
-                    });
-                    self.deliver_input(store, Input::Request(*request), pending_requests);
-                } else {
-                    let latency = sample_client_latency(&self.settings, &mut self.rng);
-                    let request = request.id;
-                    let refused = Event::Refused { store, request };
-                    self.queue.push(after_ms(self.now, latency), refused);
-                }
+                self.deliver_request(store, *request, pending_requests);
             }
             Event::Reply { .. }
             | Event::Refused { .. }
@@ -179,6 +167,12 @@ impl Conductor {
             | Event::Deadline { .. }
             | Event::NextOperation { .. } => self.handle_client_event(event),
             Event::Options { store } => self.send_options(store, pending_requests),
+            Event::NotifySuperseded => {
+                for notice in self.take_superseded_notices() {
+                    let input = Input::FromScheduler(notice.message);
+                    self.deliver_input(notice.sender, input, pending_requests);
+                }
+            }
             Event::Resumed { store } => {
                 let waiting = self.end_pause(store);
                 if !waiting.is_empty() {
@@ -205,6 +199,25 @@ impl Conductor {
                 self.admin.fail_request(id, AdminError::StoreDown(store), self.now);
             }
         }
+    }
+
+    /// Delivers a client's request, or refuses the connection if the store is down.
+    fn deliver_request(
+        &mut self,
+        store: StoreId,
+        request: Request,
+        pending_requests: &mut PendingRequests,
+    ) {
+        if !self.is_up(store) {
+            self.schedule_with_client_latency(Event::Refused { store, request: request.id });
+            return;
+        }
+        self.counter.on_request(&request);
+        self.recovery.on_request(&request, &self.projection);
+        self.notify_monitor(|invariant_monitor, moment| {
+            invariant_monitor.on_request(moment, store, &request);
+        });
+        self.deliver_input(store, Input::Request(request), pending_requests);
     }
 
     /// Notifies a store that its write is durable, unless a planned crash triggers first.
@@ -255,9 +268,7 @@ impl Conductor {
                 let client = reply.id.client;
                 self.with_client(client, |client, ctx| client.on_route_reply(*reply, ctx));
             }
-            // The panic message omits the event, because its `Debug` implementation would add 10 KB
-            // to the web build.
-            _ => unreachable!("not a client event"),
+            other => unreachable!("not a client event: {other:?}"),
         }
     }
 
@@ -430,7 +441,10 @@ impl Conductor {
                     let config = Box::new(self.boot_config(store, incarnation));
                     (event, StoreRequest::Boot { config, now, event })
                 }
-                PendingRequest::Inputs(inputs) => {
+                PendingRequest::Inputs(mut inputs) => {
+                    for delivered in &mut inputs {
+                        self.review_input(store, delivered);
+                    }
                     let last = inputs.last().expect("an envelope has an input");
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))
                 }

@@ -3,71 +3,105 @@
 //! If only one of them were replaced, the old replicas could return and commit the merge. The
 //! merged region would then own some keys of the new generation and some of the old one.
 
+use serde::{Deserialize, Serialize};
 use types::{
     id::{RegionId, StoreId},
     merge::MergeMessage,
     store::{PeerMessage, Region, RegionEpoch, StoreMessage},
 };
 
-use super::{Projection, RegionView};
+use super::Projection;
 
 /// The epochs for which a source's leader has started a replica check.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Attempt {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct MergeAttempt {
+    pub(super) source: RegionId,
     source_epoch: RegionEpoch,
-    target: RegionId,
     target_epoch: RegionEpoch,
+    target: RegionId,
+}
+
+/// The two sides of a merge, with their ranges from before it and their newest members.
+struct UnfinishedMerge {
+    source: Region,
+    target: Region,
 }
 
 impl Projection {
     /// Records `message` if it starts a merge. No store knows enough to replace this record: a
     /// survivor may have passed the check and then missed `PrepareMerge`.
     pub(crate) fn record_merge_check(&mut self, message: &StoreMessage) {
-        if let PeerMessage::Merge(MergeMessage::Check { target, epoch }) = message.body
-            && let Some(view) = self.regions.get_mut(&message.region)
-            && view
-                .merge
-                .is_none_or(|it| (it.source_epoch, it.target_epoch) < (message.epoch, epoch))
-        {
-            view.merge = Some(Attempt { source_epoch: message.epoch, target, target_epoch: epoch });
+        if let PeerMessage::Merge(MergeMessage::Check { target, epoch }) = message.body {
+            let attempt = MergeAttempt {
+                source: message.region,
+                source_epoch: message.epoch,
+                target_epoch: epoch,
+                target,
+            };
+            let last = self.merges.entry(attempt.source).or_insert(attempt);
+            *last = attempt.max(*last);
         }
     }
 
-    /// Returns the source and the target of the merge of `view`, if `store` has both unmerged, and
-    /// the merge can still commit or has committed elsewhere. Both have their newest members.
-    fn unfinished_merge(&self, view: &RegionView, store: StoreId) -> Option<[Region; 2]> {
-        let attempt = view.merge?;
-        let target = self.regions.get(&attempt.target)?;
-        let left = view.member_on(store)?.region.as_ref()?;
-        let right = target.member_on(store)?.region.as_ref()?;
-        let (source, newest) = (&view.region, &target.region);
+    /// Each region's last merge attempt, starting with the newest region.
+    pub(crate) fn merge_attempts(&self) -> impl Iterator<Item = MergeAttempt> {
+        self.merges.values().rev().copied()
+    }
+
+    /// Returns the merge of `attempt` if `store` has both regions unmerged, and the merge can still
+    /// commit or has committed elsewhere.
+    fn unfinished_merge(&self, attempt: &MergeAttempt, store: StoreId) -> Option<UnfinishedMerge> {
+        let source_view = self.regions.get(&attempt.source)?;
+        let target_view = self.regions.get(&attempt.target)?;
+        let local_source = source_view.member_on(store)?.region.as_ref()?;
+        let local_target = target_view.member_on(store)?.region.as_ref()?;
+        let source = &source_view.region;
+        let target = &target_view.region;
+
         // `PrepareMerge` increments the version once, and a rollback increments it again.
-        let is_source_unchanged = source.epoch.conf_ver == attempt.source_epoch.conf_ver
-            && source.epoch.version <= attempt.source_epoch.version + 1
-            && (&source.start, &source.end) == (&left.start, &left.end);
-        let is_committed = (&newest.start, &newest.end) == (&left.start, &right.end);
-        let is_unfinished = is_source_unchanged
-            && right.epoch == attempt.target_epoch
-            && (newest.epoch == right.epoch || is_committed && !target.is_replaced);
-        is_unfinished.then(|| {
-            let mut unmerged = newest.clone();
-            unmerged.start = right.start.clone();
-            [source.clone(), unmerged]
+        let may_be_prepared =
+            source.epoch.version.saturating_sub(1) <= attempt.source_epoch.version;
+        let has_same_members =
+            source.epoch.membership_version() == attempt.source_epoch.membership_version();
+        let has_same_range = source.start == local_source.start && source.end == local_source.end;
+        let is_source_unchanged = may_be_prepared && has_same_members && has_same_range;
+        if !is_source_unchanged || local_target.epoch != attempt.target_epoch {
+            return None;
+        }
+
+        let can_commit = target.epoch == local_target.epoch;
+        let has_committed = target.start == local_source.start
+            && target.end == local_target.end
+            && !target_view.is_replaced;
+        (can_commit || has_committed).then(|| UnfinishedMerge {
+            source: source.clone(),
+            target: Region { start: local_target.start.clone(), ..target.clone() },
         })
     }
 
     /// The regions that unfinished merges on `store` connect to `region`.
     pub(crate) fn merge_partners(&self, region: RegionId, store: StoreId) -> Vec<Region> {
-        let views = self.regions.values();
-        let merges: Vec<_> = views.filter_map(|view| self.unfinished_merge(view, store)).collect();
+        let merges: Vec<UnfinishedMerge> = self
+            .merges
+            .values()
+            .filter_map(|attempt| self.unfinished_merge(attempt, store))
+            .collect();
         let mut partners: Vec<Region> = Vec::new();
         loop {
-            let is_known = |it: &Region| it.id == region || partners.iter().any(|p| p.id == it.id);
-            let Some([left, right]) = merges.iter().find(|[a, b]| is_known(a) != is_known(b))
-            else {
-                return partners;
+            let is_connected = |side: &Region| {
+                side.id == region || partners.iter().any(|partner| partner.id == side.id)
             };
-            partners.push(if is_known(left) { right } else { left }.clone());
+            let next = merges.iter().find_map(|merge| {
+                match (is_connected(&merge.source), is_connected(&merge.target)) {
+                    (true, false) => Some(&merge.target),
+                    (false, true) => Some(&merge.source),
+                    _ => None,
+                }
+            });
+            match next {
+                Some(partner) => partners.push(partner.clone()),
+                None => return partners,
+            }
         }
     }
 }

@@ -5,7 +5,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
     sorted::SortedSet,
-    store::{Region, RegionEpoch},
+    store::Region,
 };
 
 use super::{PeerProjection, Projection, RegionView};
@@ -13,22 +13,39 @@ use super::{PeerProjection, Projection, RegionView};
 /// Selects the stores that count toward a quorum.
 pub(crate) type StoreFilter<'a> = &'a dyn Fn(StoreId) -> bool;
 
-/// An initialized peer, with its own version of its region.
-pub(crate) type Replica<'a> = (&'a Region, &'a StoreFrame);
+/// An initialized peer.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Replica<'a> {
+    /// The peer's own version of its region.
+    pub(crate) region: &'a Region,
+    pub(crate) frame: &'a StoreFrame,
+}
 
-fn has_majority(members: &Members, counts: StoreFilter<'_>) -> bool {
-    let is_majority =
-        |stores: &[StoreId]| 2 * stores.iter().filter(|it| counts(**it)).count() > stores.len();
+impl Replica<'_> {
+    pub(crate) const fn store(&self) -> StoreId {
+        self.frame.id
+    }
+
+    pub(crate) const fn generation(&self) -> u64 {
+        self.region.epoch.generation
+    }
+}
+
+fn is_majority(voters: &[StoreId], counts: StoreFilter<'_>) -> bool {
+    2 * voters.iter().filter(|store| counts(**store)).count() > voters.len()
+}
+
+fn has_quorum(members: &Members, counts: StoreFilter<'_>) -> bool {
     match &members.joint {
-        Some(joint) => is_majority(&joint.old) && is_majority(&joint.new),
-        None => is_majority(&members.voters),
+        Some(joint) => is_majority(&joint.old, counts) && is_majority(&joint.new, counts),
+        None => is_majority(&members.voters, counts),
     }
 }
 
 impl PeerProjection {
-    fn replica(&self) -> Option<Replica<'_>> {
-        let region = self.region.as_ref().filter(|it| !it.peers.is_empty())?;
-        Some((region, &self.frame))
+    pub(super) fn replica(&self) -> Option<Replica<'_>> {
+        let region = self.region.as_ref().filter(|region| !region.peers.is_empty())?;
+        Some(Replica { region, frame: &self.frame })
     }
 }
 
@@ -36,47 +53,71 @@ impl RegionView {
     /// The initialized peer on `store`, if it belongs to the newest membership and generation.
     pub(super) fn member_on(&self, store: StoreId) -> Option<&PeerProjection> {
         let peer = self.peers.get(&store)?;
-        let (region, frame) = peer.replica()?;
-        let is_current = region.epoch.generation() == self.region.epoch.generation();
-        (is_current && frame.peer == Some(self.region.peer_on(store)?.id)).then_some(peer)
+        let is_current = peer.replica()?.generation() == self.region.epoch.generation;
+        let is_member = peer.frame.peer == Some(self.region.peer_on(store)?.id);
+        (is_current && is_member).then_some(peer)
     }
 
-    fn members(&self, counts: StoreFilter<'_>) -> Vec<&PeerProjection> {
-        let stores = self.region.peers.iter().map(|peer| peer.store);
-        stores.filter(|store| counts(*store)).filter_map(|store| self.member_on(store)).collect()
+    pub(super) fn members(&self, counts: StoreFilter<'_>) -> Vec<&PeerProjection> {
+        self.region
+            .peers
+            .iter()
+            .filter(|peer| counts(peer.store))
+            .filter_map(|peer| self.member_on(peer.store))
+            .collect()
+    }
+
+    fn newest_members(&self) -> Members {
+        let voters = self.region.peers.iter().filter(|peer| !self.learners.contains(&peer.id));
+        Members {
+            voters: voters.map(|peer| peer.store).collect(),
+            joint: self.joint.clone(),
+            is_learner: false,
+        }
     }
 }
 
 impl Projection {
     /// Returns the voters that are missing for a quorum among the selected stores, or `None` if
     /// there is a quorum. Committing needs a majority of the newest configuration, and an election
-    /// needs a majority of the configuration that a candidate has applied.
+    /// needs a candidate with data and a majority of the configuration that it has applied.
     pub(crate) fn missing_voters(
         &self,
         region: RegionId,
         counts: StoreFilter<'_>,
     ) -> Option<Vec<StoreId>> {
         let view = self.regions.get(&region)?;
-        let peers = view.region.peers.iter();
-        let is_led = view.leader().is_some_and(|leader| counts(leader.id));
-        if peers.len() == 0 || is_led && peers.clone().all(|peer| counts(peer.store)) {
+        let peers = &view.region.peers;
+        let has_leader = view.leader().is_some_and(|leader| counts(leader.id));
+        if peers.is_empty() || (has_leader && peers.iter().all(|peer| counts(peer.store))) {
             return None;
         }
-        let voters = peers.filter(|peer| !view.learners.contains(&peer.id));
-        let newest = Members {
-            voters: voters.map(|peer| peer.store).collect(),
-            joint: view.joint.clone(),
-            is_learner: false,
+        let newest = view.newest_members();
+        let applied: Vec<Members> = view
+            .members(counts)
+            .into_iter()
+            .filter_map(|peer| peer.members(&self.store_of))
+            .filter(|members| !members.is_learner)
+            .collect();
+        let can_elect = if applied.is_empty() {
+            !self.is_generation_missing(&view.region, counts)
+        } else {
+            applied.iter().any(|members| has_quorum(members, counts))
         };
-        let applied = view.members(counts).into_iter();
-        let applied = applied.filter_map(|peer| peer.members(&self.store_of));
-        let applied: Vec<Members> = applied.filter(|it| !it.is_learner).collect();
-        let can_elect = applied.is_empty() || applied.iter().any(|it| has_majority(it, counts));
-        if can_elect && has_majority(&newest, counts) {
+        if can_elect && has_quorum(&newest, counts) {
             return None;
         }
-        let voters = applied.iter().chain([&newest]).flat_map(|it| &it.voters);
-        let missing: SortedSet<StoreId> = voters.copied().filter(|it| !counts(*it)).collect();
+        let missing: SortedSet<StoreId> = applied
+            .iter()
+            .chain([&newest])
+            .flat_map(|members| &members.voters)
+            .copied()
+            .filter(|store| !counts(*store))
+            .collect();
+        if missing.is_empty() {
+            // The stores exist, but have lost their data.
+            return Some(newest.voters);
+        }
         Some(missing.into_iter().collect())
     }
 
@@ -85,62 +126,50 @@ impl Projection {
         let Some(view) = self.regions.get(&region) else {
             return Vec::new();
         };
-        let has_keys = |(own, frame): &Replica<'_>| {
-            let is_source = |it: &Region| it.start == view.region.start;
-            own.start == view.region.start
-                || self.merge_partners(region, frame.id).iter().any(is_source)
-        };
-        let members = view.members(counts).into_iter();
-        let replicas = members.filter_map(PeerProjection::replica);
-        replicas.filter(has_keys).collect()
+        let start = &view.region.start;
+        view.members(counts)
+            .into_iter()
+            .filter_map(PeerProjection::replica)
+            .filter(|replica| {
+                // A replica that has missed a merge has the first keys in its peer of the source.
+                replica.region.start == *start
+                    || self
+                        .merge_partners(region, replica.store())
+                        .iter()
+                        .any(|partner| partner.start == *start)
+            })
+            .collect()
     }
 
-    /// The replicas that have not caught up with a split or a recovery.
-    pub(crate) fn outdated_replicas(&self) -> Vec<Replica<'_>> {
-        let mut outdated = Vec::new();
-        for view in self.regions.values() {
-            let replicas = view.peers.values().filter_map(PeerProjection::replica);
-            let is_superseded = self.is_superseded(view.region.epoch, &view.region.start);
-            let version = view.region.epoch.version;
-            outdated.extend(replicas.filter(|(it, _)| is_superseded || it.epoch.version < version));
-        }
-        outdated
+    /// The replica of `region` on `store`, whether or not it is up to date.
+    pub(crate) fn replica_on(&self, region: RegionId, store: StoreId) -> Option<Replica<'_>> {
+        self.regions.get(&region)?.peers.get(&store)?.replica()
     }
 
     /// Whether the replica is a leader, and the selected stores are a quorum of its configuration.
-    pub(crate) fn leads_quorum(
-        &self,
-        (region, frame): Replica<'_>,
-        counts: StoreFilter<'_>,
-    ) -> bool {
-        let members =
-            || self.regions.get(&region.id)?.peers.get(&frame.id)?.members(&self.store_of);
-        frame.role == Role::Leader
-            && counts(frame.id)
-            && members().is_some_and(|members| has_majority(&members, counts))
+    pub(crate) fn leads_quorum(&self, replica: Replica<'_>, counts: StoreFilter<'_>) -> bool {
+        if replica.frame.role != Role::Leader || !counts(replica.store()) {
+            return false;
+        }
+        self.regions
+            .get(&replica.region.id)
+            .and_then(|view| view.peers.get(&replica.store()))
+            .and_then(|peer| peer.members(&self.store_of))
+            .is_some_and(|members| has_quorum(&members, counts))
     }
 
     /// The applied index that all members of the region have persisted.
     pub(crate) fn flushed_everywhere(&self, region: RegionId) -> LogIndex {
-        let flushed = self.regions.get(&region).and_then(|view| {
-            let members = view.region.peers.iter().map(|peer| view.member_on(peer.store));
-            members.map(|peer| peer.map(|peer| peer.frame.flushed)).min()?
-        });
-        flushed.unwrap_or_default()
-    }
-
-    /// Remembers `region` if it is the first evidence of a recovery of its start key.
-    pub(super) fn record_generation(&mut self, region: &Region) {
-        let generation = region.epoch.generation();
-        let is_known =
-            |it: &Region| it.epoch.generation() >= generation && it.contains(&region.start);
-        if generation > 0 && !region.peers.is_empty() && !self.recovered.iter().any(is_known) {
-            self.recovered.push(region.clone());
-        }
-    }
-
-    /// Whether a recovery has replaced the region that contained `key` at `epoch`.
-    pub(crate) fn is_superseded(&self, epoch: RegionEpoch, key: &[u8]) -> bool {
-        self.recovered.iter().any(|it| it.supersedes(epoch, key))
+        let Some(view) = self.regions.get(&region) else {
+            return LogIndex::ZERO;
+        };
+        view.region
+            .peers
+            .iter()
+            .map(|peer| {
+                view.member_on(peer.store).map_or(LogIndex::ZERO, |peer| peer.frame.flushed)
+            })
+            .min()
+            .unwrap_or_default()
     }
 }

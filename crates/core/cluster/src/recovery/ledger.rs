@@ -1,6 +1,9 @@
 //! Tracks the writes that an unsafe recovery could still lose.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use bytes::Bytes;
 use types::{
@@ -26,6 +29,8 @@ const MAX_RECORDS: usize = 16_384;
 pub(super) struct Write {
     pub(super) request: Request,
     pub(super) at: Option<LogPosition>,
+    /// Whether a recovery had already replaced the request's region when the request arrived.
+    pub(super) is_late: bool,
 }
 
 /// The positions of up to 64 acknowledged writes of one region, epoch and term.
@@ -47,8 +52,34 @@ impl Run {
     }
 }
 
-/// Decides whether the write to a key, at an epoch and position, can no longer be lost.
-pub(super) type IsSafe<'a> = &'a dyn Fn(RegionId, RegionEpoch, &[u8], LogPosition) -> bool;
+/// Where an acknowledged write is in the log.
+pub(super) struct LoggedWrite<'a> {
+    pub(super) region: RegionId,
+    pub(super) epoch: RegionEpoch,
+    pub(super) key: &'a [u8],
+    pub(super) at: LogPosition,
+}
+
+/// Decides whether a write can no longer be lost.
+pub(super) type IsSafe<'a> = &'a dyn Fn(LoggedWrite<'_>) -> bool;
+
+/// A set of keys with their column families.
+#[derive(Debug, Clone, Default)]
+pub(super) struct KeySet(BTreeSet<(ColumnFamily, Bytes)>);
+
+impl KeySet {
+    pub(super) fn add_command(&mut self, command: &Command) {
+        self.extend(command.keys().map(|(cf, key)| (cf, key.clone())));
+    }
+
+    pub(super) fn extend(&mut self, keys: impl Iterator<Item = (ColumnFamily, Bytes)>) {
+        self.0.extend(keys);
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &(ColumnFamily, Bytes)> {
+        self.0.iter()
+    }
+}
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Ledger {
@@ -59,7 +90,7 @@ pub(super) struct Ledger {
     /// The generation and sequence number of each session's last acknowledged write.
     sessions: SortedMap<ClientId, (u64, u64)>,
     /// Keys whose values a recovery may change although none of their writes is tracked.
-    untracked_keys: BTreeSet<(ColumnFamily, Bytes)>,
+    untracked_keys: KeySet,
     has_overflowed: bool,
 }
 
@@ -69,42 +100,43 @@ pub(super) struct Damage {
     pub(super) committed: Writes,
     pub(super) is_exact: bool,
     /// The keys whose values may differ from what clients have observed.
-    pub(super) keys: BTreeSet<(ColumnFamily, Bytes)>,
-    /// The last affected write of each session. A retry can execute it again.
+    pub(super) keys: KeySet,
+    /// The last write of each session that the recovered data lacks. A retry can execute it again.
     pub(super) repeatable: Vec<Request>,
+    /// The attempts of session writes that the recovered data includes. A retry has no effect.
+    pub(super) executed: Vec<Request>,
 }
 
 pub(super) fn is_same_operation(a: &Request, b: &Request) -> bool {
-    a.id == b.id || a.session.is_some() && (a.id.client, a.session) == (b.id.client, b.session)
+    let is_retry = a.session.is_some() && a.id.client == b.id.client && a.session == b.session;
+    a.id == b.id || is_retry
 }
 
 /// Whether the recovery replaces the region that `request` was sent to.
 pub(super) fn is_affected(state: &RecoveredState, request: &Request) -> bool {
-    let mut keys = request.command.keys();
-    keys.any(|(_, key)| state.plan.regions.iter().any(|it| it.supersedes(request.epoch, key)))
+    request.command.keys().any(|(_, key)| state.plan.supersedes(request.epoch, key))
 }
 
 /// Whether the survivor had applied the committed write at `at` before the recovery. Overlapping
 /// ranges with the same version are the same region, and a lower version precedes it.
 fn was_applied(state: &RecoveredState, epoch: RegionEpoch, at: Option<LogPosition>) -> bool {
-    let version = state.plan.source.epoch.version;
-    epoch.version < version
-        || epoch.version == version && at.is_some_and(|at| at.index <= state.applied)
+    match epoch.range_version().cmp(&state.plan.source.epoch.range_version()) {
+        Ordering::Less => true,
+        Ordering::Equal => at.is_some_and(|at| at.index <= state.applied),
+        Ordering::Greater => false,
+    }
+}
+
+/// Whether the recovery or the survivor's session table shows that the operation of `request` was
+/// executed, possibly by another attempt.
+fn was_executed(state: &RecoveredState, request: &Request) -> bool {
+    request.session.is_some_and(|seq| state.sessions.contains(&(request.id.client, seq)))
+        || state.forced.iter().any(|(_, forced)| is_same_operation(forced, request))
 }
 
 /// Whether the recovered data includes an acknowledged write.
-pub(super) fn is_kept(state: &RecoveredState, Write { request, at }: &Write) -> bool {
-    // The acknowledged entry can be a retry, whose first attempt the survivor has executed.
-    let is_executed = |seq| state.sessions.contains(&(request.id.client, seq));
-    was_applied(state, request.epoch, *at)
-        || request.session.is_some_and(is_executed)
-        || state.forced.iter().any(|(_, it)| is_same_operation(it, request))
-}
-
-fn add_keys(keys: &mut BTreeSet<(ColumnFamily, Bytes)>, command: &Command) {
-    for (cf, key) in command.keys() {
-        keys.insert((cf, key.clone()));
-    }
+pub(super) fn is_kept(state: &RecoveredState, write: &Write) -> bool {
+    was_applied(state, write.request.epoch, write.at) || was_executed(state, &write.request)
 }
 
 fn value_bytes(command: &Command) -> usize {
@@ -117,9 +149,8 @@ fn value_bytes(command: &Command) -> usize {
 }
 
 impl Ledger {
-    pub(super) fn on_request(&mut self, request: &Request) {
-        let (request, at) = (request.clone(), None);
-        self.unanswered.insert(request.id, Write { request, at });
+    pub(super) fn on_request(&mut self, request: &Request, is_late: bool) {
+        self.unanswered.insert(request.id, Write { request: request.clone(), at: None, is_late });
     }
 
     pub(super) fn on_proposed(&mut self, request: RequestId, at: LogPosition) {
@@ -139,9 +170,12 @@ impl Ledger {
         let mut write = write?;
         if has_written && write.at.is_none() {
             // The retry of a large command takes over the entry of an earlier attempt.
-            let attempts = self.unanswered.values();
-            let attempts = attempts.filter(|it| is_same_operation(&it.request, &write.request));
-            write.at = attempts.filter_map(|it| it.at).next_back();
+            write.at = self
+                .unanswered
+                .values()
+                .filter(|attempt| is_same_operation(&attempt.request, &write.request))
+                .filter_map(|attempt| attempt.at)
+                .next_back();
         }
         Some(write)
     }
@@ -149,7 +183,7 @@ impl Ledger {
     /// Records an acknowledgment, and returns whether it is the first one for its operation.
     pub(super) fn is_first_acknowledgment(&mut self, request: &Request) -> bool {
         request.session.is_none_or(|seq| {
-            let last = (request.epoch.generation(), seq);
+            let last = (request.epoch.generation, seq);
             self.sessions.insert(request.id.client, last) != Some(last)
         })
     }
@@ -159,22 +193,31 @@ impl Ledger {
     }
 
     pub(super) fn add_untracked_keys(&mut self, command: &Command) {
-        add_keys(&mut self.untracked_keys, command);
+        self.untracked_keys.add_command(command);
+    }
+
+    /// Counts the keys of all tracked writes as damaged by the next recovery. Log positions do not
+    /// show what a survivor from an earlier generation has.
+    pub(super) fn stop_tracking_keys(&mut self) {
+        for write in self.acknowledged.iter().chain(self.unanswered.values()) {
+            self.untracked_keys.add_command(&write.request.command);
+        }
     }
 
     /// Drops the writes that cannot be lost anymore, and bounds the memory for the rest.
     pub(super) fn prune(&mut self, is_safe: IsSafe<'_>) {
-        let is_needed = |Write { request, at }: &Write| {
-            !at.is_some_and(|at| is_safe(request.region, request.epoch, request.command.key(), at))
-        };
-        self.acknowledged.retain(is_needed);
+        self.acknowledged.retain(|write| {
+            let Request { region, epoch, ref command, .. } = write.request;
+            !write
+                .at
+                .is_some_and(|at| is_safe(LoggedWrite { region, epoch, key: command.key(), at }))
+        });
         self.runs.retain(|run| {
-            let last = run.positions().last().unwrap_or(run.first);
-            !is_safe(run.region, run.epoch, &run.key, last)
+            let at = run.positions().last().unwrap_or(run.first);
+            !is_safe(LoggedWrite { region: run.region, epoch: run.epoch, key: &run.key, at })
         });
         let mut bytes = 0;
-        let newest = self.acknowledged.iter().rev().take(MAX_DETAILED_WRITES);
-        let newest = newest.take_while(|write| {
+        let newest = self.acknowledged.iter().rev().take(MAX_DETAILED_WRITES).take_while(|write| {
             bytes += value_bytes(&write.request.command);
             bytes <= MAX_DETAILED_BYTES
         });
@@ -193,9 +236,11 @@ impl Ledger {
         }
     }
 
-    fn add_to_run(&mut self, Write { request, at }: &Write) {
+    fn add_to_run(&mut self, write: &Write) {
+        let request = &write.request;
         self.add_untracked_keys(&request.command);
-        let (region, epoch, at) = (request.region, request.epoch, at.unwrap_or_default());
+        let Request { region, epoch, .. } = *request;
+        let at = write.at.unwrap_or_default();
         let is_adjacent = |run: &&mut Run| {
             (run.region, run.epoch, run.first.term) == (region, epoch, at.term)
                 && (run.first.index..run.first.index.plus(64)).contains(&at.index)
@@ -220,63 +265,101 @@ impl Ledger {
         forced: &mut Vec<&(LogPosition, Request)>,
     ) -> u64 {
         let mut lost = 0;
-        let is_replaced =
-            |run: &Run| state.plan.regions.iter().any(|it| it.supersedes(run.epoch, &run.key));
-        for run in self.runs.extract_if(.., |run| is_replaced(run)) {
+        for run in self.runs.extract_if(.., |run| state.plan.supersedes(run.epoch, &run.key)) {
+            let is_same_log = run.epoch.range_version() == state.plan.source.epoch.range_version();
             for at in run.positions().filter(|at| !was_applied(state, run.epoch, Some(*at))) {
-                let found = forced.iter().position(|(it, _)| *it == at);
-                match found.filter(|_| run.epoch.version == state.plan.source.epoch.version) {
-                    Some(found) => drop(forced.remove(found)),
-                    None => lost += 1,
+                match forced.iter().position(|(position, _)| *position == at) {
+                    Some(found) if is_same_log => drop(forced.remove(found)),
+                    _ => lost += 1,
                 }
             }
         }
         lost
     }
 
-    /// Compares the tracked writes with the recovered state, and removes the lost ones.
-    pub(super) fn assess(&mut self, state: &RecoveredState) -> Damage {
-        let source = &state.plan.source;
-        let is_recovered = |key: &[u8]| state.plan.regions.iter().any(|it| it.contains(key));
-        let mut forced: Vec<_> = state.forced.iter().collect();
-        let mut lost =
-            Writes { count: self.take_lost_runs(state, &mut forced), listed: Vec::new() };
-        // A run has no keys, so it cannot be divided between the halves of a missed split.
-        let is_whole = state
-            .plan
-            .regions
+    /// The attempts of the writes to the recovered regions, whether or not they were acknowledged.
+    fn affected_writes(&self, state: &RecoveredState) -> impl Iterator<Item = &Write> {
+        self.acknowledged
             .iter()
-            .any(|it| (&it.start, &it.end) == (&source.start, &source.end));
-        let is_exact = !self.has_overflowed && (lost.count == 0 || is_whole);
+            .chain(self.unanswered.values())
+            .filter(|write| write.request.command.is_write() && is_affected(state, &write.request))
+    }
 
+    /// The keys that the recovery can change: those of the writes that the survivor had not applied.
+    fn damaged_keys(&self, state: &RecoveredState) -> KeySet {
         let mut keys = self.untracked_keys.clone();
-        let mut repeatable: Vec<Request> = Vec::new();
-        let tracked = self.acknowledged.iter().chain(self.unanswered.values());
-        let tracked = tracked.filter(|it| !was_applied(state, it.request.epoch, it.at));
-        let changed = tracked.map(|it| &it.request).chain(state.forced.iter().map(|(_, it)| it));
-        for request in changed.filter(|it| it.command.is_write() && is_affected(state, it)) {
-            add_keys(&mut keys, &request.command);
-            let is_later =
-                |it: &Request| it.id.client == request.id.client && it.session >= request.session;
-            if request.session.is_some() && !repeatable.iter().any(is_later) {
-                repeatable.retain(|it| it.id.client != request.id.client);
-                repeatable.push(request.clone());
+        for write in self.affected_writes(state) {
+            if !was_applied(state, write.request.epoch, write.at) {
+                keys.add_command(&write.request.command);
             }
         }
+        for (_, request) in &state.forced {
+            keys.add_command(&request.command);
+        }
+        keys
+    }
+
+    /// See [`Damage::repeatable`].
+    fn repeatable_writes(&self, state: &RecoveredState) -> Vec<Request> {
+        let mut last_writes: BTreeMap<ClientId, &Request> = BTreeMap::new();
+        for write in self.affected_writes(state) {
+            let request = &write.request;
+            if request.session.is_some() && !is_kept(state, write) {
+                let last = last_writes.entry(request.id.client).or_insert(request);
+                if last.session < request.session {
+                    *last = request;
+                }
+            }
+        }
+        last_writes.into_values().cloned().collect()
+    }
+
+    /// See [`Damage::executed`].
+    fn executed_writes(&self, state: &RecoveredState) -> Vec<Request> {
+        self.affected_writes(state)
+            .map(|write| &write.request)
+            .filter(|request| request.session.is_some() && was_executed(state, request))
+            .filter(|request| request.command.keys().all(|(_, key)| state.plan.contains(key)))
+            .cloned()
+            .collect()
+    }
+
+    fn is_acknowledged(&self, request: &Request) -> bool {
+        self.acknowledged.iter().any(|write| is_same_operation(&write.request, request))
+    }
+
+    /// Compares the tracked writes with the recovered state, and removes the lost ones.
+    pub(super) fn assess(&mut self, state: &RecoveredState) -> Damage {
+        let mut forced: Vec<_> = state.forced.iter().collect();
+        let lost_in_runs = self.take_lost_runs(state, &mut forced);
+        // A run has no keys, so it cannot be divided between the halves of a missed split.
+        let is_whole = state.plan.regions.iter().any(|region| region.covers(&state.plan.source));
+        let is_exact = !self.has_overflowed && (lost_in_runs == 0 || is_whole);
+
+        let keys = self.damaged_keys(state);
         // A concurrent recovery from another survivor can change the same keys again.
         self.untracked_keys.clone_from(&keys);
-        keys.retain(|(_, key)| is_recovered(key));
+        let repeatable = self.repeatable_writes(state);
+        let executed = self.executed_writes(state);
 
-        let is_acknowledged = |request: &Request| {
-            self.acknowledged.iter().any(|it| is_same_operation(&it.request, request))
-        };
-        let forced = forced.into_iter().map(|(_, request)| request);
-        let listed: Vec<Request> =
-            forced.filter(|it| is_affected(state, it) && !is_acknowledged(it)).cloned().collect();
-        let committed = Writes { count: listed.len() as u64, listed };
-        let is_lost = |it: &mut Write| is_affected(state, &it.request) && !is_kept(state, it);
-        lost.listed = self.acknowledged.extract_if(.., is_lost).map(|it| it.request).collect();
-        lost.count += lost.listed.len() as u64;
-        Damage { lost, committed, is_exact, keys, repeatable }
+        let committed: Vec<Request> = forced
+            .into_iter()
+            .map(|(_, request)| request)
+            .filter(|request| is_affected(state, request) && !self.is_acknowledged(request))
+            .cloned()
+            .collect();
+        let lost: Vec<Request> = self
+            .acknowledged
+            .extract_if(.., |write| is_affected(state, &write.request) && !is_kept(state, write))
+            .map(|write| write.request)
+            .collect();
+        Damage {
+            lost: Writes { count: lost_in_runs + lost.len() as u64, listed: lost },
+            committed: Writes { count: committed.len() as u64, listed: committed },
+            is_exact,
+            keys,
+            repeatable,
+            executed,
+        }
     }
 }

@@ -405,8 +405,9 @@ impl Causes {
         let matches_now = |region: &Region| region.peer_on(store).is_some() == is_member;
         // Stores report the same change at different times. Only the epoch shows which is newer.
         let before = versions.clone().filter(|(_, region)| !matches_now(region));
-        let before = before.map(|(_, region)| region.epoch.conf_ver).max();
-        let mut versions = versions.filter(|(_, region)| Some(region.epoch.conf_ver) > before);
+        let before = before.map(|(_, region)| region.epoch.membership_version()).max();
+        let mut versions =
+            versions.filter(|(_, region)| Some(region.epoch.membership_version()) > before);
         let change = versions.next().map(|(nth, _)| nth);
         links.extend(change);
         let requests_change =

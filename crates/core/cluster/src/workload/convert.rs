@@ -1,6 +1,6 @@
 //! Converts the client history into the linearizability checker's input.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use linearizability::{Action, Operation};
@@ -13,7 +13,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{History, HistoryEvent};
+use super::{History, HistoryEvent, scan::ScanRange};
 
 /// Why a history cannot be checked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -30,6 +30,9 @@ pub enum InvalidHistory {
     /// The result type does not match the command.
     #[error("{operation} of {client} got the wrong type of result")]
     Mismatch { client: ClientId, operation: OperationId },
+    /// A scan returned keys that are out of range or out of order, or more than its limit.
+    #[error("the scan {operation} of {client} returned a misplaced key")]
+    MalformedScan { client: ClientId, operation: OperationId },
 }
 
 /// An operation and its last known state.
@@ -50,11 +53,12 @@ impl History {
     ///   operations becomes three clients.
     /// * A batch becomes one operation for each key, all at the same time. If the whole history is
     ///   linearizable, the history of each key is, too.
+    /// * A scan becomes one read of each key that it has returned or skipped.
     /// * A stale read counts as invoked at time zero. It may then return any value that the key has
     ///   ever had, but no other.
     ///
-    /// The operations are ordered by first attempt, and times are in microseconds. Scans and
-    /// operations that are known to have had no effect are omitted.
+    /// The operations are ordered by first attempt, and times are in microseconds. Operations
+    /// that are known to have had no effect are omitted.
     ///
     /// # Errors
     ///
@@ -66,7 +70,14 @@ impl History {
         }
         let mut operations = Vec::new();
         let mut clients = CheckerClients::default();
-        for known in self.operations()? {
+        let all = self.operations()?;
+        let keys: BTreeSet<Vec<u8>> = all
+            .iter()
+            .filter(|known| known.command.is_write())
+            .flat_map(|known| known.command.keys())
+            .map(|(cf, key)| encode_key(cf, key))
+            .collect();
+        for known in all {
             let done = match known.state {
                 Some(OperationState::Failed { .. } | OperationState::NeverSent { .. }) => {
                     continue;
@@ -75,7 +86,7 @@ impl History {
                 Some(OperationState::Open | OperationState::Unknown { .. }) | None => None,
             };
             let response = done.map(|(_, result)| result);
-            let actions = known.to_key_actions(response)?;
+            let actions = known.to_key_actions(response, &keys)?;
             let returned = done.map(|(at, _)| at.get());
             let invoked = match known.command.consistency() {
                 Some(Consistency::Stale) => 0,
@@ -126,19 +137,31 @@ impl History {
 }
 
 impl KnownOperation<'_> {
+    /// Returns the operation's action on each of its keys. `written` are the keys of all writes.
     fn to_key_actions(
         &self,
         response: Option<&CommandResult>,
+        written: &BTreeSet<Vec<u8>>,
     ) -> Result<Vec<KeyAction>, InvalidHistory> {
-        key_actions(self.command, response).map_err(|Mismatch| InvalidHistory::Mismatch {
-            client: self.client,
-            operation: self.operation,
-        })
+        let Self { client, operation, command, .. } = *self;
+        if let Some(range) = ScanRange::of(command)
+            && let Some(CommandResult::Scan { pairs }) = response
+        {
+            let reads = range
+                .reads(pairs, written.range::<[u8], _>(range.bounds()))
+                .map_err(|_| InvalidHistory::MalformedScan { client, operation })?;
+            return Ok(reads
+                .into_iter()
+                .map(|(key, value)| (key, Action::Get { value }))
+                .collect());
+        }
+        key_actions(command, response)
+            .map_err(|Mismatch| InvalidHistory::Mismatch { client, operation })
     }
 }
 
 /// Encodes a key for the checker, prefixed with one byte for its column family.
-fn encode_key(cf: ColumnFamily, key: &[u8]) -> Vec<u8> {
+pub(super) fn encode_key(cf: ColumnFamily, key: &[u8]) -> Vec<u8> {
     [&[cf as u8], key].concat()
 }
 
@@ -156,8 +179,8 @@ pub(super) type KeyAction = (Vec<u8>, Action);
 #[derive(Debug)]
 pub(super) struct Mismatch;
 
-/// Converts a command and its result into one action per key, or none for a scan. The order depends
-/// only on the command, so the keys are the same with or without a result.
+/// Converts a command and its result into one action per key, or none for a scan, whose keys depend
+/// on the history. The keys and their order are the same with or without a result.
 pub(super) fn key_actions(
     command: &Command,
     response: Option<&CommandResult>,

@@ -5,6 +5,8 @@ mod convert;
 mod generator;
 mod history;
 mod meter;
+mod scan;
+mod written_values;
 
 pub use checker::HistoryChecker;
 pub use convert::{InvalidHistory, decode_key};

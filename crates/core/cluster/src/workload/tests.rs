@@ -313,3 +313,104 @@ fn stale_read_does_not_order_concurrent_writes() {
     clients.record_get(Command::get("k"), "b");
     assert_eq!(clients.checker.check().verdict, HistoryVerdict::Linearizable);
 }
+
+impl CheckedClients {
+    fn record_put(&mut self, key: &'static str, value: &'static str) {
+        let put = self.record_invocation(1, Command::put(key, value));
+        self.record_success(put, CommandResult::Put);
+    }
+
+    fn is_broken(&self) -> bool {
+        matches!(self.checker.check().verdict, HistoryVerdict::Broken(_))
+    }
+}
+
+#[test]
+fn stale_read_may_return_only_values_that_were_written() {
+    let cases = [
+        ("old", false),
+        ("old+1", false),
+        ("+1", false),
+        ("ol", true),
+        ("+1old", true),
+        ("failed", true),
+        ("", true),
+    ];
+    for (value, is_broken) in cases {
+        let mut clients = CheckedClients::new();
+        clients.record_put("k", "old");
+        let append =
+            clients.record_invocation(1, Command::Append { key: "k".into(), value: "+1".into() });
+        clients.record_success(append, CommandResult::Append);
+        let failed = clients.record_invocation(1, Command::put("k", "failed"));
+        clients.record_return(failed, OperationState::NeverSent { at: VirtualTime::ZERO });
+        clients.record_put("k", "new");
+        clients.record_get(stale_get(), value);
+        assert_eq!(clients.is_broken(), is_broken, "{value}");
+        assert_eq!(clients.checker.check().attributed.is_some(), !is_broken, "{value}");
+    }
+}
+
+/// Pairs of a key and a value.
+type Pairs = &'static [(&'static str, &'static str)];
+
+fn scan_result(pairs: Pairs) -> CommandResult {
+    let pairs = pairs.iter().map(|(key, value)| (Bytes::from(*key), Bytes::from(*value)));
+    CommandResult::Scan { pairs: pairs.collect() }
+}
+
+/// Checks a scan of `[b, e)` after puts to `a`, `b`, `c` and `e`, with both checkers.
+fn is_scan_accepted(limit: u32, pairs: Pairs) -> bool {
+    let puts = ["a", "b", "c", "e"].map(|key| (Command::put(key, "1"), CommandResult::Put));
+    let scan = (Command::scan("b", "e", limit), scan_result(pairs));
+    let mut history = History::default();
+    for (nth, (command, result)) in (1..).zip(puts.into_iter().chain([scan])) {
+        let (client, operation) = (ClientId::new(1), OperationId::new(nth));
+        let at = VirtualTime::new(10 * nth);
+        history.push(HistoryEvent::Invoked { client, operation, at, command });
+        let state = OperationState::Done { at, result };
+        history.push(HistoryEvent::Returned { client, operation, at, state });
+    }
+    let offline = history.convert().is_ok_and(|operations| {
+        let history = linearizability::History::new(operations).expect("the history is valid");
+        let report = linearizability::check(&history, linearizability::Budget::default());
+        matches!(report.verdict, linearizability::Verdict::Linearizable { .. })
+    });
+    let mut live = HistoryChecker::new(true);
+    history.events.iter().for_each(|event| live.observe(event));
+    assert_eq!(live.check().verdict == HistoryVerdict::Linearizable, offline, "{pairs:?}");
+    offline
+}
+
+#[test]
+fn scan_is_checked_as_one_read_per_key() {
+    assert!(is_scan_accepted(9, &[("b", "1"), ("c", "1")]));
+    assert!(is_scan_accepted(1, &[("b", "1")]));
+    assert!(is_scan_accepted(0, &[]));
+    let wrong: [(u32, Pairs); 9] = [
+        (9, &[]),
+        (9, &[("b", "1")]),
+        (1, &[("c", "1")]),
+        (9, &[("b", "1"), ("c", "2")]),
+        (9, &[("b", "1"), ("c", "1"), ("d", "1")]),
+        (9, &[("b", "1"), ("c", "1"), ("e", "1")]),
+        (9, &[("c", "1"), ("b", "1")]),
+        (9, &[("b", "1"), ("b", "1"), ("c", "1")]),
+        (1, &[("b", "1"), ("c", "1")]),
+    ];
+    for (limit, pairs) in wrong {
+        assert!(!is_scan_accepted(limit, pairs), "{limit}: {pairs:?}");
+    }
+}
+
+#[test]
+fn scan_may_miss_a_key_that_is_created_meanwhile() {
+    let results: [Pairs; 2] = [&[], &[("k", "1")]];
+    for pairs in results {
+        let mut clients = CheckedClients::new();
+        let scan = clients.record_invocation(2, Command::scan("", "", 9));
+        clients.record_put("k", "1");
+        clients.record_success(scan, scan_result(pairs));
+        assert!(!clients.is_broken(), "{pairs:?}");
+    }
+}

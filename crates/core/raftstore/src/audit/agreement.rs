@@ -39,7 +39,7 @@ fn group_by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
 
 fn compare_replicas(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     let (a, b) = (&left.state.region, &right.state.region);
-    if a.epoch.generation() != b.epoch.generation() {
+    if a.epoch.generation != b.epoch.generation {
         // An unsafe recovery has started a new log.
         return;
     }

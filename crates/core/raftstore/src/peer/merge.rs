@@ -86,7 +86,7 @@ impl Peer {
         };
         let mut stores = self.region.peers.iter().map(|peer| peer.store);
         // In a merged region of a later generation, a lagging source would count as superseded.
-        let is_aligned = self.region.epoch.generation() == target.region.epoch.generation()
+        let is_aligned = self.region.epoch.generation == target.region.epoch.generation
             && self.region.is_aligned_with(&target.region)
             && stores.all(|store| is_voter(self, store) == is_voter(target, store));
         is_aligned.then(|| target.region.clone()).ok_or(AdminError::NotAligned)

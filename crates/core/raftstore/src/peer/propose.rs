@@ -14,7 +14,7 @@ use types::{
 };
 
 use super::{Effect, Peer, PeerContext};
-use crate::{apply, refused::Refused};
+use crate::{apply, refused::Refused, rules::JoinCheck};
 
 /// The size in bytes above which a retried command reuses its pending log entry instead of being
 /// appended again.
@@ -36,7 +36,7 @@ impl Peer {
         if self.raft.role() != Role::Leader {
             return Err(self.not_leader_error(self.raft.leader()));
         }
-        if self.region.epoch.version < request.epoch.version {
+        if self.region.epoch.range_version() < request.epoch.range_version() {
             self.append_no_op();
         }
         apply::check_request(&self.region, request)?;
@@ -161,7 +161,8 @@ impl Peer {
     /// peer that it removes, and leave a region that cannot elect a leader.
     ///
     /// Peers that `change` adds are not counted. They cannot have contacted the leader yet, and
-    /// counting them as unhealthy would prevent a region from replacing a failed peer.
+    /// counting them as unhealthy would prevent a user from replacing a failed peer. For the
+    /// scheduler's own steps, see [`Peer::without_risk_to_quorum`].
     fn has_healthy_quorum_after(&self, change: &ConfChange, ctx: &PeerContext<'_>) -> bool {
         let members = self.raft.conf_state();
         let mut voters = members.voters.clone();
@@ -176,6 +177,31 @@ impl Peer {
         let healthy = voters.iter().filter(|voter| self.is_peer_healthy(**voter, ctx));
         // TinyKV deletes a region by removing its last peer.
         voters.is_empty() || healthy.count() >= raft::quorum::majority(voters.len())
+    }
+
+    /// Returns the step to run for one that the scheduler chose by itself. A voter on which the
+    /// quorum would depend is added as a learner, and the scheduler promotes it later.
+    pub(crate) fn without_risk_to_quorum(
+        &self,
+        step: &OperatorStep,
+        ctx: &PeerContext<'_>,
+    ) -> OperatorStep {
+        let OperatorStep::AddPeer { peer } = *step else {
+            return step.clone();
+        };
+        let voters = &self.raft.conf_state().voters;
+        let check = JoinCheck {
+            voters: voters.len(),
+            healthy_voters: voters
+                .iter()
+                .filter(|voter| self.is_peer_healthy(**voter, ctx))
+                .count(),
+        };
+        if (self.rules.must_join_as_learner)(&check) {
+            OperatorStep::AddLearner { peer }
+        } else {
+            OperatorStep::AddPeer { peer }
+        }
     }
 
     /// Whether a peer has contacted the leader within the minimum election timeout and can catch up

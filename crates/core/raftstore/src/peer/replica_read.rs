@@ -79,7 +79,7 @@ impl Peer {
         }
         // A peer with an older version than the request's applies the missing split on its way to
         // the read index.
-        if self.region.epoch.version >= request.epoch.version {
+        if self.region.epoch.range_version() >= request.epoch.range_version() {
             apply::check_request(&self.region, request)?;
         }
         self.replica_reads.0.push(PendingRead {

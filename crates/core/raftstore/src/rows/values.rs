@@ -70,6 +70,9 @@ pub enum PeerState {
         /// The region that took over the range.
         target: RegionId,
     },
+    /// The tombstone of a peer that an unsafe recovery has replaced. Only a later generation can
+    /// create a peer of the region again.
+    Superseded,
 }
 
 impl PeerState {
@@ -82,7 +85,7 @@ impl PeerState {
     /// Whether the peer was destroyed.
     #[must_use]
     pub const fn is_tombstone(self) -> bool {
-        matches!(self, Self::Tombstone { .. } | Self::Merged { .. })
+        matches!(self, Self::Tombstone { .. } | Self::Merged { .. } | Self::Superseded)
     }
 }
 

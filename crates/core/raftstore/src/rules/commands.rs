@@ -20,6 +20,23 @@ pub fn enforce_apply_time_check(result: Result<(), ReplyError>) -> Result<(), Re
     result
 }
 
+/// The input of [`is_in_scan`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ScanCheck<'a> {
+    /// A key of the region that precedes the scan's end key.
+    pub key: &'a [u8],
+    /// The scan's start key.
+    pub start: &'a [u8],
+    /// The region's start key.
+    pub region_start: &'a [u8],
+}
+
+/// Whether a scan returns a key. The start key is inclusive, in every region.
+#[must_use]
+pub fn is_in_scan(check: &ScanCheck<'_>) -> bool {
+    check.key >= check.start
+}
+
 /// The input of [`check_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionCheck {
@@ -68,6 +85,8 @@ pub enum CopyReason {
     Split,
     /// A merge copies the source's state to the target.
     Merge,
+    /// An unsafe recovery copies the survivor's state to a new generation.
+    Recovery,
 }
 
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried

@@ -16,6 +16,23 @@ pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bo
     proposed.conf_ver == current.conf_ver
 }
 
+/// The input of [`must_join_as_learner`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct JoinCheck {
+    /// The number of voters before the change.
+    pub voters: usize,
+    /// How many of them are in contact with the leader and need no snapshot.
+    pub healthy_voters: usize,
+}
+
+/// Whether a voter that the scheduler adds must first catch up as a learner (thesis, section
+/// 4.2.1). It must if the larger quorum would depend on it: its store may have just crashed, and
+/// the region could then never commit the change that removes it again.
+#[must_use]
+pub fn must_join_as_learner(check: &JoinCheck) -> bool {
+    check.healthy_voters < raft::quorum::majority(check.voters + 1)
+}
+
 /// Whether a membership change must be proposed, which is the case only if it is not yet in effect.
 /// The scheduler resends a step until a heartbeat shows the result, which can take a long time.
 /// Without this check, every retry would add a log entry (pitfall S3-12).

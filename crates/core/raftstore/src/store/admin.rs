@@ -60,14 +60,19 @@ impl Store {
                 self.count_rejected_input(Refused::AdminCommand);
                 Ok(())
             }
-            FromScheduler::Step { region, epoch, step: OperatorStep::Merge { target } }
+            FromScheduler::Step { region, epoch, step: OperatorStep::Merge { target }, .. }
                 if self.has_persisted(*region, *epoch) =>
             {
                 self.start_merge((*region, *target), None, output).map(drop)
             }
-            FromScheduler::Step { region, epoch, step } => {
+            FromScheduler::Step { region, epoch, step, is_automatic } => {
                 self.with_current_leader(*region, *epoch, output, |peer, ctx| {
-                    peer.run_operator_step(step, ctx)
+                    if *is_automatic {
+                        let step = peer.without_risk_to_quorum(step, ctx);
+                        peer.run_operator_step(&step, ctx)
+                    } else {
+                        peer.run_operator_step(step, ctx)
+                    }
                 })
             }
             FromScheduler::SplitIds { region, epoch, key, new_region, new_peers } => self
@@ -85,6 +90,10 @@ impl Store {
             FromScheduler::Removed { region, peer } => self.confirm_removal(region, *peer, output),
             FromScheduler::RegionUnknown { region, stores } => {
                 self.probe_stores(*region, stores, output)
+            }
+            FromScheduler::NotifySuperseded { region, old_region, old_peer } => {
+                self.notify_superseded_peer(*region, *old_region, *old_peer, output);
+                Ok(())
             }
         }
     }
@@ -148,20 +157,14 @@ impl Store {
         peer_id: PeerId,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        // No member of a later generation needs this peer's vote. A probe would also be harmful,
-        // because its peer IDs mean nothing to the replicas of this generation.
-        let is_superseded =
-            |peer: &Peer| peer.region.epoch.generation() < latest.epoch.generation();
-        if self.peers.get(&latest.id).is_some_and(is_superseded) {
-            self.destroy_superseded_peer(latest.id, output);
-            return Ok(());
-        }
         let is_removed = |peer: &&Peer| {
-            peer.meta.id == peer_id
-                && peer.may_be_stale()
-                && !peer.is_blocked()
-                && peer.region.epoch.conf_ver < latest.epoch.conf_ver
-                && latest.peer(peer_id).is_none()
+            let epoch = peer.region.epoch;
+            // The scheduler cannot know whether a later generation still has any data, so only a
+            // replica of that generation may destroy an older one.
+            let is_later_membership = epoch.generation == latest.epoch.generation
+                && epoch.conf_ver < latest.epoch.conf_ver;
+            let is_excluded = peer.meta.id == peer_id && latest.peer(peer_id).is_none();
+            is_later_membership && is_excluded && peer.may_be_stale() && !peer.is_blocked()
         };
         if self.peers.get(&latest.id).filter(is_removed).is_none() {
             self.count_rejected_input(Refused::StaleSchedulerMessage);

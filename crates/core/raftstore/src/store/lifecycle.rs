@@ -25,6 +25,8 @@ pub(super) enum Removal {
     Removed { reported: LogPosition },
     /// The region was merged. `keeps_data` is set if the target takes over the data rows.
     Merged { target: RegionId, keeps_data: bool },
+    /// An unsafe recovery has replaced the peer's group.
+    Superseded,
 }
 
 impl Store {
@@ -38,7 +40,7 @@ impl Store {
     ) {
         let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
         let state = InitialState {
-            region: placeholder_region(region, sender.generation()),
+            region: placeholder_region(region, sender.generation),
             storage,
             data: Data::default(),
             sessions: Sessions::default(),
@@ -135,11 +137,8 @@ impl Store {
     /// must inherit, or `None` if the peer specified by the split is stale.
     fn remove_uninitialized_peer(&mut self, child: &Child, meta: PeerMeta) -> Option<HardState> {
         let id = child.region.id;
-        if let Some(tombstone) = self.tombstones.get(&id)
-            && (tombstone.region.epoch.conf_ver > child.region.epoch.conf_ver
-                || tombstone.peer > meta.id
-                || matches!(tombstone.state, PeerState::Merged { .. }))
-        {
+        let epoch = child.region.epoch;
+        if self.tombstones.get(&id).is_some_and(|tombstone| outdates(tombstone, epoch, meta)) {
             return None;
         }
         let Some(existing) = self.peers.get(&id) else {
@@ -147,7 +146,9 @@ impl Store {
         };
         // Merges and further splits can move the new region out of its parent's range, so that a
         // snapshot initializes it first.
-        if existing.owned_region().is_some() || existing.meta.id > meta.id {
+        let is_newer =
+            existing.meta.id > meta.id || existing.region.epoch.generation > epoch.generation;
+        if existing.owned_region().is_some() || is_newer {
             return None;
         }
         let vote_state = existing.vote_state();
@@ -193,6 +194,7 @@ impl Store {
                     committed: peer.committed_position().max(reported),
                 },
                 Removal::Merged { target, .. } => PeerState::Merged { target },
+                Removal::Superseded => PeerState::Superseded,
             },
             region: final_region,
             peer: peer.meta.id,
@@ -235,13 +237,20 @@ impl Store {
     }
 }
 
+/// Whether `tombstone` shows that the peer which a split creates at `epoch` is already gone.
+fn outdates(tombstone: &RegionState, epoch: RegionEpoch, peer: PeerMeta) -> bool {
+    let is_final = matches!(tombstone.state, PeerState::Merged { .. } | PeerState::Superseded);
+    let is_removed_later = tombstone.region.epoch.membership_version() > epoch.membership_version();
+    is_final || is_removed_later || tombstone.peer > peer.id
+}
+
 /// A placeholder region for an uninitialized peer. Only the ID and the generation are known.
 fn placeholder_region(id: RegionId, generation: u64) -> Region {
     Region {
         id,
         start: bytes::Bytes::new(),
         end: bytes::Bytes::new(),
-        epoch: RegionEpoch::in_generation(generation, 0),
+        epoch: RegionEpoch::start_of_generation(generation),
         peers: Vec::new(),
     }
 }

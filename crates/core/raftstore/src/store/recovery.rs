@@ -1,23 +1,26 @@
 //! Unsafe recovery: replaces a surviving peer with the first peer of a new generation, and keeps
 //! the generations of a region from exchanging Raft messages.
 
+use std::cmp::Ordering;
+
 use types::{
     admin::{AdminError, AdminState},
     id::RegionId,
     io::{Output, Stop},
     raft::{EntryKind, HardState, LogPosition},
     recovery::{RecoveredState, RecoveryPlan},
-    store::{Change, Proposal, Region, RegionEpoch, StoreMessage},
+    store::{Change, PeerMessage, PeerMeta, Proposal, Region, RegionEpoch, StoreMessage},
     view::FactBody,
 };
 
-use super::{Store, route::send_tombstone};
+use super::{Store, lifecycle::Removal, route::send_tombstone};
 use crate::{
     apply, boot,
     data::Data,
     peer::{InitialState, Peer, decode_proposal},
     refused::Refused,
     rows::PeerState,
+    rules::CopyReason,
     sessions::{SessionLookup, Sessions},
     storage::PeerStorage,
 };
@@ -47,18 +50,15 @@ impl Store {
             let peer = self.peers.get(&id).filter(|peer| !peer.is_blocked());
             peer.and_then(Peer::owned_region).cloned()
         };
-        let source = ready(plan.source.id).filter(|it| *it == plan.source)?;
-        let regions = Vec::new();
-        let mut parts = vec![RecoveryPlan { source, regions }];
+        let source = ready(plan.source.id).filter(|local| *local == plan.source)?;
+        let mut parts = vec![RecoveryPlan { source, regions: Vec::new() }];
         for region in &plan.regions {
             if plan.source.contains(&region.start) {
                 parts[0].regions.push(region.clone());
-                continue;
+            } else {
+                let source = ready(region.id).filter(|local| local.covers(region))?;
+                parts.push(RecoveryPlan { source, regions: vec![region.clone()] });
             }
-            let has_range = |it: &Region| it.start == region.start && it.end == region.end;
-            let source = ready(region.id).filter(has_range)?;
-            let regions = vec![region.clone()];
-            parts.push(RecoveryPlan { source, regions });
         }
         Some(parts)
     }
@@ -68,7 +68,10 @@ impl Store {
         let Some(survivor) = self.peers.get(&id) else {
             return Ok(());
         };
-        let (state, sessions) = commit_whole_log(survivor, plan);
+        let (state, mut sessions) = commit_whole_log(survivor, plan);
+        if !(self.rules.should_copy_sessions)(CopyReason::Recovery) {
+            sessions = Sessions::default();
+        }
         // As in a new region, the log starts out compacted, so other voters need a snapshot.
         let start = LogPosition {
             index: survivor.raft.log().last_index().next(),
@@ -122,18 +125,24 @@ impl Store {
 
     /// Whether this store has replaced or destroyed its peer of `region` because of a recovery.
     pub(super) fn is_superseded(&self, region: &Region) -> bool {
-        let peer = self.peers.get(&region.id).map(|it| &it.region);
-        let local = peer.or_else(|| Some(&self.tombstones.get(&region.id)?.region));
-        local.is_some_and(|it| it.epoch.conf_ver >= region.epoch.end_of_generation().conf_ver)
+        let generation = region.epoch.generation;
+        if let Some(peer) = self.peers.get(&region.id) {
+            return peer.region.epoch.generation > generation;
+        }
+        self.tombstones.get(&region.id).is_some_and(|tombstone| {
+            match tombstone.region.epoch.generation.cmp(&generation) {
+                Ordering::Less => false,
+                Ordering::Equal => tombstone.state == PeerState::Superseded,
+                Ordering::Greater => true,
+            }
+        })
     }
 
     /// Destroys the region's peer, if any. Its tombstone rejects all messages of its generation.
     pub(super) fn destroy_superseded_peer(&mut self, id: RegionId, output: &mut Output) {
         if let Some(peer) = self.peers.get(&id) {
-            let mut region = peer.region.clone();
-            region.epoch = region.epoch.end_of_generation();
-            region.peers.clear();
-            self.destroy_peer(id, region, LogPosition::default(), output);
+            let region = Region { peers: Vec::new(), ..peer.region.clone() };
+            self.remove_peer(id, region, Removal::Superseded, output);
         }
     }
 
@@ -144,39 +153,63 @@ impl Store {
         message: &StoreMessage,
         output: &mut Output,
     ) -> Result<(), Refused> {
-        let sender = message.epoch.generation();
-        // Old replicas may have split off a region that the new generation does not know.
-        let owner = || {
-            let (start, _) = message.range.as_ref()?;
-            self.peers.get(&self.ranges.find(start)?)
-        };
-        let Some(peer) = self.peers.get(&message.region).or_else(owner) else {
+        let Some(peer) = self.peers.get(&message.region) else {
             return Ok(());
         };
-        let epoch = peer.region.epoch;
-        if sender < epoch.generation() {
-            // Until the recovery is durable, a crash can undo it and the sender is needed again.
-            if !peer.is_recovering {
-                // The lowest epoch of the generation cannot destroy the peer that replaces the
-                // sender, which may have the same ID.
-                let epoch = RegionEpoch::in_generation(epoch.generation(), 0);
-                send_tombstone(message, epoch, LogPosition::default(), output);
+        match message.epoch.generation.cmp(&peer.region.epoch.generation) {
+            Ordering::Less => {
+                if let Some(epoch) = superseding_epoch(peer) {
+                    send_tombstone(message, epoch, LogPosition::default(), output);
+                }
+                return Err(Refused::Tombstone);
             }
-            return Err(Refused::Tombstone);
-        }
-        if sender > epoch.generation() {
-            self.destroy_superseded_peer(message.region, output);
+            Ordering::Equal => {}
+            Ordering::Greater => self.destroy_superseded_peer(message.region, output),
         }
         Ok(())
     }
+
+    /// Sends a tombstone message from the local peer of `region` to a peer that it has replaced.
+    /// The two may have no store and no region ID in common, and would otherwise never meet.
+    pub(super) fn notify_superseded_peer(
+        &self,
+        region: RegionId,
+        old_region: RegionId,
+        old_peer: PeerMeta,
+        output: &mut Output,
+    ) {
+        if let Some(peer) = self.peers.get(&region)
+            && let Some(epoch) = superseding_epoch(peer)
+        {
+            output.messages.push(StoreMessage {
+                region: old_region,
+                epoch,
+                from: peer.meta,
+                to: old_peer,
+                range: None,
+                body: PeerMessage::Tombstone { committed: LogPosition::default() },
+            });
+        }
+    }
+}
+
+/// The epoch of a tombstone message from `peer` to an older generation, or `None` if `peer` has no
+/// data on disk yet. An older replica may then have the only copy, and must be kept.
+fn superseding_epoch(peer: &Peer) -> Option<RegionEpoch> {
+    let has_data = peer.is_initialized() && !peer.is_recovering;
+    // The lowest epoch of the generation cannot destroy the peer that replaces the recipient, which
+    // may have the same ID.
+    has_data.then_some(RegionEpoch::start_of_generation(peer.region.epoch.generation))
 }
 
 /// Applies the survivor's remaining entries to a copy of its state, whether or not they are
 /// committed. Membership changes are skipped. An entry that changes the key range ends the log,
 /// because later commands were proposed for other regions.
 fn commit_whole_log(peer: &Peer, plan: &RecoveryPlan) -> (RecoveredState, Sessions) {
-    let (mut data, mut sessions) = (peer.data.clone(), peer.sessions.clone());
-    let (log, mut forced) = (peer.raft.log(), Vec::new());
+    let mut data = peer.data.clone();
+    let mut sessions = peer.sessions.clone();
+    let mut forced = Vec::new();
+    let log = peer.raft.log();
     let entries = log.entries(peer.applied.next(), log.last_index());
     for entry in entries.filter(|entry| entry.kind == EntryKind::Normal) {
         let request = match decode_proposal(entry) {
@@ -184,9 +217,9 @@ fn commit_whole_log(peer: &Peer, plan: &RecoveryPlan) -> (RecoveredState, Sessio
             Some(Proposal::CompactLog { .. }) => continue,
             _ => break,
         };
-        let is_new =
-            |seq| sessions.lookup(peer.rules, request.id.client, seq) == SessionLookup::New;
-        let is_new = request.session.is_none_or(is_new);
+        let is_new = request.session.is_none_or(|seq| {
+            sessions.lookup(peer.rules, request.id.client, seq) == SessionLookup::New
+        });
         let result = apply::execute_request_once(
             peer.rules,
             &peer.region,

@@ -3,6 +3,8 @@
 //! The checks and their order follow TinyKV: `onRaftMsg` for existing peers, and the store's
 //! `onRaftMessage` otherwise.
 
+use std::cmp::Ordering;
+
 use types::{
     codec,
     id::RegionId,
@@ -23,11 +25,6 @@ use crate::{
 /// The maximum number of vote requests buffered for regions whose split this store has not applied
 /// yet.
 const MAX_PENDING_VOTES: usize = 1_024;
-
-/// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
-pub(crate) const fn is_epoch_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
-    epoch.version < other.version || epoch.conf_ver < other.conf_ver
-}
 
 impl Store {
     pub(crate) fn handle_message(
@@ -85,7 +82,7 @@ impl Store {
         let peer = &self.peers[&message.region];
         let (local, epoch) = (peer.meta, peer.region.epoch);
         if let PeerMessage::Tombstone { committed } = message.body {
-            if message.to == local && is_epoch_stale(epoch, message.epoch) {
+            if message.to == local && epoch.is_stale(message.epoch) {
                 let mut region = peer.region.clone();
                 region.epoch = message.epoch;
                 // The new membership is unknown, because the message carries only the epoch.
@@ -95,7 +92,7 @@ impl Store {
             return Ok(false);
         }
         let is_removed_sender = peer.is_initialized()
-            && is_epoch_stale(message.epoch, epoch)
+            && message.epoch.is_stale(epoch)
             && peer.region.peer_on(message.from.store).is_none();
         if is_removed_sender {
             send_tombstone(message, epoch, peer.committed_position(), output);
@@ -129,42 +126,8 @@ impl Store {
         let PeerMessage::Raft(inner) = &message.body else {
             return Ok(false);
         };
-        if let Some(RegionState { state: PeerState::Merged { target }, region, .. }) =
-            self.tombstones.get(&message.region)
-            && region.epoch.generation() >= message.epoch.generation()
-        {
-            // A member's store may still need its peer for `CommitMerge`, so it decides by itself.
-            let notice = match region.peer(message.from.id) {
-                Some(_) => PeerMessage::Merge(MergeMessage::Merged { target: *target }),
-                None => PeerMessage::Tombstone { committed: LogPosition::default() },
-            };
-            send_notice(message, region.epoch, notice, output);
-            return Err(Refused::Tombstone);
-        }
-        if let Some(tombstone) = self.tombstones.get(&message.region)
-            && let PeerState::Tombstone { committed, .. } = tombstone.state
-            && tombstone.region.epoch.generation() >= message.epoch.generation()
-        {
-            let (tombstone_epoch, members) = (tombstone.region.epoch, &tombstone.region);
-            if is_epoch_stale(message.epoch, tombstone_epoch) {
-                // If the tombstone has no member list, the store cannot tell whether the sender was
-                // removed.
-                let is_known = !members.peers.is_empty();
-                if is_known && members.peer_on(message.from.store).is_none() {
-                    send_tombstone(message, tombstone_epoch, committed, output);
-                } else if let Some(commit) = (self.rules.tombstone_commit_position)(committed) {
-                    reject_vote_for_removed_peer(message, tombstone_epoch, commit, output);
-                }
-                return Err(Refused::Tombstone);
-            }
-            // Peer IDs only increase, so a lower ID belongs to a peer that was removed earlier.
-            let is_older = message.to.id < tombstone.peer;
-            // A joint change can replace the removed peer with a new one on the same store.
-            let is_newer_peer =
-                message.to.id > tombstone.peer && members.peer(message.to.id).is_some();
-            if is_older || message.epoch.conf_ver == tombstone_epoch.conf_ver && !is_newer_peer {
-                return Err(Refused::Tombstone);
-            }
+        if let Some(tombstone) = self.tombstones.get(&message.region) {
+            self.check_tombstone(tombstone, message, output)?;
         }
         if !can_create_peer(&inner.body) {
             return Err(Refused::UnknownRegion);
@@ -176,6 +139,49 @@ impl Store {
         }
         self.create_uninitialized_peer(message.region, message.to, message.epoch, output);
         Ok(true)
+    }
+
+    /// Rejects a message that must not recreate the peer that left `tombstone`, and responds if the
+    /// tombstone shows that the sender is stale.
+    fn check_tombstone(
+        &self,
+        tombstone: &RegionState,
+        message: &StoreMessage,
+        output: &mut Output,
+    ) -> Result<(), Refused> {
+        let region = &tombstone.region;
+        match message.epoch.generation.cmp(&region.epoch.generation) {
+            Ordering::Greater => return Ok(()),
+            // A response would destroy the sender, although a tombstone does not show that the
+            // later generation still has any data.
+            Ordering::Less => return Err(Refused::Tombstone),
+            Ordering::Equal => {}
+        }
+        match tombstone.state {
+            PeerState::Merged { target } => {
+                // A member's store may still need its peer for `CommitMerge`, so it decides by
+                // itself.
+                let notice = match region.peer(message.from.id) {
+                    Some(_) => PeerMessage::Merge(MergeMessage::Merged { target }),
+                    None => PeerMessage::Tombstone { committed: LogPosition::default() },
+                };
+                send_notice(message, region.epoch, notice, output);
+                Err(Refused::Tombstone)
+            }
+            PeerState::Tombstone { committed, .. } if message.epoch.is_stale(region.epoch) => {
+                // If the tombstone has no member list, the store cannot tell whether the sender was
+                // removed.
+                let is_known = !region.peers.is_empty();
+                if is_known && region.peer_on(message.from.store).is_none() {
+                    send_tombstone(message, region.epoch, committed, output);
+                } else if let Some(commit) = (self.rules.tombstone_commit_position)(committed) {
+                    reject_vote_for_removed_peer(message, region.epoch, commit, output);
+                }
+                Err(Refused::Tombstone)
+            }
+            PeerState::Tombstone { .. } if is_for_later_peer(message, tombstone) => Ok(()),
+            _ => Err(Refused::Tombstone),
+        }
     }
 
     /// Buffers a vote request for a new region until this store applies the split that creates it.
@@ -253,6 +259,18 @@ impl Store {
             _ => types::raft::HardState::default(),
         }
     }
+}
+
+/// Whether `message`, whose epoch is not stale, is for a peer that joined after the removal that
+/// left `tombstone`.
+fn is_for_later_peer(message: &StoreMessage, tombstone: &RegionState) -> bool {
+    let recipient = message.to.id;
+    if message.epoch.conf_ver == tombstone.region.epoch.conf_ver {
+        // A joint change can replace the removed peer with a new one on the same store.
+        return recipient > tombstone.peer && tombstone.region.peer(recipient).is_some();
+    }
+    // Peer IDs only increase, so a lower ID belongs to a peer that was removed earlier.
+    recipient >= tombstone.peer
 }
 
 /// Rejects a vote request addressed to a removed peer. Like any vote rejection, the response

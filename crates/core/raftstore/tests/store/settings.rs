@@ -217,6 +217,7 @@ fn fixed_membership_rejects_scheduler_steps() {
     let leader = env.wait_for_leader_of(R1);
     let before = env.region_on(leader, R1);
     let step = FromScheduler::Step {
+        is_automatic: false,
         region: R1,
         epoch: before.epoch,
         step: OperatorStep::AddLearner { peer: peer(4) },

@@ -3,12 +3,13 @@
 //! The user goes through the same commands and forms as in the browser. A run has three phases:
 //!
 //! 1. The [`user`] performs random actions, including page reloads.
-//! 2. All faults are healed. Every request must have ended, and every region with a quorum must
-//!    accept a write and bring its voters up to date.
+//! 2. All faults are healed. Every request must have ended, and regions without a quorum are
+//!    recovered. Every region with a quorum must then accept a write and bring its voters up to
+//!    date, and no replica from before a recovery may remain.
 //! 3. The user sends more requests to the healthy cluster. Each must take effect or be rejected
 //!    with a reason. Then the regions are checked again.
 //!
-//! The invariants are checked throughout.
+//! The invariants and the client history are checked throughout.
 
 mod checks;
 mod session;
@@ -58,7 +59,9 @@ fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     }
     session.heal_faults();
     checks::check_no_pending_requests(session)?;
+    checks::recover_lost_regions(session)?;
     checks::check_regions_recover(session)?;
+    checks::check_one_group_per_key(session)?;
     // Skip the last phase after data loss, because even a valid request could then make a region
     // lose its quorum.
     if checks::has_lost_data(session) {

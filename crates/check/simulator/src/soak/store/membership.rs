@@ -67,7 +67,8 @@ impl SoakRun {
         let known: Vec<Region> = all.values().map(|it| it.region.clone()).collect();
         let is_current = |old: &Region| {
             !known.iter().any(|it| {
-                let is_newer = it.epoch.generation() > 0 && it.epoch.version > old.epoch.version;
+                let is_newer =
+                    it.epoch.generation > 0 && it.epoch.range_version() > old.epoch.range_version();
                 is_newer && it.id != old.id && it.contains(&old.start)
                     || it.supersedes(old.epoch, &old.start)
             })
@@ -99,11 +100,13 @@ impl SoakRun {
     fn add_wiped_generations(&self, all: &mut Memberships) {
         for region in self.recoveries.regions.iter().rev() {
             let known = all.get(&region.id);
-            if known.is_some_and(|it| it.region.epoch.version >= region.epoch.version) {
+            if known
+                .is_some_and(|it| it.region.epoch.range_version() >= region.epoch.range_version())
+            {
                 continue;
             }
             let is_earlier = |RegionState { region: it, .. }: RegionState| {
-                it.epoch.generation() == region.epoch.generation()
+                it.epoch.generation == region.epoch.generation
                     && !it.peers.is_empty()
                     && it.overlaps(region)
             };
@@ -227,7 +230,7 @@ impl SoakRun {
 /// Stores the membership of `region` in `all` unless `all` already has the same or a newer epoch.
 /// Uninitialized regions, which have no peers, are ignored.
 fn insert_membership_if_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
-    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
+    let epoch_of = |region: &Region| (region.epoch.range_version(), region.epoch.conf_ver);
     let known = all.get(&region.id);
     let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));
     if is_newer && !region.peers.is_empty() {

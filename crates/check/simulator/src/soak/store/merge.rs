@@ -56,7 +56,7 @@ impl SoakRun {
         let is_undone = |old: &Region| {
             let reports = self.sim.conductor().recovery_reports();
             let mut recovered = reports.flat_map(|report| &report.regions);
-            recovered.any(|it| it.id == old.id && it.epoch.generation() > old.epoch.generation())
+            recovered.any(|it| it.id == old.id && it.epoch.generation > old.epoch.generation)
         };
         let merged = states.filter_map(|row| match row.state {
             PeerState::Merged { target } if !is_undone(&row.region) => {

@@ -9,6 +9,7 @@ mod message_faults;
 mod operator;
 mod plan;
 mod progress;
+mod quorum_loss;
 mod reason;
 mod recovery;
 mod regions;
@@ -18,7 +19,7 @@ mod text;
 
 use std::collections::BTreeMap;
 
-use invariants::{Checker, Invariant, Moment};
+use invariants::{Checker, Moment};
 use linearizability::{Budget, History, Verdict, check};
 use types::{
     action::Action,
@@ -99,6 +100,7 @@ struct SoakRun {
     message_faults: MessageFaults,
     operator: Operator,
     recoveries: recovery::Recoveries,
+    scheduler_changes: quorum_loss::SchedulerChanges,
     /// Number of times each kind of fault took effect during the fault phase, or `None` until that
     /// phase has ended.
     effective_faults: Option<BTreeMap<FaultKind, u64>>,
@@ -131,6 +133,7 @@ impl SoakRun {
             message_faults,
             operator,
             recoveries: recovery::Recoveries::new(seed),
+            scheduler_changes: quorum_loss::SchedulerChanges::default(),
             plan,
             sim,
             checker,
@@ -173,21 +176,7 @@ impl SoakRun {
         self.sim.conductor().moment()
     }
 
-    /// Runs both phases. A gap in the key space is a failure unless a split brain has caused it
-    /// (see "Merges" in `docs/internals/recovery.md`).
     fn run_fault_and_healing_phases(&mut self) -> Result<End, Reason> {
-        match self.run_phases() {
-            Err(Reason::Violation(violation))
-                if violation.invariant == Invariant::KeyCoverage
-                    && self.recoveries.has_split_brain_merge =>
-            {
-                Ok(End::Unavailable(ExpectedUnavailable::SplitBrainMerge))
-            }
-            end => end,
-        }
-    }
-
-    fn run_phases(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
         self.returned_stores = self.count_replaced_stores();
@@ -254,6 +243,9 @@ impl SoakRun {
             self.recoveries.record(&observed);
         }
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
+        if self.is_multi_region() {
+            self.check_scheduler_keeps_quorums(&observed)?;
+        }
         let mut active_stores: Vec<StoreId> =
             observed.iter().map(|observed| observed.store).collect();
         active_stores.dedup();
@@ -331,6 +323,7 @@ impl SoakRun {
         let fault_counts = self.sim.conductor().fault_counts();
         for (event, times) in [
             (RareEvent::SessionRetry, fault_counts.session_repeats),
+            (RareEvent::Hibernation, regions.hibernations),
             (RareEvent::Split, regions.splits),
             (RareEvent::SplitLeaderChange, regions.split_leader_changes),
             (RareEvent::StoreSnapshot, regions.snapshots),

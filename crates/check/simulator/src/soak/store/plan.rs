@@ -80,6 +80,7 @@ impl Plan {
         let mut settings = random_settings(seed, &mut rng);
         if has_many_regions {
             settings = multi_region_settings(settings, &mut rng);
+            settings.hibernate_above = random_hibernation_threshold(seed);
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let swarm = |kind: &FaultKind, rng: &mut Rng| {
@@ -214,6 +215,13 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
         split_merge_interval_ms: rng.between(0, 2_000),
         ..settings
     }
+}
+
+/// Half of the seeds hibernate idle regions as soon as a store has a few peers.
+fn random_hibernation_threshold(seed: u64) -> u64 {
+    // A separate RNG keeps the faults of the seeds in `failed-seeds.txt` unchanged.
+    let mut rng = Rng::new(&("hibernation", seed));
+    if rng.chance(500) { rng.between(1, 3) } else { 0 }
 }
 
 fn random_workload(seed: u64, until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {

@@ -23,6 +23,8 @@ pub(super) enum StuckCause {
     Write,
     /// The scheduler's view of the region is stale.
     Scheduler,
+    /// An automatic step of the scheduler has cost the region its quorum.
+    QuorumDestroyed,
     /// A read got no response.
     Read,
     /// The disks are inconsistent.

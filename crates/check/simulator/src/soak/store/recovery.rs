@@ -12,7 +12,7 @@ use types::{
     recovery::{RecoveredState, RecoveryReport},
     store::{AdminCommand, ColumnFamily, Command, CommandResult, Region, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
-    view::{FactBody, RegionChange},
+    view::FactBody,
 };
 
 use super::{Plan, RareEvent, Reason, SeedReport, SoakRun};
@@ -67,11 +67,7 @@ pub(super) struct Recoveries {
     states: Vec<RecoveredState>,
     /// Every reported version of the recovered regions and their descendants, oldest first.
     pub(super) regions: Vec<Region>,
-    /// Each recovered region, with the store whose replica it was created from.
-    survivors: Vec<(StoreId, Region)>,
     has_split_brain: bool,
-    /// Whether old replicas have removed the survivor and then committed a merge.
-    pub(super) has_split_brain_merge: bool,
     /// Each store's latest output with acknowledgments, and the requests that it acknowledged.
     latest: BTreeMap<StoreId, (EventId, Vec<RequestId>)>,
     /// The acknowledgments that a crash may have discarded before they were sent.
@@ -113,9 +109,7 @@ impl Recoveries {
             attempts: BTreeMap::new(),
             states: Vec::new(),
             regions: Vec::new(),
-            survivors: Vec::new(),
             has_split_brain: false,
-            has_split_brain_merge: false,
             latest: BTreeMap::new(),
             unsent: BTreeSet::new(),
         }
@@ -149,32 +143,16 @@ impl Recoveries {
                         self.attempts.entry(*request).and_modify(|it| it.index = Some(at.index));
                     }
                     FactBody::Recovering(state) => self.states.push((**state).clone()),
-                    FactBody::RegionChanged { region, by, .. } => {
-                        self.record_region(*store, region, *by);
+                    // A survivor that crashes during its recovery reports the result in `Started`.
+                    FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. }
+                        if region.epoch.generation > 0 && !region.peers.is_empty() =>
+                    {
+                        self.regions.push((**region).clone());
                     }
                     _ => {}
                 },
                 _ => {}
             }
-        }
-    }
-
-    fn record_region(&mut self, store: StoreId, region: &Region, by: RegionChange) {
-        let generation = region.epoch.generation();
-        if generation > 0 {
-            self.regions.push(region.clone());
-        }
-        match by {
-            RegionChange::Recovery => self.survivors.push((store, region.clone())),
-            // A merge that was under way at the recovery includes the survivor, and must be safe.
-            RegionChange::CommitMerge => {
-                self.has_split_brain_merge |= self.survivors.iter().any(|(survivor, recovered)| {
-                    recovered.epoch.generation() > generation
-                        && recovered.overlaps(region)
-                        && region.peer_on(*survivor).is_none()
-                });
-            }
-            _ => {}
         }
     }
 
@@ -186,7 +164,7 @@ impl Recoveries {
         report: &RecoveryReport,
         uncertain: &BTreeSet<RequestId>,
     ) -> Result<(), String> {
-        let state = self.states.iter().find(|it| it.plan.regions == report.regions);
+        let state = self.states.iter().rfind(|it| it.plan.regions == report.regions);
         let data = &state.ok_or("no store began this recovery")?.data;
         let lost: BTreeSet<RequestId> = report.lost.listed.iter().map(|it| it.id).collect();
         let is_acknowledged = |id| self.attempts.get(id).is_some_and(|it| it.is_acknowledged);
@@ -215,7 +193,7 @@ impl Recoveries {
                 .into_iter()
                 .partition(|it| it.is_acknowledged && !uncertain.contains(&it.request.id));
             let kept = certain.into_iter().filter(|it| !lost.contains(&it.request.id));
-            let last = kept.max_by_key(|it| (it.request.epoch.version, it.index));
+            let last = kept.max_by_key(|it| (it.request.epoch.range_version(), it.index));
             if !last.map_or(value.is_none(), |it| is_last(&it)) && !others.iter().any(is_last) {
                 let last = last.map(|it| &it.request);
                 return Err(format!("{key:?} is {value:?}, but the last kept write is {last:?}"));

@@ -226,13 +226,23 @@ impl SoakRun {
                 return Err(stuck_reason(Some(*id), StuckCause::Scheduler, what));
             }
         }
-        let is_excused = latest.values().any(|latest| latest.expected_unavailable.is_some());
-        if cluster.map().len() > latest.len() && !is_excused {
-            let (known, all) = (cluster.map().len(), latest.len());
-            let what = format!("the scheduler has {known} of {all} regions");
-            return Err(stuck_reason(None, StuckCause::Scheduler, what));
+        // An unavailable region sends no heartbeat that would replace the regions in its range.
+        let may_be_stale = |known: &Region| {
+            latest.values().any(|latest| {
+                latest.expected_unavailable.is_some() && latest.region.overlaps(known)
+            })
+        };
+        let gone = cluster
+            .map()
+            .iter()
+            .find(|known| !latest.contains_key(&known.id()) && !may_be_stale(&known.region));
+        match gone {
+            None => Ok(()),
+            Some(known) => {
+                let what = format!("the scheduler has a region that no longer exists: {known:?}");
+                Err(stuck_reason(None, StuckCause::Scheduler, what))
+            }
         }
-        Ok(())
     }
 
     /// Reads every client key once more so that the linearizability check detects lost writes. Keys

@@ -49,6 +49,7 @@ impl SoakRun {
             self.plan.core.extend(replacements);
         }
         let others = self.stores_outside_core();
+        self.scheduler_changes.on_heal(&others, self.now());
         if !others.is_empty() {
             match self.plan.lasting_fault {
                 LastingFault::Crashed => {

@@ -4,6 +4,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::{ConfState, Preset},
     scheduler::OperatorRequest,
+    settings::Settings,
     time::US_PER_MS,
 };
 
@@ -14,10 +15,11 @@ use super::{
         tests::bug_from_test_registry,
     },
     membership::{LatestRegion, Membership, Unavailable},
+    reason::StuckCause,
     *,
 };
 use crate::shrink::{Reproduction, Step};
-use cluster::sim::ScriptStep;
+use cluster::sim::{ScriptStep, SimulationConfig};
 
 /// Returns a run in which the faults have just ended on all stores, and no disk is corrupted or
 /// wiped.
@@ -407,5 +409,65 @@ fn each_fault_appears_in_some_but_not_all_plans() {
             let count = plans.iter().filter(|plan| plan.message_faults.contains(&kind));
             assert!((20..190).contains(&count.count()), "{profile:?}, {kind:?}");
         }
+    }
+}
+
+/// A run of five stores without faults, whose only region has its three replicas on S1 to S3.
+fn quiet_run(bug: Option<InjectedBug>) -> SoakRun {
+    let mut plan = Plan::generate(5, Profile::MultiRaft);
+    plan.config = SimulationConfig::without_faults(5);
+    plan.config.host.observe = true;
+    plan.config.cluster.settings = Settings {
+        stores: 5,
+        replicas: 3,
+        scheduler: true,
+        repair: true,
+        store_down_ms: 20_000,
+        ..plan.config.cluster.settings
+    };
+    plan.lost_disks.clear();
+    plan.core = (1..=5).map(StoreId::new).collect();
+    plan.recovers = true;
+    let mut soak_run = SoakRun::new(plan, bug);
+    soak_run.run_ms(3_000).expect("invariant violated");
+    soak_run
+}
+
+impl SoakRun {
+    fn run_ms(&mut self, ms: u64) -> Result<(), Reason> {
+        self.advance_to(self.now().plus(ms * US_PER_MS))
+    }
+}
+
+#[test]
+fn quorum_that_the_scheduler_destroys_is_a_failure() {
+    for bug in [None, Some(bug_from_test_registry("adds_voters_directly"))] {
+        let mut soak_run = quiet_run(bug);
+        soak_run.act(Action::Crash { store: StoreId::new(3) });
+        soak_run.run_ms(12_000).expect("invariant violated");
+        // The scheduler still counts S4 as connected when it replaces the replica on S3.
+        soak_run.act(Action::Crash { store: StoreId::new(4) });
+        let end = soak_run.run_ms(20_000);
+        let is_reported =
+            matches!(end, Err(Reason::Stuck { cause: StuckCause::QuorumDestroyed, .. }));
+        assert_eq!((is_reported, end.is_ok()), (bug.is_some(), bug.is_none()), "{end:?}");
+    }
+}
+
+#[test]
+fn recovery_is_known_even_if_only_a_restart_reports_it() {
+    let survivor = StoreId::new(1);
+    for delay_ms in 0..40 {
+        let mut soak_run = quiet_run(None);
+        for store in [2, 3].map(StoreId::new) {
+            soak_run.act(Action::Crash { store });
+        }
+        soak_run.act(Action::Recover { region: RegionId::new(1) });
+        soak_run.run_ms(delay_ms).expect("invariant violated");
+        soak_run.act(Action::Crash { store: survivor });
+        soak_run.act(Action::Start { store: survivor });
+        soak_run.run_ms(50).expect("invariant violated");
+        let is_recovered = soak_run.sim.conductor().recovery_reports().next().is_some();
+        assert_eq!(!soak_run.recoveries.regions.is_empty(), is_recovered, "{delay_ms} ms");
     }
 }

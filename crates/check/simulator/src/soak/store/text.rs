@@ -57,7 +57,7 @@ pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) 
     let hibernating = if view.is_hibernating { ", hibernating" } else { "" };
     format!(
         "{} on {store}: {}, {:?}{leader} in {}{hibernating}; log {} to {}, commit {}, applied {}; \
-         epoch {}.{} of {}; {:?}",
+         epoch {epoch} of {}; {:?}",
         view.region.id,
         view.peer,
         view.role,
@@ -66,8 +66,6 @@ pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) 
         view.last,
         view.hard_state.commit,
         view.applied,
-        epoch.version,
-        epoch.conf_ver,
         formatted.join(", "),
         view.snapshot,
     )

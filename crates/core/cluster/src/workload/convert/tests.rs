@@ -149,7 +149,7 @@ fn batch_is_checked_per_key_and_column_family() {
 }
 
 #[test]
-fn scans_and_failed_operations_are_omitted() {
+fn failed_operations_are_omitted() {
     let mut script = Script::default();
     let failed = script.invoke(0, 1, put("1"));
     let term = Term::new(7);
@@ -158,9 +158,6 @@ fn scans_and_failed_operations_are_omitted() {
     script.finish(1, failed, OperationState::Failed { at, error });
     let never = script.invoke(2, 1, put("2"));
     script.finish(3, never, OperationState::NeverSent { at });
-    let scan = Command::scan(Bytes::new(), Bytes::new(), 1);
-    let scan = script.invoke(4, 1, scan);
-    script.succeed(5, scan, CommandResult::Scan { pairs: Vec::new() });
     let converted = script.convert();
     assert_eq!(converted, []);
 }

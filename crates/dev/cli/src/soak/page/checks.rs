@@ -75,7 +75,9 @@ pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal
     ensure!(is_resolved, "a request was silently dropped: {goals:?}");
     check_no_pending_requests(session)?;
     for notice in &session.notices {
-        if let PageNotice::AdminFailed(_, action, AdminError::TimedOut) = notice {
+        if let PageNotice::AdminFailed(_, action, AdminError::TimedOut | AdminError::Expired) =
+            notice
+        {
             bail!("a request timed out in a healthy cluster: {action:?}");
         }
     }
@@ -92,6 +94,53 @@ pub(super) fn has_lost_data(session: &Session) -> bool {
     })
 }
 
+/// Recovers each region for which the page offers an unsafe recovery.
+pub(super) fn recover_lost_regions(session: &mut Session) -> Result<()> {
+    if session.sim.conductor().settings().dialect().fixed_membership {
+        return Ok(());
+    }
+    session.run_ms(POLL_INTERVAL_MS)?;
+    for _ in 0..session.frame().regions.len() {
+        let outages = &session.frame().recovery.outages;
+        let Some(outage) = outages.iter().find(|outage| outage.survivor.is_some()) else {
+            break;
+        };
+        let region = outage.region;
+        session.act(Action::Recover { region })?;
+        session.run_ms(POLL_INTERVAL_MS)?;
+        check_no_pending_requests(session)?;
+    }
+    Ok(())
+}
+
+/// Checks that no replica from before a recovery remains, except in the range of a region that the
+/// page shows as unavailable.
+pub(super) fn check_one_group_per_key(session: &mut Session) -> Result<()> {
+    let is_done = |session: &Session| find_superseded_replica(session).is_none();
+    run_until(session, RECOVERY_TIMEOUT_MS, is_done)?;
+    match find_superseded_replica(session) {
+        None => Ok(()),
+        Some(region) => bail!("a replica from before a recovery remains: {region:?}"),
+    }
+}
+
+fn find_superseded_replica(session: &Session) -> Option<&Region> {
+    let frame = session.frame();
+    let regions = || frame.regions.iter().map(|region_frame| &region_frame.region);
+    running_stores(session)
+        .flat_map(raftstore::Store::groups)
+        .map(|(replica, _)| replica)
+        .filter(|replica| !replica.peers.is_empty())
+        .filter(|replica| regions().any(|region| region.supersedes(replica.epoch, &replica.start)))
+        .find(|replica| {
+            !regions().any(|region| region.overlaps(replica) && has_outage(frame, region.id))
+        })
+}
+
+fn has_outage(frame: &Frame, region: RegionId) -> bool {
+    frame.recovery.outages.iter().any(|outage| outage.region == region)
+}
+
 /// Checks that each region with a quorum accepts a write, and that its voters catch up.
 pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     // Give restarted stores time to boot, because they report their regions only after that.
@@ -102,17 +151,13 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
             bail!("{id} has a quorum but does not accept a write");
         }
     }
-    // Require voters to catch up only if every region has a quorum. A region without a quorum can
-    // leave a stale peer on a store, and that peer can prevent the store from accepting another
-    // region's snapshot.
-    let regions = session.frame().regions.clone();
-    let all_have_quorum =
-        |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
-    for id in regions.iter().map(|region_frame| region_frame.region.id) {
+    for RegionFrame { region, .. } in session.frame().regions.clone() {
+        let id = region.id;
         let is_done = |session: &Session| {
             is_caught_up(session, id)
                 || Goal::Merged(id).is_met(session.frame())
-                || !all_have_quorum(session)
+                || !has_quorum(session, id)
+                || is_range_blocked(session, &region)
         };
         ensure!(
             run_until(session, RECOVERY_TIMEOUT_MS, is_done)?,
@@ -120,6 +165,16 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
         );
     }
     Ok(())
+}
+
+/// Whether a store still has some keys of `region` in a peer of another region that has no quorum.
+/// That peer may never apply its split, and its store then rejects the snapshots of `region`.
+fn is_range_blocked(session: &Session, region: &Region) -> bool {
+    running_stores(session)
+        .flat_map(raftstore::Store::groups)
+        .map(|(other, _)| other)
+        .filter(|other| other.id != region.id && !other.peers.is_empty() && other.overlaps(region))
+        .any(|other| !has_quorum(session, other.id))
 }
 
 /// Writes to the first key of `region`, retrying until the write succeeds. Returns `false` on
@@ -156,12 +211,14 @@ fn has_quorum(session: &Session, id: RegionId) -> bool {
     if !has_lost_data(session) {
         return true;
     }
-    let mut peers = Vec::new();
-    for store in running_stores(session) {
-        let groups = store.groups();
-        let with_data = groups.filter(|(region, _)| region.id == id && !region.peers.is_empty());
-        peers.extend(with_data.map(|(_, raft)| (raft.id(), raft.conf_state())));
-    }
+    let newest = session.frame().regions.iter().find(|region_frame| region_frame.region.id == id);
+    let generation = newest.map_or(0, |newest| newest.region.epoch.generation);
+    let peers: Vec<_> = running_stores(session)
+        .flat_map(raftstore::Store::groups)
+        .filter(|(region, _)| region.id == id && region.epoch.generation == generation)
+        .filter(|(region, _)| !region.peers.is_empty())
+        .map(|(_, raft)| (raft.id(), raft.conf_state()))
+        .collect();
     let survives = |voter: &&PeerId| peers.iter().any(|(peer, _)| peer == *voter);
     let has_majority = |voters: &[PeerId]| {
         voters.is_empty() || 2 * voters.iter().filter(survives).count() > voters.len()

@@ -11,17 +11,19 @@ use app_logic::{
     update::{Effect, Event, Msg, RegionMsg},
 };
 use cluster::{
-    Server,
+    HistoryChecker, Server,
     sim::{Simulation, SimulationConfig},
 };
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
     action::Action,
     frame::{Frame, ProcessStatus},
+    id::StoreId,
     io::Stop,
     scheduler::OperatorRequest,
     settings::Settings,
     time::VirtualTime,
+    verdict::HistoryVerdict,
 };
 
 pub(super) struct Session {
@@ -36,6 +38,8 @@ pub(super) struct Session {
     pub(super) leader_ms: u64,
     /// Number of writes that the recovery checks sent and the cluster acknowledged.
     pub(super) checked_writes: u64,
+    /// Checks the history since the last reload, as the page's replay worker does.
+    history: HistoryChecker,
     initial_settings: Settings,
     events_before_reload: u64,
 }
@@ -46,12 +50,13 @@ impl Session {
         config.cluster.settings = settings;
         config.host.catch_panics = true;
         let mut session = Self {
-            sim: Simulation::new(config),
+            sim: Simulation::with_setup(config, mutants::RULE_REGISTRIES),
             page: new_page_state(),
             notices: Vec::new(),
             actions: Vec::new(),
             leader_ms: 0,
             checked_writes: 0,
+            history: HistoryChecker::new(true),
             initial_settings: settings,
             events_before_reload: 0,
         };
@@ -70,6 +75,8 @@ impl Session {
     fn connect_page_to_cluster(&mut self, resumed: bool) {
         self.sim.conductor_mut().stop_recording();
         self.sim.conductor_mut().enable_invariant_checks();
+        self.sim.conductor_mut().enable_ui_client_history();
+        self.history = HistoryChecker::new(!resumed);
         self.deliver_to_page(FromConductor::Opened {
             cluster: self.page.setup.cluster.clone(),
             disks: DiskKind::IndexedDb,
@@ -87,8 +94,8 @@ impl Session {
     }
 
     /// Advances virtual time by `ms` and sends the new cluster state to the page. Fails if an
-    /// invariant is violated or a store stops. A stop caused by a row that the user corrupted is
-    /// allowed.
+    /// invariant is violated, the history is not linearizable, or a store stops. A store may stop
+    /// at a corrupt row only if the user has corrupted its disk.
     pub(super) fn run_ms(&mut self, ms: u64) -> Result<()> {
         self.sim.run_ms(ms);
         self.send_frame();
@@ -96,14 +103,31 @@ impl Session {
         if let Some(violation) = self.sim.conductor().violation() {
             bail!("{violation}");
         }
+        self.check_history()?;
         for store in &self.frame().stores {
             if let ProcessStatus::Stopped(stop) = &store.life
-                && !matches!(stop, Stop::CorruptRow { .. })
+                && !(matches!(stop, Stop::CorruptRow { .. }) && self.has_corrupted(store.id))
             {
                 bail!("{} stopped: {stop}", store.id);
             }
         }
         Ok(())
+    }
+
+    fn check_history(&mut self) -> Result<()> {
+        for event in &self.sim.conductor_mut().take_history().events {
+            self.history.observe(event);
+        }
+        match self.history.check().verdict {
+            HistoryVerdict::Linearizable => Ok(()),
+            verdict => bail!("the history is not linearizable: {verdict:?}"),
+        }
+    }
+
+    fn has_corrupted(&self, disk: StoreId) -> bool {
+        self.actions
+            .iter()
+            .any(|(_, action)| matches!(action, Some(Action::CorruptRow { store, .. }) if *store == disk))
     }
 
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
@@ -138,6 +162,13 @@ impl Session {
             self.deliver_to_page(FromConductor::Acted { id, result });
         }
         true
+    }
+
+    /// Performs an action without going through the page.
+    pub(super) fn act(&mut self, action: Action) -> Result<()> {
+        self.sim.act(action.clone())?;
+        self.actions.push((self.sim.conductor().now(), Some(action)));
+        Ok(())
     }
 
     /// Selects the region at `index`, with regions sorted by start key.

@@ -1,6 +1,6 @@
 //! Short soak runs, and regression tests for bugs found by the `page` soak profile.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, process};
 
 use anyhow::{Result, ensure};
 use app_logic::{
@@ -11,6 +11,7 @@ use types::{
     action::Action,
     id::{RegionId, StoreId},
     settings::Settings,
+    store::Command,
 };
 
 use super::{
@@ -156,6 +157,40 @@ fn merged_region_stays_hidden_after_reload() -> Result<()> {
 }
 
 #[test]
+fn only_a_corrupted_store_may_stop() -> Result<()> {
+    for is_by_user in [true, false] {
+        let mut session = start_cluster(3, false)?;
+        session.act(Action::Crash { store: S1 })?;
+        let corruption = Action::CorruptRow { store: S1, nth: 2 };
+        if is_by_user {
+            session.act(corruption)?;
+        } else {
+            session.sim.act(corruption)?;
+        }
+        session.act(Action::Start { store: S1 })?;
+        assert_eq!(session.run_ms(1_000).is_ok(), is_by_user);
+    }
+    Ok(())
+}
+
+#[test]
+fn wrong_scan_fails_the_history_check() -> Result<()> {
+    let mut session = Session::open(Settings::default());
+    session.run_ms(2_000)?;
+    session.act(Action::Submit { command: Command::put("k", "v"), via: None })?;
+    session.run_ms(1_000)?;
+    let stores: Vec<StoreId> = session.page.stores();
+    for store in stores {
+        session.act(Action::Rule { store, name: Some("scan_skips_start_key".to_owned()) })?;
+    }
+    session.run_ms(100)?;
+    session.act(Action::Submit { command: Command::scan("k", "", 9), via: None })?;
+    let error = session.run_ms(1_000).expect_err("the scan misses its first key");
+    assert!(error.to_string().contains("not linearizable"), "{error}");
+    Ok(())
+}
+
+#[test]
 fn same_seed_gives_same_run() {
     assert_eq!(run(7), run(7));
 }
@@ -179,4 +214,30 @@ fn soak_passes_and_covers_every_action() {
     drawn.extend(["rule", "forget-routes"]);
     let all = <Action as strum::VariantNames>::VARIANTS.iter().copied();
     assert_eq!(drawn, all.chain(["reload"]).collect());
+}
+
+/// Derives a seed from the commit hash, so that each commit tries new seeds reproducibly. Outside a
+/// Git repository, the seed is fixed.
+fn commit_derived_seed() -> u64 {
+    let head = process::Command::new("git").args(["rev-parse", "--short=12", "HEAD"]).output();
+    let hash = head.ok().and_then(|head| String::from_utf8(head.stdout).ok()).unwrap_or_default();
+    u64::from_str_radix(hash.trim(), 16).unwrap_or(100)
+}
+
+fn assert_seeds_pass(seeds: impl Iterator<Item = u64>) {
+    let failures: Vec<String> =
+        seeds.flat_map(|seed| run(seed).failures).map(|failure| failure.to_string()).collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn regression_seeds_pass() {
+    assert_seeds_pass([941_306, 941_924, 948_469].into_iter());
+}
+
+#[test]
+#[ignore = "slow: more seeds"]
+fn soak_passes_on_many_new_seeds() {
+    let first = commit_derived_seed();
+    assert_seeds_pass(first..first + 1_000);
 }

@@ -120,14 +120,18 @@ fn region_fields(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Ve
             _ => Field::plain(key, &names),
         }
     };
-    vec![
-        Field::plain("field-range", &format_key_range(cx, region)),
+    let mut fields = vec![Field::plain("field-range", &format_key_range(cx, region))];
+    if region.epoch.generation > 0 {
+        fields.push(Field::plain("field-generation", &region.epoch.generation));
+    }
+    fields.extend([
         Field::plain("field-conf-ver", &region.epoch.conf_ver),
         Field::plain("field-version", &region.epoch.version),
         list("field-voters", voters),
         list("field-learners", &learners),
         list("field-outgoing", outgoing),
-    ]
+    ]);
+    fields
 }
 
 /// The fields for the applied, flushed and truncated indexes and the snapshot state.

@@ -1,0 +1,231 @@
+//! Chooses the survivor of a region without a quorum, and the regions that it creates.
+
+use std::cmp::Reverse;
+
+use types::{
+    action::Misuse,
+    id::{RegionId, StoreId},
+    recovery::RecoveryPlan,
+    store::{Region, RegionEpoch},
+};
+
+use crate::{conductor::Conductor, projection::Replica};
+
+/// A plan, and the store that must carry it out.
+pub(in crate::conductor) struct PlannedRecovery {
+    pub(super) survivor: StoreId,
+    pub(super) plan: RecoveryPlan,
+}
+
+/// Orders replicas by how up to date they are. The lower store ID breaks a tie.
+fn freshness(replica: &Replica<'_>) -> impl Ord + use<> {
+    let log = replica.frame;
+    (
+        replica.region.epoch.range_version(),
+        log.last.term,
+        log.last.index,
+        log.commit,
+        Reverse(log.id),
+    )
+}
+
+/// Whether every key of `region` lies in one of `others`.
+fn is_covered(region: &Region, others: &[Region]) -> bool {
+    let mut key = &region.start;
+    while let Some(next) = others.iter().find(|other| other.contains(key)) {
+        key = &next.end;
+        if key.is_empty() || !region.contains(key) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns `region` without the keys that lie outside of `bounds`, which must overlap it.
+fn clip(region: &Region, bounds: &Region) -> Region {
+    let mut clipped = region.clone();
+    if region.contains(&bounds.start) {
+        clipped.start = bounds.start.clone();
+    }
+    if !bounds.end.is_empty() && region.contains(&bounds.end) {
+        clipped.end = bounds.end.clone();
+    }
+    clipped
+}
+
+impl Conductor {
+    /// Chooses the survivor and the new configuration for the region `id`.
+    pub(in crate::conductor) fn plan_recovery(
+        &self,
+        id: RegionId,
+    ) -> Result<PlannedRecovery, Misuse> {
+        self.check_membership_change_allowed(true)?;
+        let current = self.projection.current_regions();
+        let Some(region) = current.into_iter().find(|region| region.id == id) else {
+            return Err(Misuse::NoSurvivor { region: id });
+        };
+        if self.is_recovering(region) {
+            return Err(Misuse::Recovering { region: id });
+        }
+        let mut recovery = self.choose_survivor(region).ok_or(Misuse::NoSurvivor { region: id })?;
+        if self.has_quorum(id) {
+            return Err(Misuse::HasQuorum { region: id });
+        }
+        if self.splits_undecided_recovery(&recovery.plan) {
+            return Err(Misuse::Recovering { region: id });
+        }
+        let generation = self.next_generation(&recovery.plan);
+        for forced in &mut recovery.plan.regions {
+            let RegionEpoch { conf_ver, version, .. } = forced.epoch;
+            forced.epoch = RegionEpoch { generation, conf_ver: conf_ver + 1, version };
+        }
+        Ok(recovery)
+    }
+
+    /// Returns a plan for `region` whose regions still have their old epochs, or `None` if no
+    /// running store has its data.
+    pub(super) fn choose_survivor(&self, region: &Region) -> Option<PlannedRecovery> {
+        if self.is_generation_lost(region) {
+            self.plan_from_old_generation(region)
+        } else {
+            self.plan_from_members(region)
+        }
+    }
+
+    /// Whether the process that reported `replica` is still running. A crash can undo the split
+    /// that created a peer.
+    fn is_running(&self, replica: &Replica<'_>) -> bool {
+        let store = replica.store();
+        self.is_up(store) && self.slots[&store].incarnation == replica.frame.incarnation
+    }
+
+    fn running_members(&self, region: RegionId) -> Vec<Replica<'_>> {
+        let mut members = self.projection.survivors(region, &|store| self.is_up(store));
+        members.retain(|replica| self.is_running(replica));
+        members
+    }
+
+    fn plan_from_members(&self, region: &Region) -> Option<PlannedRecovery> {
+        let members = self.running_members(region.id);
+        let best = members.iter().copied().max_by_key(freshness)?;
+        // A merge that the survivor has missed is undone.
+        let mut regions = vec![Region { start: best.region.start.clone(), ..region.clone() }];
+        let others = self.projection.current_regions().into_iter();
+        regions.extend(
+            others
+                .filter(|other| other.id != region.id && self.has_only_copy(best, other))
+                .cloned(),
+        );
+        regions.extend(self.projection.merge_partners(region.id, best.store()));
+        for forced in &mut regions {
+            forced.peers.retain(|peer| members.iter().any(|member| member.store() == peer.store));
+        }
+        let plan = RecoveryPlan { source: best.region.clone(), regions };
+        Some(PlannedRecovery { survivor: best.store(), plan })
+    }
+
+    /// Whether `survivor` has missed the split that created `region`, and no other running store
+    /// has the data of that region.
+    fn has_only_copy(&self, survivor: Replica<'_>, region: &Region) -> bool {
+        let has_missed_split = survivor.region.covers(region)
+            && survivor.generation() == region.epoch.generation
+            && region.peer_on(survivor.store()).is_some();
+        has_missed_split
+            && self.running_members(region.id).is_empty()
+            && !self.is_recovering(region)
+    }
+
+    /// Plans the recovery of a region whose generation is lost, from the replicas that it replaced.
+    fn plan_from_old_generation(&self, lost: &Region) -> Option<PlannedRecovery> {
+        let mut old = self.projection.superseded_replicas();
+        old.retain(|replica| self.is_running(replica));
+        let mut candidates = old.clone();
+        candidates.retain(|replica| replica.region.contains(&lost.start));
+        candidates.sort_by_key(|replica| Reverse(freshness(replica)));
+        candidates.into_iter().find_map(|source| {
+            let mut regions = self.rebuild_lost_range(lost, source.store(), &old)?;
+            for forced in &mut regions {
+                let id = forced.id;
+                forced.peers.retain(|peer| {
+                    old.iter()
+                        .any(|other| other.region.id == id && other.frame.peer == Some(peer.id))
+                });
+            }
+            let plan = RecoveryPlan { source: source.region.clone(), regions };
+            Some(PlannedRecovery { survivor: source.store(), plan })
+        })
+    }
+
+    /// Returns the regions that the `old` replicas on `store` form in the range of `lost`, or `None`
+    /// if they leave a gap.
+    ///
+    /// The two generations may have split differently. The regions keep their old IDs and
+    /// boundaries, and the range grows by each lost neighbor that the store can rebuild too.
+    fn rebuild_lost_range(
+        &self,
+        lost: &Region,
+        store: StoreId,
+        old: &[Replica<'_>],
+    ) -> Option<Vec<Region>> {
+        let local: Vec<Region> = old
+            .iter()
+            .filter(|replica| replica.store() == store)
+            .map(|replica| replica.region.clone())
+            .collect();
+        let current = self.projection.current_regions();
+        let can_rebuild = |region: &Region| {
+            self.is_generation_lost(region)
+                && !self.is_recovering(region)
+                && is_covered(region, &local)
+        };
+        let adjacent = current
+            .split(|region| !can_rebuild(region))
+            .find(|run| run.iter().any(|region| region.id == lost.id))?;
+        let range = Region {
+            start: adjacent.first()?.start.clone(),
+            end: adjacent.last()?.end.clone(),
+            ..lost.clone()
+        };
+        let regions: Vec<Region> = local
+            .iter()
+            .filter(|region| region.overlaps(&range))
+            .map(|region| clip(region, &range))
+            .collect();
+        let is_id_taken = current
+            .iter()
+            .filter(|other| !other.overlaps(&range))
+            .any(|other| regions.iter().any(|region| region.id == other.id));
+        (!is_id_taken).then_some(regions)
+    }
+
+    /// Whether `plan` replaces only part of a region that a crashed store may have recovered. If
+    /// that store returned, neither of the two regions could take over all keys of the other.
+    fn splits_undecided_recovery(&self, plan: &RecoveryPlan) -> bool {
+        self.recovery
+            .started
+            .iter()
+            .filter(|recovery| self.has_disk(recovery.survivor))
+            .flat_map(|recovery| &recovery.regions)
+            .filter(|undecided| plan.regions.iter().any(|region| region.overlaps(undecided)))
+            .any(|undecided| !is_covered(undecided, &plan.regions))
+    }
+
+    /// The generation for the regions of `plan`. It must be later than any that their keys had.
+    ///
+    /// Only regions of the same generation can merge. The result therefore also exceeds the
+    /// generation of every other region without a quorum, so that they can all share it.
+    fn next_generation(&self, plan: &RecoveryPlan) -> u64 {
+        let is_replaced = |other: &Region| plan.regions.iter().any(|region| region.overlaps(other));
+        let started = self.recovery.started.iter().flat_map(|recovery| &recovery.regions);
+        let mut generation = self.projection.latest_generation();
+        for region in started {
+            generation = generation.max(region.epoch.generation + u64::from(is_replaced(region)));
+        }
+        for region in self.projection.current_regions() {
+            if is_replaced(region) || !self.has_quorum(region.id) {
+                generation = generation.max(region.epoch.generation + 1);
+            }
+        }
+        generation
+    }
+}
