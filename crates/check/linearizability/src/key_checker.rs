@@ -37,9 +37,7 @@ impl KeyChecker<'_> {
         let returns = Problem::return_order(self.history, self.operations);
         match self.search_prefix(&returns, returns.len()) {
             SearchResult::Order(order) => {
-                let key = self.key.to_vec();
-                let witness = vec![KeyOrder { key, order }];
-                Verdict::Linearizable { witness }
+                Verdict::Linearizable { witness: vec![KeyOrder { key: self.key.to_vec(), order }] }
             }
             SearchResult::NoOrder { failing_cut, best } => {
                 self.find_first_violation(&returns, failing_cut, best)
@@ -74,8 +72,7 @@ impl KeyChecker<'_> {
             }
             step *= 2;
         }
-        let (key, budget) = (self.key.to_vec(), self.limits);
-        Verdict::Unknown { key, budget }
+        Verdict::Unknown { key: self.key.to_vec(), budget: self.limits }
     }
 
     /// Finds the first response that cannot be linearized, given that the prefix with `failing_cut`

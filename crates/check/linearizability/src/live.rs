@@ -32,7 +32,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use self::key::{Key, Outcome};
+use self::key::{Key, ResponseCheck};
 use super::Action;
 
 /// Maximum total size of the abandoned writes that are tracked, in bytes. If one is dropped, any
@@ -125,8 +125,7 @@ impl LiveHistory {
         if self.has_violation() {
             return;
         }
-        let state = self.keys.entry(key.to_vec());
-        let state = state.or_insert_with(|| Key::new(self.is_fresh));
+        let state = self.keys.entry(key.to_vec()).or_insert_with(|| Key::new(self.is_fresh));
         let invoked = state.invoke(id, request);
         self.pending.insert(id, (key.to_vec(), invoked));
     }
@@ -177,7 +176,7 @@ impl LiveHistory {
         }
     }
 
-    fn finish_operation(&mut self, id: u64, check: impl FnOnce(&mut Key, Time) -> Outcome) {
+    fn finish_operation(&mut self, id: u64, check: impl FnOnce(&mut Key, Time) -> ResponseCheck) {
         if self.has_violation() {
             return;
         }
@@ -189,13 +188,13 @@ impl LiveHistory {
             return;
         };
         let outcome = check(state, invoked);
-        self.checked_count += u64::from(outcome != Outcome::Skipped);
+        self.checked_count += u64::from(outcome != ResponseCheck::Skipped);
         match outcome {
-            Outcome::Undecided if self.verdict == LiveVerdict::Linearizable => {
+            ResponseCheck::Undecided if self.verdict == LiveVerdict::Linearizable => {
                 self.verdict = LiveVerdict::Undecided { key };
             }
-            Outcome::Consistent | Outcome::Skipped | Outcome::Undecided => {}
-            Outcome::Broken => self.verdict = LiveVerdict::Broken(state.witness(key, id)),
+            ResponseCheck::Consistent | ResponseCheck::Skipped | ResponseCheck::Undecided => {}
+            ResponseCheck::Broken => self.verdict = LiveVerdict::Broken(state.witness(key, id)),
         }
     }
 

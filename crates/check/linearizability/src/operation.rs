@@ -126,13 +126,7 @@ impl History {
         check_clients_are_sequential(&operations, &order)?;
         let mut by_key: BTreeMap<Vec<u8>, Vec<usize>> = BTreeMap::new();
         for position in order {
-            let key = &operations[position].key;
-            match by_key.get_mut(key) {
-                Some(positions) => positions.push(position),
-                None => {
-                    by_key.insert(key.clone(), vec![position]);
-                }
-            }
+            by_key.entry(operations[position].key.clone()).or_default().push(position);
         }
         Ok(Self { operations, by_key, absent_is_empty: false })
     }
@@ -179,10 +173,12 @@ fn check_clients_are_sequential(
     operations: &[Operation],
     order: &[usize],
 ) -> Result<(), HistoryError> {
-    let mut busy_until: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
+    // The position of each client's most recent operation that returned.
+    let mut last_completed: BTreeMap<u64, usize> = BTreeMap::new();
     for &position in order {
         let operation = &operations[position];
-        if let Some(&(earlier_returned, earlier)) = busy_until.get(&operation.client)
+        if let Some(&earlier) = last_completed.get(&operation.client)
+            && let Some(earlier_returned) = operations[earlier].returned
             && operation.invoked < earlier_returned
         {
             return Err(HistoryError::Overlap {
@@ -193,8 +189,8 @@ fn check_clients_are_sequential(
                 earlier_returned,
             });
         }
-        if let Some(returned) = operation.returned {
-            busy_until.insert(operation.client, (returned, position));
+        if operation.returned.is_some() {
+            last_completed.insert(operation.client, position);
         }
     }
     Ok(())

@@ -13,25 +13,35 @@ struct Node {
     len: u32,
 }
 
+/// The index of the node for the empty set.
+const ROOT_NODE: u32 = 0;
+
+/// An optional call that the search has placed.
+#[derive(Debug, Clone, Copy)]
+struct PlacedCall {
+    call: u32,
+    /// The node for the set of calls up to and including this one, or `None` until
+    /// [`OptionalCalls::save`] stores that set.
+    node: Option<u32>,
+}
+
 /// Tracks the optional calls (operations without a response) that the search has placed so far, and
 /// stores snapshots of that set. Each set is a path in a tree, so sets with a common prefix share
 /// memory.
 #[derive(Debug)]
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
-    /// The optional calls placed so far, as `(call, node)` pairs. `node` represents the set of
-    /// calls up to and including `call`, and is `None` until `save` stores that set.
-    used: Vec<(u32, Option<u32>)>,
+    used: Vec<PlacedCall>,
 }
 
 impl OptionalCalls {
     pub(crate) fn new() -> Self {
-        Self { nodes: vec![Node { parent: 0, call: 0, len: 0 }], used: Vec::new() }
+        Self { nodes: vec![Node { parent: ROOT_NODE, call: 0, len: 0 }], used: Vec::new() }
     }
 
     pub(crate) fn push(&mut self, call: usize) {
         let call = u32::try_from(call).expect("call index fits in u32");
-        self.used.push((call, None));
+        self.used.push(PlacedCall { call, node: None });
     }
 
     pub(crate) fn pop(&mut self) {
@@ -45,26 +55,25 @@ impl OptionalCalls {
 
     /// Saves the set of optional calls placed so far and returns a handle to it.
     pub(crate) fn save(&mut self) -> Set {
-        let first = self.used.partition_point(|(_, set)| set.is_some());
-        for index in first..self.used.len() {
-            let parent = self.used[..index].last().and_then(|(_, set)| *set);
+        let saved_count = self.used.partition_point(|placed| placed.node.is_some());
+        let (saved, unsaved) = self.used.split_at_mut(saved_count);
+        let mut parent = saved.last().and_then(|placed| placed.node).unwrap_or(ROOT_NODE);
+        for placed in unsaved {
             let node = u32::try_from(self.nodes.len()).expect("node index fits in u32");
-            self.nodes.push(Node {
-                parent: parent.unwrap_or(0),
-                call: self.used[index].0,
-                len: self.nodes[parent.unwrap_or(0) as usize].len + 1,
-            });
-            self.used[index].1 = Some(node);
+            let len = self.nodes[parent as usize].len + 1;
+            self.nodes.push(Node { parent, call: placed.call, len });
+            placed.node = Some(node);
+            parent = node;
         }
-        Set(self.used.last().and_then(|(_, set)| *set).unwrap_or(0))
+        Set(parent)
     }
 
     /// Whether `set` is a subset of the optional calls that the search has placed so far.
     pub(crate) fn is_subset(&self, set: Set, is_used: impl Fn(usize) -> bool) -> bool {
         let mut at = set.0;
-        while at != 0 {
+        while at != ROOT_NODE {
             let Node { parent, call, len } = self.nodes[at as usize];
-            if self.used.get(len as usize - 1).is_some_and(|(_, set)| *set == Some(at)) {
+            if self.used.get(len as usize - 1).is_some_and(|placed| placed.node == Some(at)) {
                 return true;
             }
             if !is_used(call as usize) {

@@ -3,29 +3,42 @@
 use crate::problem::{Call, Effect, Precondition};
 use crate::value::ValueId;
 
+/// A call, by its index, and the value that it reads or writes.
+#[derive(Debug, Clone, Copy)]
+struct Access {
+    call: usize,
+    value: ValueId,
+}
+
 /// The earliest-returning calls in a set: one write, and two reads with distinct values.
 #[derive(Debug, Clone, Copy, Default)]
 struct EarliestCalls {
     first_write: Option<usize>,
-    reads: [Option<(ValueId, usize)>; 2],
+    first_read: Option<Access>,
+    /// The earliest read whose value differs from that of `first_read`.
+    other_read: Option<Access>,
 }
 
 impl EarliestCalls {
     fn add(&mut self, calls: &[Call], index: usize) {
         let call = &calls[index];
-        let earlier = |other: usize| call.until < calls[other].until;
+        let returns_before = |other: usize| call.until < calls[other].until;
         match (call.precondition, call.effect) {
-            (_, Effect::Set(_)) if self.first_write.is_none_or(earlier) => {
+            (_, Effect::Set(_)) if self.first_write.is_none_or(returns_before) => {
                 self.first_write = Some(index);
             }
-            (Precondition::Is(id), Effect::Nothing) => {
-                let [first, second] = self.reads;
-                let is_known = first.is_some_and(|(other, _)| other == id);
-                if first.is_none_or(|(_, other)| earlier(other)) {
-                    let second = if is_known { second } else { first };
-                    self.reads = [Some((id, index)), second];
-                } else if !is_known && second.is_none_or(|(_, other)| earlier(other)) {
-                    self.reads[1] = Some((id, index));
+            (Precondition::Is(value), Effect::Nothing) => {
+                let read = Access { call: index, value };
+                let is_same_value = self.first_read.is_some_and(|first| first.value == value);
+                if self.first_read.is_none_or(|first| returns_before(first.call)) {
+                    if !is_same_value {
+                        self.other_read = self.first_read;
+                    }
+                    self.first_read = Some(read);
+                } else if !is_same_value
+                    && self.other_read.is_none_or(|other| returns_before(other.call))
+                {
+                    self.other_read = Some(read);
                 }
             }
             _ => {}
@@ -35,10 +48,12 @@ impl EarliestCalls {
     /// Returns the earliest-returning call that proves `id` was overwritten: any write, or a read
     /// of another value. Assumes that `id` was written before all added calls.
     fn earliest_overwriter(&self, calls: &[Call], id: ValueId) -> Option<usize> {
-        let other = |(read, _): &&(ValueId, usize)| *read != id;
-        let read = self.reads.iter().flatten().find(other);
-        let overwriters = [self.first_write, read.map(|&(_, index)| index)];
-        overwriters.into_iter().flatten().min_by_key(|&index| calls[index].until)
+        let read = [self.first_read, self.other_read]
+            .into_iter()
+            .flatten()
+            .find(|read| read.value != id)
+            .map(|read| read.call);
+        [self.first_write, read].into_iter().flatten().min_by_key(|&index| calls[index].until)
     }
 }
 
@@ -46,25 +61,26 @@ impl EarliestCalls {
 /// read. For example, in `put 1, put 2, get`, the value 1 cannot be read after `put 2`.
 pub(crate) fn find_overwriters(calls: &[Call]) -> Vec<Option<usize>> {
     let mut overwriters = vec![None; calls.len()];
-    let mut writes: Vec<(usize, ValueId)> = Vec::new();
+    let mut writes: Vec<Access> = Vec::new();
     for (index, call) in calls.iter().enumerate() {
         if let Effect::Set(id) = call.effect
             && call.is_mandatory()
         {
-            writes.push((index, id));
+            writes.push(Access { call: index, value: id });
         }
     }
-    writes.sort_by_key(|&(index, _)| calls[index].until);
-    let mut first = EarliestCalls::default();
+    writes.sort_by_key(|write| calls[write.call].until);
+    // `later_calls` summarizes `calls[later..]`: those invoked after the current write returned.
+    let mut later_calls = EarliestCalls::default();
     let mut later = calls.len();
-    for (write, id) in writes.into_iter().rev() {
-        while later > 0 && calls[later - 1].from > calls[write].until {
+    for write in writes.into_iter().rev() {
+        while later > 0 && calls[later - 1].from > calls[write.call].until {
             later -= 1;
             if calls[later].is_mandatory() {
-                first.add(calls, later);
+                later_calls.add(calls, later);
             }
         }
-        overwriters[write] = first.earliest_overwriter(calls, id);
+        overwriters[write.call] = later_calls.earliest_overwriter(calls, write.value);
     }
     overwriters
 }

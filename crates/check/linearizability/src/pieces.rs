@@ -13,9 +13,8 @@ pub(crate) struct Pieces<'a> {
 
 impl<'a> Pieces<'a> {
     pub(crate) fn new(mut pieces: Vec<&'a [u8]>) -> Self {
-        let all = pieces.len();
+        let has_empty = pieces.iter().any(|piece| piece.is_empty());
         pieces.retain(|piece| !piece.is_empty());
-        let has_empty = pieces.len() < all;
         let mut ends = pieces.clone();
         pieces.sort_unstable();
         pieces.dedup_by(|next, kept| next.starts_with(kept));
@@ -30,20 +29,23 @@ impl<'a> Pieces<'a> {
 
     /// Whether `value` starts with a piece. An empty piece matches only the empty value.
     pub(crate) fn has_prefix_of(&self, value: &[u8]) -> bool {
+        if value.is_empty() {
+            return self.has_empty;
+        }
         // If a piece is a prefix of the value, everything sorted between the two shares that prefix
         // and was omitted. Therefore only the greatest piece that is less than or equal to the
         // value can match.
         let later = self.starts.partition_point(|piece| *piece <= value);
-        let last = later.checked_sub(1).map(|last| self.starts[last]);
-        last.is_some_and(|piece| value.starts_with(piece)) || value.is_empty() && self.has_empty
+        self.starts[..later].last().is_some_and(|piece| value.starts_with(piece))
     }
 
     /// Whether `value` ends with a piece. An empty piece matches only the empty value.
     pub(crate) fn has_suffix_of(&self, value: &[u8]) -> bool {
-        let not_after = |piece: &&[u8]| piece.iter().rev().le(value.iter().rev());
-        let later = self.ends.partition_point(not_after);
-        let last = later.checked_sub(1).map(|last| self.ends[last]);
-        last.is_some_and(|piece| value.ends_with(piece)) || value.is_empty() && self.has_empty
+        if value.is_empty() {
+            return self.has_empty;
+        }
+        let later = self.ends.partition_point(|piece| piece.iter().rev().le(value.iter().rev()));
+        self.ends[..later].last().is_some_and(|piece| value.ends_with(piece))
     }
 }
 

@@ -23,6 +23,16 @@ pub(crate) enum Effect<'a> {
     Append(&'a [u8]),
 }
 
+impl Effect<'_> {
+    /// Returns the value that replaces the key's value, or `None` for a read or an append.
+    pub(crate) const fn written_value(self) -> Option<ValueId> {
+        match self {
+            Self::Set(id) => Some(id),
+            Self::Nothing | Self::Append(_) => None,
+        }
+    }
+}
+
 /// A timestamp later than any event.
 pub(crate) const NEVER: u64 = u64::MAX;
 
@@ -97,13 +107,14 @@ impl<'a> Problem<'a> {
     /// Returns the positions of the completed operations in return order.
     pub(crate) fn return_order(history: &History, operations: &[usize]) -> Vec<usize> {
         let all = history.operations();
-        let mut returned: Vec<(u64, usize)> = operations
+        let mut completed: Vec<usize> = operations
             .iter()
-            .filter_map(|&position| Some((all[position].returned?, position)))
+            .copied()
+            .filter(|&position| all[position].returned.is_some())
             .collect();
         // The sort is stable, so ties stay in invocation order.
-        returned.sort_by_key(|&(instant, _)| instant);
-        returned.into_iter().map(|(_, position)| position).collect()
+        completed.sort_by_key(|&position| all[position].returned);
+        completed
     }
 
     /// Builds the search problem for the first `cut` returns of one key. `operations` must be
@@ -135,9 +146,10 @@ impl<'a> Problem<'a> {
             let returned = return_index.get(&position).copied();
             if let Some(call) = problem.build_call(history, position, returned) {
                 problem.calls.push(call);
+                let operation = &all[position];
                 problem.order_after_predecessors(
-                    &all[position],
-                    ended.entry(all[position].client).or_default(),
+                    operation,
+                    ended.entry(operation.client).or_default(),
                 );
             }
         }
@@ -152,26 +164,25 @@ impl<'a> Problem<'a> {
         returned: Option<usize>,
     ) -> Option<Call<'a>> {
         let operation = &history.operations()[position];
-        let known = operation.returned.is_some();
-        let id =
-            |value: &'a Option<Vec<u8>>| self.values.id(history.normalize_value(value.as_deref()));
-        let written = |value: &'a Vec<u8>| self.values.id(history.normalize_value(Some(value)));
+        let has_response = operation.returned.is_some();
+        let id_of = |value: Option<&[u8]>| self.values.id(history.normalize_value(value));
         let (precondition, effect) = match &operation.action {
-            Action::Get { value } if known => (Precondition::Is(id(value)), Effect::Nothing),
-            Action::Get { .. } => return None,
-            Action::Put { value } => (Precondition::Anything, Effect::Set(written(value))),
+            Action::Get { .. } if !has_response => return None,
+            Action::Get { value } => (Precondition::Is(id_of(value.as_deref())), Effect::Nothing),
+            Action::Put { value } => (Precondition::Anything, Effect::Set(id_of(Some(value)))),
             Action::Append { value } => (Precondition::Anything, Effect::Append(value)),
-            Action::Delete => (Precondition::Anything, Effect::Set(id(&None))),
+            Action::Delete => (Precondition::Anything, Effect::Set(id_of(None))),
             Action::CompareAndSet { expected, value, ok } => {
-                let expected = id(expected);
-                let value = written(value);
-                match (known, *ok) {
-                    (true, false) => (Precondition::IsNot(expected), Effect::Nothing),
-                    (false, _) if expected == value => return None,
-                    (true, true) if expected == value => {
-                        (Precondition::Is(expected), Effect::Nothing)
-                    }
-                    _ => (Precondition::Is(expected), Effect::Set(value)),
+                let expected = id_of(expected.as_deref());
+                let value = id_of(Some(value));
+                if has_response && !ok {
+                    (Precondition::IsNot(expected), Effect::Nothing)
+                } else if expected != value {
+                    (Precondition::Is(expected), Effect::Set(value))
+                } else if has_response {
+                    (Precondition::Is(expected), Effect::Nothing)
+                } else {
+                    return None;
                 }
             }
         };

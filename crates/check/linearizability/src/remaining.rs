@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::problem::{Call, Effect, NEVER, Precondition, Problem};
+use crate::problem::{Call, NEVER, Precondition, Problem};
 use crate::queue::Queues;
 use crate::value::ValueId;
 
@@ -35,46 +35,66 @@ pub(crate) struct Remaining {
 const MAIN_QUEUE: usize = 0;
 const OPTIONAL_QUEUE: usize = 1;
 
+/// An order of the calls, from which queues are built.
+struct CallOrder<'a> {
+    calls: &'a [Call<'a>],
+    indices: Vec<usize>,
+}
+
+impl<'a> CallOrder<'a> {
+    fn by_invocation(calls: &'a [Call<'a>]) -> Self {
+        Self { calls, indices: (0..calls.len()).collect() }
+    }
+
+    /// Returns a new order. Calls with equal keys keep their current order.
+    fn sorted_by_key<K: Ord>(&self, key: impl Fn(&Call) -> K) -> Self {
+        let mut indices = self.indices.clone();
+        indices.sort_by_key(|&call| key(&self.calls[call]));
+        Self { calls: self.calls, indices }
+    }
+
+    /// Builds `count` queues. `queue_of` selects the queue of a call, if it belongs in one.
+    fn queues(&self, count: usize, queue_of: impl Fn(&Call) -> Option<usize>) -> Queues {
+        let members =
+            self.indices.iter().filter_map(|&call| Some((queue_of(&self.calls[call])?, call)));
+        Queues::new(self.calls.len(), count, members)
+    }
+
+    /// Builds only `MAIN_QUEUE`.
+    fn queue(&self, is_member: impl Fn(&Call) -> bool) -> Queues {
+        self.queues(1, |call| is_member(call).then_some(MAIN_QUEUE))
+    }
+}
+
 impl Remaining {
     pub(crate) fn new(problem: &Problem) -> Self {
         let calls = &problem.calls;
-        let names = problem.values.id_count();
-        let mut indices: Vec<usize> = (0..calls.len()).collect();
-        let build = |indices: &[usize], queues, queue_of: &dyn Fn(&Call) -> Option<usize>| {
-            let members = indices.iter().filter_map(|&call| {
-                let queue = queue_of(&calls[call])?;
-                Some((queue, call))
-            });
-            Queues::new(calls.len(), queues, members)
-        };
-        let all = build(&indices, 2, &|call| {
-            Some(if call.is_required() { MAIN_QUEUE } else { OPTIONAL_QUEUE })
-        });
-        let calls_needing =
-            build(&indices, names, &|call| required_value(call).map(ValueId::index));
-        let failed_cas = build(&indices, 1, &|call| is_failed_cas(call).then_some(MAIN_QUEUE));
-        let writers_of = build(&indices, names, &|call| match call.effect {
-            Effect::Set(id) => Some(id.index()),
-            _ => None,
-        });
-        let (group, groups) = group_equivalent_calls(calls);
-        indices
-            .sort_by_key(|&call| (calls[call].until, !calls[call].precedes, calls[call].returned));
-        let members = indices.iter().map(|&call| (group[call], call));
-        let equivalents = Queues::new(calls.len(), groups, members);
-        indices.sort_by_key(|&call| {
-            (calls[call].until, calls[call].returned.is_none(), calls[call].returned)
-        });
-        let is_reader = |call: &Call| required_value(call).filter(|_| call.is_mandatory());
+        let value_count = problem.values.id_count();
+        let by_invocation = CallOrder::by_invocation(calls);
+        // Among equivalent calls that return together, one that blocks another is tried first.
+        let by_preference =
+            by_invocation.sorted_by_key(|call| (call.until, !call.precedes, call.returned));
+        let by_return =
+            by_preference.sorted_by_key(|call| (call.until, !call.is_mandatory(), call.returned));
+        let (group, group_count) = group_equivalent_calls(calls);
         Self {
-            all,
-            returns: build(&indices, 1, &|call| (call.until != NEVER).then_some(MAIN_QUEUE)),
-            readers: build(&indices, 1, &|call| is_reader(call).map(|_| MAIN_QUEUE)),
-            readers_of: build(&indices, names, &|call| is_reader(call).map(ValueId::index)),
-            calls_needing,
-            failed_cas,
-            writers_of,
-            equivalents,
+            all: by_invocation.queues(2, |call| {
+                Some(if call.is_required() { MAIN_QUEUE } else { OPTIONAL_QUEUE })
+            }),
+            returns: by_return.queue(|call| call.until != NEVER),
+            readers: by_return.queue(|call| mandatory_value(call).is_some()),
+            readers_of: by_return
+                .queues(value_count, |call| mandatory_value(call).map(ValueId::index)),
+            calls_needing: by_invocation
+                .queues(value_count, |call| required_value(call).map(ValueId::index)),
+            failed_cas: by_invocation.queue(is_failed_cas),
+            writers_of: by_invocation
+                .queues(value_count, |call| call.effect.written_value().map(ValueId::index)),
+            equivalents: Queues::new(
+                calls.len(),
+                group_count,
+                by_preference.indices.iter().map(|&call| (group[call], call)),
+            ),
             group,
             required_reads: calls.iter().filter(|call| is_mandatory_read(call)).count(),
         }
@@ -175,8 +195,7 @@ impl Remaining {
     /// Iterates over the calls that have the same precondition and effect as `call` and precede it
     /// in return order.
     pub(crate) fn earlier_equivalents(&self, call: usize) -> impl Iterator<Item = usize> {
-        let equivalents = self.equivalents.iter(self.group[call]);
-        equivalents.take_while(move |&other| other != call)
+        self.equivalents.iter(self.group[call]).take_while(move |&other| other != call)
     }
 }
 
@@ -187,6 +206,11 @@ fn required_value(call: &Call) -> Option<ValueId> {
         Precondition::Is(id) if call.is_required() || !call.is_read() => Some(id),
         _ => None,
     }
+}
+
+/// Like [`required_value`], but only for calls that every linearization must contain.
+fn mandatory_value(call: &Call) -> Option<ValueId> {
+    required_value(call).filter(|_| call.is_mandatory())
 }
 
 fn is_mandatory_read(call: &Call) -> bool {

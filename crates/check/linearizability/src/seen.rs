@@ -80,11 +80,11 @@ impl Seen {
     /// Iterates over the sets of optional calls with which `configuration` was visited.
     pub(crate) fn optional_sets(&self, configuration: u128) -> impl Iterator<Item = Set> {
         let bits = fingerprint(configuration);
-        let contents = self.probe_sequence(bits).map(|slot| self.slots[slot]);
-        let chain = contents.take_while(|&content| content != EMPTY_SLOT);
-        let same =
-            chain.filter(move |content| content >> SET_HANDLE_BITS == bits >> SET_HANDLE_BITS);
-        same.map(|content| Set((content & u128::from(u32::MAX)) as u32))
+        self.probe_sequence(bits)
+            .map(|slot| self.slots[slot])
+            .take_while(|&content| content != EMPTY_SLOT)
+            .filter(move |content| content >> SET_HANDLE_BITS == bits >> SET_HANDLE_BITS)
+            .map(|content| Set((content & u128::from(u32::MAX)) as u32))
     }
 
     /// Returns the linear probe sequence for `content`.

@@ -45,30 +45,37 @@ pub(crate) struct Values<'a> {
 /// there are more, the value is assumed to be extensible.
 const MAX_EXTENSIONS_EXAMINED: usize = 64;
 
+/// Computes [`Values::ends`] for the sorted values `named`.
+fn find_extension_ends(named: &[&[u8]], pieces: &Pieces) -> Vec<usize> {
+    let mut ends: Vec<usize> = (1..=named.len()).collect();
+    if pieces.is_empty() {
+        return ends;
+    }
+    // The values that are prefixes of the previous value, shortest first.
+    let mut prefixes: Vec<usize> = Vec::new();
+    for index in 0..=named.len() {
+        let is_prefix_of_next =
+            |start: usize| named.get(index).is_some_and(|next| next.starts_with(named[start]));
+        while let Some(start) = prefixes.pop_if(|start| !is_prefix_of_next(*start)) {
+            let length = named[start].len();
+            let longer = &named[start + 1..index];
+            let is_extensible = longer.len() >= MAX_EXTENSIONS_EXAMINED
+                || longer.iter().any(|value| pieces.has_prefix_of(&value[length..]));
+            if is_extensible {
+                ends[start] = index;
+            }
+        }
+        prefixes.push(index);
+    }
+    ends
+}
+
 impl<'a> Values<'a> {
     /// Indexes the named values. `pieces` are the byte strings that operations append.
     pub(crate) fn new(mut named: Vec<&'a [u8]>, pieces: Pieces<'a>) -> Self {
         named.sort_unstable();
         named.dedup();
-        let mut ends: Vec<usize> = (1..=named.len()).collect();
-        if !pieces.is_empty() {
-            let mut open: Vec<usize> = Vec::new();
-            for index in 0..=named.len() {
-                let next = named.get(index);
-                let ended =
-                    |start: &mut usize| !next.is_some_and(|next| next.starts_with(named[*start]));
-                while let Some(start) = open.pop_if(ended) {
-                    let length = named[start].len();
-                    let mut longer = named[start + 1..index].iter();
-                    let grows = index - start > MAX_EXTENSIONS_EXAMINED
-                        || longer.any(|other| pieces.has_prefix_of(&other[length..]));
-                    if grows {
-                        ends[start] = index;
-                    }
-                }
-                open.push(index);
-            }
-        }
+        let ends = find_extension_ends(&named, &pieces);
         Self { named, ends, pieces }
     }
 
@@ -122,12 +129,13 @@ impl<'a> Values<'a> {
         };
         // These values share their first `length` bytes, so their suffixes are also sorted.
         let candidates = &self.named[first..end];
-        let start = |value: &&[u8]| {
+        let compare_to_piece = |value: &&[u8]| {
             let rest = &value[length..];
             rest[..rest.len().min(piece.len())].cmp(piece)
         };
-        let before = candidates.partition_point(|value| start(value).is_lt());
-        let matching = candidates[before..].partition_point(|value| start(value).is_eq());
+        let before = candidates.partition_point(|value| compare_to_piece(value).is_lt());
+        let matching =
+            candidates[before..].partition_point(|value| compare_to_piece(value).is_eq());
         if matching == 0 {
             return KeyState::Other;
         }

@@ -99,7 +99,7 @@ impl Block {
 
     /// Drops the versions that no read invoked at or after `horizon` can observe.
     fn prune(&mut self, horizon: Time) {
-        let obsolete = self.versions.partition_point(|it| it.until < horizon);
+        let obsolete = self.versions.partition_point(|version| version.until < horizon);
         if obsolete > 0 {
             let mut order = Order::default();
             for version in &self.versions[..=obsolete] {
@@ -146,13 +146,12 @@ impl Configuration {
 
     /// Forgets a write that is no longer pending. Returns whether it had taken effect.
     pub(super) fn take_applied(&mut self, write: Time) -> bool {
-        let found = self.applied.binary_search(&write);
-        found.map(|at| self.applied.remove(at)).is_ok()
+        self.applied.binary_search(&write).map(|at| self.applied.remove(at)).is_ok()
     }
 
     pub(super) fn insert(&mut self, block: Block) {
         let end = block.zone.end();
-        let at = self.blocks.partition_point(|it| it.zone.end() < end);
+        let at = self.blocks.partition_point(|other| other.zone.end() < end);
         self.blocks.insert(at, block);
     }
 
@@ -173,18 +172,24 @@ impl Configuration {
     /// Whether some block would have to both precede and follow a block with `zone`. `is_part`
     /// selects the indexes of the blocks that the new block would replace.
     pub(super) fn conflicts_with(&self, zone: Zone, is_part: impl Fn(usize) -> bool) -> bool {
-        let zones = self.blocks.iter().map(|block| block.zone).enumerate().rev();
-        zones
+        self.blocks
+            .iter()
+            .map(|block| block.zone)
+            .enumerate()
+            .rev()
             .take_while(|(_, other)| other.end() > zone.first_response)
             .any(|(at, other)| other.must_precede(zone) && zone.must_precede(other) && !is_part(at))
     }
 
     /// Drops everything that no read invoked at or after `horizon` can observe.
     pub(super) fn prune(&mut self, horizon: Time) {
-        let hiding = self.blocks.iter();
-        let hiding = hiding.filter(|block| block.hides_earlier_blocks(horizon));
-        let zones = hiding.map(|block| block.zone);
-        let Some(newest) = zones.max_by_key(|zone| zone.last_invocation) else {
+        let newest = self
+            .blocks
+            .iter()
+            .filter(|block| block.hides_earlier_blocks(horizon))
+            .map(|block| block.zone)
+            .max_by_key(|zone| zone.last_invocation);
+        let Some(newest) = newest else {
             return;
         };
         let is_obsolete =

@@ -19,6 +19,24 @@ pub(super) struct Read {
     pub(super) is_equal: bool,
 }
 
+impl Read {
+    /// Whether the response is consistent with the key being in `state`.
+    fn accepts(&self, state: &State) -> bool {
+        match state {
+            State::Is(value) => (*value == self.value) == self.is_equal,
+            State::Unknown | State::Appended(_) => true,
+        }
+    }
+}
+
+/// A get or a compare-and-set that has returned.
+pub(super) struct Reader {
+    pub(super) id: u64,
+    pub(super) read: Read,
+    /// The new value if the operation is a successful compare-and-set.
+    pub(super) written: Option<State>,
+}
+
 /// A write in an [`Explanation`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Write {
@@ -27,11 +45,18 @@ enum Write {
     Pending(Time),
 }
 
+/// A write and the value that it produces.
+#[derive(Clone)]
+struct Link {
+    write: Write,
+    result: State,
+}
+
 /// A sequence of consecutive writes that produces the value that a read observed.
 #[derive(Clone)]
 pub(super) struct Explanation {
-    /// Each write with its result. All but the first are appends or compare-and-sets.
-    writes: Vec<(Write, State)>,
+    /// Never empty. All but the first are appends or compare-and-sets.
+    writes: Vec<Link>,
     /// The index of the version that is observed or modified in the first write's block.
     version: usize,
     /// The zone of all the writes together.
@@ -40,16 +65,43 @@ pub(super) struct Explanation {
 
 impl Explanation {
     fn state(&self) -> &State {
-        &self.writes[self.writes.len() - 1].1
+        &self.writes[self.writes.len() - 1].result
     }
 
     fn contains(&self, write: Write) -> bool {
-        self.writes.iter().any(|(other, _)| *other == write)
+        self.writes.iter().any(|link| link.write == write)
+    }
+
+    /// Whether the writes end with the last version of their block, so that another can follow.
+    fn can_be_extended(&self, configuration: &Configuration) -> bool {
+        match self.writes[0].write {
+            Write::Block(index) => self.version + 1 == configuration.blocks[index].versions.len(),
+            Write::Pending(_) => true,
+        }
+    }
+
+    /// Returns this explanation followed by `modifier`, if that is possible and useful.
+    fn extended_by(
+        &self,
+        modifier: &Modifier<'_>,
+        is_useful: impl Fn(&State) -> bool,
+    ) -> Option<Self> {
+        if modifier.zone.must_precede(self.zone) {
+            return None;
+        }
+        let result = modifier.apply(self.state()).filter(is_useful)?;
+        if self.contains(modifier.write) {
+            return None;
+        }
+        let mut longer = self.clone();
+        longer.writes.push(Link { write: modifier.write, result });
+        longer.zone = self.zone.merge(modifier.zone);
+        Some(longer)
     }
 
     /// Whether this explanation adds no constraint, which makes all others redundant.
     fn is_free(&self, read: &Read) -> bool {
-        matches!(self.writes[..], [(Write::Block(_), State::Is(_))])
+        matches!(self.writes[..], [Link { write: Write::Block(_), result: State::Is(_) }])
             && self.zone.merge(read.zone) == self.zone
     }
 }
@@ -128,32 +180,20 @@ impl<'a> Search<'a> {
             if path.writes.len() > 1 && configuration.conflicts_with(path.zone, is_part) {
                 continue;
             }
-            let is_last = match path.writes[0].0 {
-                Write::Block(at) => path.version + 1 == configuration.blocks[at].versions.len(),
-                Write::Pending(_) => true,
-            };
-            for modifier in modifiers.iter().filter(|_| is_last) {
-                if !modifier.zone.must_precede(path.zone)
-                    && let Some(state) = modifier.apply(path.state()).filter(is_useful)
-                    && !path.contains(modifier.write)
-                {
-                    let mut longer = path.clone();
-                    longer.writes.push((modifier.write, state));
-                    longer.zone = path.zone.merge(modifier.zone);
-                    stack.push(longer);
-                }
+            let can_be_extended = path.can_be_extended(configuration);
+            if can_be_extended {
+                stack.extend(
+                    modifiers.iter().filter_map(|modifier| path.extended_by(modifier, is_useful)),
+                );
             }
-            let matches = match path.state() {
-                State::Is(value) => (*value == read.value) == read.is_equal,
-                _ => true,
-            };
-            if matches && is_read_only && path.is_free(read) {
+            if !read.accepts(path.state()) {
+                continue;
+            }
+            if is_read_only && path.is_free(read) {
                 return vec![path];
             }
-            if matches
-                && (is_read_only || is_last)
-                && !configuration.conflicts_with(path.zone.merge(read.zone), is_part)
-            {
+            let can_follow = is_read_only || can_be_extended;
+            if can_follow && !configuration.conflicts_with(path.zone.merge(read.zone), is_part) {
                 found.push(path);
             }
         }
@@ -164,30 +204,32 @@ impl<'a> Search<'a> {
     where
         'a: 'b,
     {
-        let blocks = configuration.blocks.iter().enumerate().skip(first);
-        let completed = blocks.filter_map(|(index, block)| {
-            Some(Modifier {
-                write: Write::Block(index),
-                zone: block.zone,
-                expected: None,
-                bytes: block.unobserved_append()?,
-            })
-        });
-        let pending = self.pending.modifiers();
-        let pending = pending.filter(|(invoked, _)| !configuration.is_applied(*invoked));
-        let pending = pending.filter_map(|(invoked, request)| {
-            let (expected, bytes) = match request {
-                Action::Append { value } => (None, value),
-                Action::CompareAndSet { expected, value, .. } => (Some(expected), value),
-                _ => return None,
-            };
-            Some(Modifier {
-                write: Write::Pending(invoked),
-                zone: Zone::of_operation(invoked, Time::MAX),
-                expected,
-                bytes,
-            })
-        });
+        let completed =
+            configuration.blocks.iter().enumerate().skip(first).filter_map(|(index, block)| {
+                Some(Modifier {
+                    write: Write::Block(index),
+                    zone: block.zone,
+                    expected: None,
+                    bytes: block.unobserved_append()?,
+                })
+            });
+        let pending = self
+            .pending
+            .modifiers()
+            .filter(|(invoked, _)| !configuration.is_applied(*invoked))
+            .filter_map(|(invoked, request)| {
+                let (expected, bytes) = match request {
+                    Action::Append { value } => (None, value),
+                    Action::CompareAndSet { expected, value, .. } => (Some(expected), value),
+                    _ => return None,
+                };
+                Some(Modifier {
+                    write: Write::Pending(invoked),
+                    zone: Zone::of_operation(invoked, Time::MAX),
+                    expected,
+                    bytes,
+                })
+            });
         completed.chain(pending).collect()
     }
 
@@ -199,7 +241,7 @@ impl<'a> Search<'a> {
             if sources.insert(value.clone())
                 && let Some(bytes) = value
             {
-                stack.extend(modifiers.iter().flat_map(|it| it.inputs(&bytes)));
+                stack.extend(modifiers.iter().flat_map(|modifier| modifier.inputs(&bytes)));
             }
         }
         sources
@@ -211,11 +253,15 @@ impl<'a> Search<'a> {
         configuration: &Configuration,
         values: Option<&BTreeSet<Value>>,
     ) -> Vec<Explanation> {
-        let writes = self.pending.overwrites(values).into_iter();
-        writes
+        self.pending
+            .overwrites(values)
+            .into_iter()
             .filter(|(_, invoked)| !configuration.is_applied(*invoked))
             .map(|(value, invoked)| Explanation {
-                writes: vec![(Write::Pending(*invoked), State::Is(value.clone()))],
+                writes: vec![Link {
+                    write: Write::Pending(*invoked),
+                    result: State::Is(value.clone()),
+                }],
                 version: 0,
                 zone: Zone::of_operation(*invoked, Time::MAX),
             })
@@ -235,7 +281,10 @@ fn block_starts(
         for (nth, version) in block.versions.iter().enumerate() {
             if read.zone.last_invocation < version.until && is_useful(&version.state) {
                 starts.push(Explanation {
-                    writes: vec![(Write::Block(index), version.state.clone())],
+                    writes: vec![Link {
+                        write: Write::Block(index),
+                        result: version.state.clone(),
+                    }],
                     version: nth,
                     zone: block.zone,
                 });
@@ -246,26 +295,21 @@ fn block_starts(
 }
 
 impl Configuration {
-    /// Merges the writes of `explanation` and operation `id` into one block. `written` is the new
-    /// value if the operation is a successful compare-and-set.
-    pub(super) fn record(
-        &mut self,
-        explanation: Explanation,
-        pending: &Pending,
-        (id, read, written): (u64, &Read, Option<&State>),
-    ) {
+    /// Merges the writes of `explanation` and the operation `reader` into one block.
+    pub(super) fn record(&mut self, explanation: Explanation, pending: &Pending, reader: &Reader) {
+        let Reader { id, read, written } = reader;
         let now = read.zone.first_response;
         let observed = explanation.version + explanation.writes.len() - 1;
         let mut versions: Vec<Version> = Vec::new();
         let mut merged = Vec::new();
-        for (write, state) in explanation.writes {
+        for Link { write, result } in explanation.writes {
             match write {
                 Write::Block(index) => {
                     merged.push(index);
                     let block = &mut self.blocks[index];
                     let mut taken = std::mem::take(&mut block.versions);
                     if !versions.is_empty() {
-                        taken[0].state = state;
+                        taken[0].state = result;
                     }
                     supersede(&mut versions, block.zone.first_response);
                     versions.append(&mut taken);
@@ -273,7 +317,7 @@ impl Configuration {
                 Write::Pending(invoked) => {
                     self.mark_applied(invoked);
                     supersede(&mut versions, now);
-                    versions.push(Version::new(state, pending.id_of(invoked)));
+                    versions.push(Version::new(result, pending.id_of(invoked)));
                 }
             }
         }
@@ -282,9 +326,9 @@ impl Configuration {
         }
         if let Some(state) = written {
             supersede(&mut versions, now);
-            versions.push(Version::new(state.clone(), Some(id)));
+            versions.push(Version::new(state.clone(), Some(*id)));
         } else {
-            versions[observed].operations.push(id);
+            versions[observed].operations.push(*id);
         }
         merged.sort_unstable();
         for index in merged.into_iter().rev() {
@@ -297,8 +341,7 @@ impl Configuration {
 
 /// Records that a version after `versions` had taken effect by `time`.
 fn supersede(versions: &mut [Version], time: Time) {
-    let later = versions.iter_mut().rev();
-    for version in later.take_while(|version| version.until > time) {
+    for version in versions.iter_mut().rev().take_while(|version| version.until > time) {
         version.until = time;
     }
 }

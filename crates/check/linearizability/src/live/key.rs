@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     Action, Time, Unexplained, Value,
     configuration::{Block, Configuration, State, Version, Zone},
-    explain::{Read, Search},
+    explain::{Explanation, Read, Reader, Search},
 };
 
 /// A response does not fork configurations if their total size would exceed this many blocks.
@@ -19,7 +19,7 @@ const READER_OVERHEAD: usize = 8;
 
 /// The result of checking one response.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum ResponseCheck {
     Consistent,
     /// The response was accepted, but does not constrain later responses.
     Skipped,
@@ -27,11 +27,34 @@ pub(super) enum Outcome {
     Broken,
 }
 
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct PendingOperation {
+    id: u64,
+    request: Action,
+}
+
+/// How one configuration accounts for a response.
+enum Explained {
+    /// An earlier response already revealed that this compare-and-set took effect.
+    AlreadyApplied,
+    /// The configuration forks into one copy per explanation. Without any, it is dropped.
+    By(Vec<Explanation>),
+}
+
+impl Explained {
+    /// The number of configurations that replace this one.
+    const fn copies(&self) -> usize {
+        match self {
+            Self::AlreadyApplied => 1,
+            Self::By(explanations) => explanations.len(),
+        }
+    }
+}
+
 /// The operations that have not returned, indexed so that a response examines few of them.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(super) struct Pending {
-    /// The ID and request of each operation.
-    all: BTreeMap<Time, (u64, Action)>,
+    all: BTreeMap<Time, PendingOperation>,
     /// Puts and deletes, by the value that they write.
     overwrites: BTreeSet<(Value, Time)>,
     /// Appends and compare-and-sets.
@@ -51,12 +74,12 @@ impl Pending {
             Action::Delete => self.overwrites.insert((None, invoked)),
             Action::Append { .. } | Action::CompareAndSet { .. } => self.modifiers.insert(invoked),
         };
-        self.all.insert(invoked, (id, request));
+        self.all.insert(invoked, PendingOperation { id, request });
     }
 
     /// Removes an operation and returns its ID.
     fn remove(&mut self, invoked: Time) -> Option<u64> {
-        let (id, request) = self.all.remove(&invoked)?;
+        let PendingOperation { id, request } = self.all.remove(&invoked)?;
         self.readers.remove(&invoked);
         match request {
             Action::Put { value } => self.overwrites.remove(&(Some(value), invoked)),
@@ -67,12 +90,11 @@ impl Pending {
     }
 
     pub(super) fn id_of(&self, invoked: Time) -> Option<u64> {
-        self.all.get(&invoked).map(|(id, _)| *id)
+        self.all.get(&invoked).map(|operation| operation.id)
     }
 
     pub(super) fn modifiers(&self) -> impl Iterator<Item = (Time, &Action)> {
-        let modifiers = self.modifiers.iter();
-        modifiers.map(|invoked| (*invoked, &self.all[invoked].1))
+        self.modifiers.iter().map(|invoked| (*invoked, &self.all[invoked].request))
     }
 
     /// Returns the puts and deletes that write one of `values`, or all of them for `None`.
@@ -80,9 +102,10 @@ impl Pending {
         let Some(values) = values else {
             return self.overwrites.iter().collect();
         };
-        let range = |value: &Value| (value.clone(), 0)..(value.clone(), Time::MAX);
-        let ranges = values.iter().map(range);
-        ranges.flat_map(|it| self.overwrites.range(it)).collect()
+        values
+            .iter()
+            .flat_map(|value| self.overwrites.range((value.clone(), 0)..(value.clone(), Time::MAX)))
+            .collect()
     }
 }
 
@@ -118,24 +141,28 @@ impl Key {
         self.now
     }
 
-    pub(super) fn complete(&mut self, invoked: Time, response: &Action) -> Outcome {
+    pub(super) fn complete(&mut self, invoked: Time, response: &Action) -> ResponseCheck {
         let Some(id) = self.pending.remove(invoked) else {
-            return Outcome::Consistent;
+            return ResponseCheck::Consistent;
         };
         self.now += 1;
         let zone = Zone::of_operation(invoked, self.now);
-        let read = |value: &Value, is_equal| Read { zone, value: value.clone(), is_equal };
-        let holds = |value: &Vec<u8>| State::Is(Some(value.clone()));
+        let reader = |value: &Value, is_equal, written| Reader {
+            id,
+            read: Read { zone, value: value.clone(), is_equal },
+            written,
+        };
         let outcome = match response {
-            Action::Put { value } => self.write(id, zone, &holds(value)),
+            Action::Put { value } => self.write(id, zone, &State::Is(Some(value.clone()))),
             Action::Delete => self.write(id, zone, &State::Is(None)),
             Action::Append { value } => self.write(id, zone, &State::Appended(value.clone())),
-            Action::Get { value } => self.read(id, &read(value, true), None),
+            Action::Get { value } => self.read(&reader(value, true, None)),
             Action::CompareAndSet { expected, value, ok: true } => {
-                self.read(id, &read(expected, true), Some(&holds(value)))
+                let written = State::Is(Some(value.clone()));
+                self.read(&reader(expected, true, Some(written)))
             }
             Action::CompareAndSet { expected, .. } => match self.rule_out(invoked) {
-                Outcome::Consistent => self.read(id, &read(expected, false), None),
+                ResponseCheck::Consistent => self.read(&reader(expected, false, None)),
                 outcome => outcome,
             },
         };
@@ -145,7 +172,7 @@ impl Key {
         outcome
     }
 
-    pub(super) fn cancel(&mut self, invoked: Time) -> Outcome {
+    pub(super) fn cancel(&mut self, invoked: Time) -> ResponseCheck {
         self.pending.remove(invoked);
         self.rule_out(invoked)
     }
@@ -154,7 +181,7 @@ impl Key {
     /// returned. A get is removed.
     pub(super) fn abandon(&mut self, invoked: Time) -> Option<usize> {
         self.pending.readers.remove(&invoked);
-        match &self.pending.all.get(&invoked)?.1 {
+        match &self.pending.all.get(&invoked)?.request {
             Action::Get { .. } => {
                 self.pending.remove(invoked);
                 None
@@ -187,96 +214,111 @@ impl Key {
         self.now += 1;
         let read = Read { zone: Zone::of_operation(invoked, self.now), value, is_equal: true };
         let mut search = Search::new(&self.pending, &read);
-        let mut all = self.configurations.iter();
-        all.all(|it| search.run(it, true).is_empty()) && !search.is_exhausted() && !self.has_evicted
+        let is_unexplained = self
+            .configurations
+            .iter()
+            .all(|configuration| search.run(configuration, true).is_empty());
+        is_unexplained && !search.is_exhausted() && !self.has_evicted
     }
 
     /// Records a write that has returned. This cannot cause a conflict, because no operation has
     /// been invoked since.
-    fn write(&mut self, id: u64, zone: Zone, state: &State) -> Outcome {
+    fn write(&mut self, id: u64, zone: Zone, state: &State) -> ResponseCheck {
         for configuration in &mut self.configurations {
             if !configuration.take_applied(zone.last_invocation) {
                 let versions = vec![Version::new(state.clone(), Some(id))];
                 configuration.insert(Block { zone, versions });
             }
         }
-        Outcome::Consistent
+        ResponseCheck::Consistent
     }
 
-    /// Replaces each configuration with one for each explanation of `read`. `written` is the new
-    /// value if the operation is a successful compare-and-set.
-    fn read(&mut self, id: u64, read: &Read, written: Option<&State>) -> Outcome {
-        let invoked = read.zone.last_invocation;
+    /// Checks what `reader` observed, and records it if the limits allow.
+    fn read(&mut self, reader: &Reader) -> ResponseCheck {
+        let invoked = reader.read.zone.last_invocation;
         if invoked < self.horizon {
-            return self.skip_read(id, read, written, Outcome::Skipped);
+            self.skip_read(reader);
+            return ResponseCheck::Skipped;
+        }
+        let mut search = Search::new(&self.pending, &reader.read);
+        let explained: Vec<Explained> = self
+            .configurations
+            .iter()
+            .map(|configuration| {
+                if configuration.is_applied(invoked) {
+                    Explained::AlreadyApplied
+                } else {
+                    Explained::By(search.run(configuration, reader.written.is_none()))
+                }
+            })
+            .collect();
+        let outcome = self.classify(&explained, search.is_exhausted());
+        match outcome {
+            ResponseCheck::Consistent => self.fork(explained, reader),
+            ResponseCheck::Skipped | ResponseCheck::Undecided => self.skip_read(reader),
+            ResponseCheck::Broken => {}
+        }
+        outcome
+    }
+
+    /// Decides whether a response is a violation, and whether there is room to record it.
+    /// `explained` has one item per configuration.
+    fn classify(&self, explained: &[Explained], is_search_exhausted: bool) -> ResponseCheck {
+        let count: usize = explained.iter().map(Explained::copies).sum();
+        if count == 0 {
+            return if is_search_exhausted { ResponseCheck::Undecided } else { self.violation() };
         }
         let overhead = CONFIGURATION_OVERHEAD + READER_OVERHEAD * self.pending.readers.len();
-        let mut search = Search::new(&self.pending, read);
-        let (mut explanations, mut count, mut size) = (Vec::new(), 0, 0);
-        for configuration in &self.configurations {
-            // An earlier response may already have revealed the compare-and-set.
-            let is_new = !configuration.is_applied(invoked);
-            let found = is_new.then(|| search.run(configuration, written.is_none()));
-            let copies = found.as_ref().map_or(1, Vec::len);
-            count += copies;
-            size += copies * (configuration.blocks.len() + overhead);
-            explanations.push(found);
-        }
+        let size: usize = self
+            .configurations
+            .iter()
+            .zip(explained)
+            .map(|(configuration, found)| found.copies() * (configuration.blocks.len() + overhead))
+            .sum();
         let is_too_large = count > self.configurations.len() && size > MAX_FORKED_BLOCKS;
-        let outcome = match (count, search.is_exhausted()) {
-            (0, true) => Outcome::Undecided,
-            (0, false) => self.violation(),
-            (_, is_exhausted) if is_exhausted || is_too_large => Outcome::Skipped,
-            _ => Outcome::Consistent,
-        };
-        if outcome == Outcome::Broken {
-            return outcome;
+        if is_search_exhausted || is_too_large {
+            ResponseCheck::Skipped
+        } else {
+            ResponseCheck::Consistent
         }
-        if outcome != Outcome::Consistent {
-            return self.skip_read(id, read, written, outcome);
-        }
+    }
+
+    /// Replaces each configuration with one copy for each of its explanations.
+    fn fork(&mut self, explained: Vec<Explained>, reader: &Reader) {
         let before = std::mem::take(&mut self.configurations);
-        for (mut configuration, found) in before.into_iter().zip(explanations) {
-            let Some(found) = found else {
-                configuration.take_applied(invoked);
+        for (mut configuration, found) in before.into_iter().zip(explained) {
+            let Explained::By(explanations) = found else {
+                configuration.take_applied(reader.read.zone.last_invocation);
                 self.configurations.push(configuration);
                 continue;
             };
             // `repeat_n` does not clone for the last item, so an unambiguous read copies nothing.
-            let copies = std::iter::repeat_n(configuration, found.len());
-            for (mut copy, explanation) in copies.zip(found) {
-                copy.record(explanation, &self.pending, (id, read, written));
+            let copies = std::iter::repeat_n(configuration, explanations.len());
+            for (mut copy, explanation) in copies.zip(explanations) {
+                copy.record(explanation, &self.pending, reader);
                 self.configurations.push(copy);
             }
         }
-        outcome
     }
 
     /// Ignores what an operation observed, which turns a compare-and-set into a put.
-    fn skip_read(
-        &mut self,
-        id: u64,
-        read: &Read,
-        written: Option<&State>,
-        outcome: Outcome,
-    ) -> Outcome {
-        if let Some(state) = written {
-            self.write(id, read.zone, state);
+    fn skip_read(&mut self, reader: &Reader) {
+        if let Some(state) = &reader.written {
+            self.write(reader.id, reader.read.zone, state);
         }
-        outcome
     }
 
     /// Drops the configurations in which the operation invoked at `invoked` modified the key.
-    fn rule_out(&mut self, invoked: Time) -> Outcome {
-        if self.configurations.iter().all(|it| it.is_applied(invoked)) {
+    fn rule_out(&mut self, invoked: Time) -> ResponseCheck {
+        if self.configurations.iter().all(|configuration| configuration.is_applied(invoked)) {
             return self.violation();
         }
-        self.configurations.retain(|it| !it.is_applied(invoked));
-        Outcome::Consistent
+        self.configurations.retain(|configuration| !configuration.is_applied(invoked));
+        ResponseCheck::Consistent
     }
 
-    const fn violation(&self) -> Outcome {
-        if self.has_evicted { Outcome::Undecided } else { Outcome::Broken }
+    const fn violation(&self) -> ResponseCheck {
+        if self.has_evicted { ResponseCheck::Undecided } else { ResponseCheck::Broken }
     }
 
     /// Drops obsolete blocks and redundant configurations. The interval between calls grows with
@@ -287,7 +329,7 @@ impl Key {
         let mut kept: Vec<Configuration> = Vec::new();
         for mut configuration in std::mem::take(&mut self.configurations) {
             configuration.prune(self.horizon);
-            if !kept.iter().any(|it| self.subsumes(it, &configuration)) {
+            if !kept.iter().any(|other| self.subsumes(other, &configuration)) {
                 kept.retain(|other| !self.subsumes(&configuration, other));
                 kept.push(configuration);
             }
@@ -302,11 +344,11 @@ impl Key {
         let is_optional = |write: &Time| !self.pending.modifiers.contains(write);
         a.applied.iter().all(|write| b.is_applied(*write))
             && a.blocks == b.blocks
-            && b.applied.iter().all(|it| a.is_applied(*it) || is_optional(it))
+            && b.applied.iter().all(|write| a.is_applied(*write) || is_optional(write))
     }
 
     #[cfg(test)]
     pub(super) fn block_count(&self) -> usize {
-        self.configurations.iter().map(|it| it.blocks.len()).sum()
+        self.configurations.iter().map(|configuration| configuration.blocks.len()).sum()
     }
 }

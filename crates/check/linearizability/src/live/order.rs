@@ -23,6 +23,8 @@ impl Order {
 
     pub(super) fn append(&mut self, later: &Self) {
         self.earlier += later.earlier;
-        later.newest.iter().for_each(|id| self.push(*id));
+        for &id in &later.newest {
+            self.push(id);
+        }
     }
 }

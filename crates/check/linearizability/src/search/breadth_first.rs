@@ -57,10 +57,8 @@ impl Search<'_> {
             let mut last = None;
             while let Some(mv) = self.next_move(last) {
                 let is_viable = self.make_move(mv, false) && self.make_forced_moves();
-                if self.is_budget_exhausted()
-                    || self.seen.is_full()
-                    || tree.nodes.len() > self.seen.limit()
-                {
+                let is_out_of_memory = self.seen.is_full() || tree.nodes.len() > self.seen.limit();
+                if self.is_budget_exhausted() || is_out_of_memory {
                     return None;
                 }
                 if self.remaining.required_reads == 0 {

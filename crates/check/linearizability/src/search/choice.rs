@@ -9,26 +9,34 @@ impl Search<'_> {
     /// effects are read (in invocation order), ending the segment, hiding calls whose effects are
     /// never read, and placing optional calls.
     pub(super) fn next_move(&self, last: Option<Move>) -> Option<Move> {
-        let seen = match last {
+        let next_place = match last {
             None => self.find_place_move(self.remaining.first()),
-            Some(Move::Place(last)) => {
-                let next = self.find_place_move(self.remaining.next_in_invocation_order(last));
-                if !self.call(last).is_required() {
-                    return next;
-                }
-                next
+            Some(Move::Place(call)) => {
+                self.find_place_move(self.remaining.next_in_invocation_order(call))
             }
             Some(Move::EndSegment | Move::Hide(_)) => None,
         };
+        if let Some(Move::Place(call)) = last
+            && !self.call(call).is_required()
+        {
+            // Optional calls come last, so all other moves have been tried.
+            return next_place;
+        }
+        next_place
+            .or_else(|| self.next_unread_move(last))
+            .or_else(|| self.find_place_move(self.remaining.first_optional()))
+    }
+
+    /// Returns the `EndSegment` or `Hide` move to try after `last`.
+    fn next_unread_move(&self, last: Option<Move>) -> Option<Move> {
         let can_end = matches!(self.view, View::Visible(segment) if !segment.awaited);
-        let unseen = || match last {
+        match last {
             None | Some(Move::Place(_)) if can_end => Some(Move::EndSegment),
-            Some(Move::Hide(last)) => {
-                self.find_hide_move(self.remaining.next_in_return_order(last))
+            Some(Move::Hide(call)) => {
+                self.find_hide_move(self.remaining.next_in_return_order(call))
             }
             _ => self.find_hide_move(self.remaining.first_to_return()),
-        };
-        seen.or_else(unseen).or_else(|| self.find_place_move(self.remaining.first_optional()))
+        }
     }
 
     /// Returns a `Place` move for the first call that can be placed next and whose effect another
@@ -82,8 +90,8 @@ impl Search<'_> {
                 self.can_be_read(values.state_after_append(state, piece), NEVER)
             }
             (View::Visible(_), Effect::Set(id)) => {
-                let is_seen = || call.is_required() || self.can_be_read(values.state_of(id), NEVER);
-                !call.is_blind() && self.matches_response(call) && is_seen()
+                let can_succeed = !call.is_blind() && self.matches_response(call);
+                can_succeed && (call.is_required() || self.can_be_read(values.state_of(id), NEVER))
             }
             _ => false,
         }
@@ -98,10 +106,11 @@ impl Search<'_> {
         let better = self.remaining.earlier_equivalents(index).find(|&other_call| {
             self.count_step();
             let other = self.call(other_call);
-            other.from <= barrier
-                && (other.until < call.until || !call.precedes)
-                && self.has_predecessors_placed(other_call)
-                && (is_optional || other.is_mandatory() && !self.can_precede_last_write(other_call))
+            let is_placeable = other.from <= barrier && self.has_predecessors_placed(other_call);
+            let is_as_urgent = other.until < call.until || !call.precedes;
+            let is_other_optional =
+                || !other.is_mandatory() || self.can_precede_last_write(other_call);
+            is_placeable && is_as_urgent && (is_optional || !is_other_optional())
         });
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned

@@ -20,22 +20,20 @@ impl Search<'_> {
     /// hid are checked.
     pub(super) fn makes_read_unsatisfiable(&self, mv: Move, before: View) -> bool {
         let values = &self.problem.values;
-        let state = match before {
+        let replaced = match before {
             View::Visible(segment) => values.id_of_state(segment.state),
             View::Hidden => None,
         };
         let hidden = match mv {
-            Move::Hide(call) => match self.call(call).effect {
-                Effect::Set(id) => Some(id),
-                _ => None,
-            },
-            _ => None,
+            Move::Hide(call) => self.call(call).effect.written_value(),
+            Move::Place(_) | Move::EndSegment => None,
         };
-        let first = self.remaining.first_reader().map(|call| match self.call(call).precondition {
-            Precondition::Is(id) => id,
-            _ => unreachable!("a reader must require a value"),
-        });
-        [state, hidden, first].into_iter().flatten().any(|id| self.is_value_unreachable(id))
+        let next_read =
+            self.remaining.first_reader().map(|call| match self.call(call).precondition {
+                Precondition::Is(id) => id,
+                _ => unreachable!("a reader must require a value"),
+            });
+        [replaced, hidden, next_read].into_iter().flatten().any(|id| self.is_value_unreachable(id))
     }
 
     /// Whether a remaining call must read the value `id`, but no write can produce that value
@@ -66,7 +64,7 @@ impl Search<'_> {
         };
         let mut origins = std::iter::successors(Some(id), |id| self.origins[id.index()]);
         origins.any(writes)
-            || self.problem.values.can_become(KeyState::Absent, id) && writes(ValueId::ABSENT)
+            || (self.problem.values.can_become(KeyState::Absent, id) && writes(ValueId::ABSENT))
     }
 
     /// Determines whether any remaining call can still read the key's current value. A reader
@@ -75,60 +73,72 @@ impl Search<'_> {
         let View::Visible(ValueSegment { state, .. }) = self.view else {
             return Visibility::Unread;
         };
-        let values = &self.problem.values;
-        let id = values.id_of_state(state);
-        // Find a reader that needs the current value and returns before any remaining call could
-        // write that value again.
-        let waiting_reader = id.and_then(|id| {
-            let reader = self.remaining.first_reader_of(id)?;
-            (!self.can_be_written(id, self.call(reader).until)).then_some(reader)
-        });
-        let calls = &self.problem.calls;
-        let can_read = |call: usize| match calls[call].precondition {
-            Precondition::Anything => false,
-            Precondition::Is(id) => values.can_become(state, id),
-            Precondition::IsNot(excluded) => id != Some(excluded) || values.has_appends(),
-        };
-        if waiting_reader.is_none() && self.remaining.first_reader().is_some_and(can_read) {
+        let waiting_reader = self.find_waiting_reader(state);
+        if waiting_reader.is_none()
+            && self.remaining.first_reader().is_some_and(|call| self.can_read(call, state))
+        {
             return Visibility::Readable;
         }
-        let blocker = self.remaining.in_return_order().find(|&call| {
-            self.count_step();
-            let appends = matches!(calls[call].effect, Effect::Append(_));
-            !appends && !self.can_precede_last_write(call) && !can_read(call)
-        });
-        let end = blocker.map_or(NEVER, |call| calls[call].until);
+        let overwriter = self.find_first_overwriter(state);
+        let deadline = overwriter.map_or(NEVER, |call| self.call(call).until);
         let visibility = match waiting_reader {
-            Some(reader) if calls[reader].from > end => Visibility::TooLate,
+            Some(reader) if self.call(reader).from > deadline => Visibility::TooLate,
             Some(_) => Visibility::Readable,
-            None => {
-                let is_in_time = |&call: &usize| calls[call].from <= end;
-                let optional = self.remaining.optional_calls().take_while(is_in_time);
-                let mut all = self.remaining.iter().take_while(is_in_time).chain(optional);
-                if all.any(|call| {
-                    self.count_step();
-                    can_read(call)
-                }) {
-                    Visibility::Readable
-                } else {
-                    Visibility::Unread
-                }
-            }
+            None if self.has_reader_by(deadline, state) => Visibility::Readable,
+            None => Visibility::Unread,
         };
-        if !matches!(visibility, Visibility::Readable) {
-            waiting_reader
-                .into_iter()
-                .chain(blocker)
-                .for_each(|call| self.record_blocking_return(call));
+        if visibility != Visibility::Readable {
+            for call in waiting_reader.into_iter().chain(overwriter) {
+                self.record_blocking_return(call);
+            }
         }
         visibility
+    }
+
+    /// Whether `call` could read the value `state`, either unchanged or extended by appends.
+    fn can_read(&self, call: usize, state: KeyState) -> bool {
+        let values = &self.problem.values;
+        match self.call(call).precondition {
+            Precondition::Anything => false,
+            Precondition::Is(id) => values.can_become(state, id),
+            Precondition::IsNot(excluded) => {
+                values.id_of_state(state) != Some(excluded) || values.has_appends()
+            }
+        }
+    }
+
+    /// Finds a reader that needs the value `state` and returns before any remaining call could
+    /// write that value again.
+    fn find_waiting_reader(&self, state: KeyState) -> Option<usize> {
+        let id = self.problem.values.id_of_state(state)?;
+        let reader = self.remaining.first_reader_of(id)?;
+        (!self.can_be_written(id, self.call(reader).until)).then_some(reader)
+    }
+
+    /// Finds the earliest-returning call by whose return the value `state` must be gone.
+    fn find_first_overwriter(&self, state: KeyState) -> Option<usize> {
+        self.remaining.in_return_order().find(|&call| {
+            self.count_step();
+            let appends = matches!(self.call(call).effect, Effect::Append(_));
+            !appends && !self.can_precede_last_write(call) && !self.can_read(call, state)
+        })
+    }
+
+    /// Whether a remaining call that was invoked by `deadline` could read the value `state`.
+    fn has_reader_by(&self, deadline: u64, state: KeyState) -> bool {
+        let is_in_time = |&call: &usize| self.call(call).from <= deadline;
+        let required = self.remaining.iter().take_while(is_in_time);
+        let optional = self.remaining.optional_calls().take_while(is_in_time);
+        required.chain(optional).any(|call| {
+            self.count_step();
+            self.can_read(call, state)
+        })
     }
 
     /// Whether some call read a value that no write can produce before that call returns.
     pub(super) fn has_unsatisfiable_read(&self) -> bool {
         let values = &self.problem.values;
-        let mut names = values.all_ids().take_while(|_| !self.is_budget_exhausted());
-        names.any(|id| {
+        values.all_ids().take_while(|_| !self.is_budget_exhausted()).any(|id| {
             self.count_step();
             let Some(reader) = self.remaining.first_reader_of(id) else {
                 return false;

@@ -24,16 +24,18 @@ impl Search<'_> {
                     Visibility::Unread if !segment.awaited => {}
                     Visibility::Unread | Visibility::TooLate => return false,
                 }
-            } else if !self.mark_visited() {
-                return false;
-            } else if let Some(write) = self.find_write_with_ready_readers() {
-                if !(self.make_move(Move::Place(write), true)
-                    && self.place_reads_and_unread_writes())
-                {
+            } else {
+                if !self.mark_visited() {
                     return false;
                 }
-            } else {
-                return true;
+                let Some(write) = self.find_write_with_ready_readers() else {
+                    return true;
+                };
+                let is_viable = self.make_move(Move::Place(write), true)
+                    && self.place_reads_and_unread_writes();
+                if !is_viable {
+                    return false;
+                }
             }
             if !self.make_move(Move::EndSegment, true) {
                 return false;
@@ -48,10 +50,10 @@ impl Search<'_> {
             if !self.place_reads() {
                 return false;
             }
-            let Some(idle) = self.find_unread_write() else {
+            let Some(write) = self.find_unread_write() else {
                 return true;
             };
-            if !self.make_move(Move::Hide(idle), true) {
+            if !self.make_move(Move::Hide(write), true) {
                 return false;
             }
         }
@@ -68,12 +70,11 @@ impl Search<'_> {
         {
             self.count_step();
             let call = self.call(index);
-            if call.is_read()
-                && call.is_required()
+            let is_required_read = call.is_read() && call.is_required();
+            let can_place = is_required_read
                 && self.has_predecessors_placed(index)
-                && self.matches_response(call)
-                && !self.make_move(Move::Place(index), true)
-            {
+                && self.matches_response(call);
+            if can_place && !self.make_move(Move::Place(index), true) {
                 return false;
             }
             at = self.remaining.next_in_invocation_order(index);
@@ -119,11 +120,7 @@ impl Search<'_> {
     /// its value. Placing them early is safe, because it cannot prevent any other call from being
     /// placed.
     fn find_write_with_ready_readers(&self) -> Option<usize> {
-        let barrier = self.earliest_return_time();
-        let open = self.remaining.iter();
-        let mut open = open.take_while(|&call| self.call(call).from <= barrier);
-        let is_in_budget = |_: &usize| !self.is_budget_exhausted();
-        open.by_ref().take_while(is_in_budget).find(|&index| {
+        self.open_calls().take_while(|_| !self.is_budget_exhausted()).find(|&index| {
             self.count_step();
             let call = self.call(index);
             match call.effect {
@@ -144,45 +141,59 @@ impl Search<'_> {
         }
         let overwrite_time = self.overwrite_time(write);
         let is_in_time = |&call: &usize| self.call(call).from <= overwrite_time;
-        let can_read = |call: usize| match self.call(call).precondition {
-            Precondition::Anything => false,
-            Precondition::Is(wanted) => wanted == id,
-            Precondition::IsNot(excluded) => excluded != id,
-        };
         let calls_needing = self.remaining.calls_needing(id).take_while(is_in_time);
-        let failed_cas = self.remaining.failed_cas_calls().take_while(is_in_time);
-        let failed_cas = failed_cas.filter(|&call| values.has_appends() || can_read(call));
+        let failed_cas = self
+            .remaining
+            .failed_cas_calls()
+            .take_while(is_in_time)
+            .filter(|&call| values.has_appends() || self.reads_value(call, id));
         let mut readers = calls_needing.chain(failed_cas).peekable();
         if readers.peek().is_none() {
             return false;
         }
-        let can_follow = |call: usize| {
-            let is_placed =
-                |&other: &usize| self.placed[other].is_some() || other == write || can_read(other);
-            can_read(call)
-                && self.call(call).is_read()
-                && self.call(call).after.iter().all(is_placed)
-        };
         let barrier = self.earliest_return_time();
-        let can_hide = |call: usize| {
-            let other = self.call(call);
-            other.is_blind()
-                && other.from <= barrier
-                && self.has_predecessors_placed(call)
-                && self.is_unread(call)
-        };
         let blocker = self.remaining.in_return_order().find(|&call| {
             self.count_step();
-            call != write && !can_follow(call) && !can_hide(call)
+            call != write
+                && !self.can_follow_write(call, write, id)
+                && !self.is_open_unread_write(call, barrier)
         });
-        let open = blocker.map_or(NEVER, |call| self.call(call).until);
+        let deadline = blocker.map_or(NEVER, |call| self.call(call).until);
         let are_all_placeable = readers.all(|call| {
             self.count_step();
-            can_follow(call) && self.call(call).from <= open
+            self.can_follow_write(call, write, id) && self.call(call).from <= deadline
         });
         if are_all_placeable {
             self.record_blocking_overwriter(write);
         }
         are_all_placeable
+    }
+
+    /// Whether `call` reads the key, and its response is consistent with the value `id`.
+    fn reads_value(&self, call: usize, id: ValueId) -> bool {
+        match self.call(call).precondition {
+            Precondition::Anything => false,
+            Precondition::Is(wanted) => wanted == id,
+            Precondition::IsNot(excluded) => excluded != id,
+        }
+    }
+
+    /// Whether `call` is a read that can be placed among the readers that directly follow `write`,
+    /// which writes the value `id`.
+    fn can_follow_write(&self, call: usize, write: usize, id: ValueId) -> bool {
+        let will_be_placed = |&other: &usize| {
+            self.placed[other].is_some() || other == write || self.reads_value(other, id)
+        };
+        self.reads_value(call, id)
+            && self.call(call).is_read()
+            && self.call(call).after.iter().all(will_be_placed)
+    }
+
+    /// Whether call `index` is a put or delete that was invoked by `barrier`, can be placed now,
+    /// and writes a value that no call can read.
+    fn is_open_unread_write(&self, index: usize, barrier: u64) -> bool {
+        let call = self.call(index);
+        let is_placeable = call.from <= barrier && self.has_predecessors_placed(index);
+        call.is_blind() && is_placeable && self.is_unread(index)
     }
 }

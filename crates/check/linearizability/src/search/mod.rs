@@ -196,14 +196,18 @@ impl<'a> Search<'a> {
 
     /// The earliest return time of the remaining calls. Calls invoked later cannot be placed yet.
     fn earliest_return_time(&self) -> u64 {
-        let first = self.remaining.first_to_return();
-        first.map_or(NEVER, |call| self.call(call).until)
+        self.remaining.first_to_return().map_or(NEVER, |call| self.call(call).until)
+    }
+
+    /// Iterates over the remaining required calls that were invoked early enough to be placed next.
+    fn open_calls(&self) -> impl Iterator<Item = usize> {
+        let barrier = self.earliest_return_time();
+        self.remaining.iter().take_while(move |&call| self.call(call).from <= barrier)
     }
 
     /// Whether the call's predecessors from the same client have all been placed.
     fn has_predecessors_placed(&self, call: usize) -> bool {
-        let after = &self.call(call).after;
-        after.iter().all(|&before| self.placed[before].is_some())
+        self.call(call).after.iter().all(|&before| self.placed[before].is_some())
     }
 
     /// Whether the key's current value is consistent with the call's response.
@@ -224,10 +228,10 @@ impl<'a> Search<'a> {
     fn can_be_read(&self, state: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
         let is_in_time = |call: usize| self.call(call).from <= until;
-        let calls_needing =
+        let first_reader =
             values.id_of_state(state).and_then(|id| self.remaining.calls_needing(id).next());
         values.can_extend_to_named_value(state)
-            || calls_needing.is_some_and(is_in_time)
+            || first_reader.is_some_and(is_in_time)
             || self.remaining.failed_cas_calls().next().is_some_and(is_in_time)
     }
 }

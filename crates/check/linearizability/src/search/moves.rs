@@ -134,17 +134,12 @@ impl Search<'_> {
     /// Returns a hash of the set of required puts, appends and deletes that could be placed next,
     /// excluding the call `except`.
     fn hash_pending_blind_calls(&self, except: usize) -> u128 {
-        let barrier = self.earliest_return_time();
         let mut sum = 0_u128;
-        let open = self.remaining.iter().take_while(|&call| self.call(call).from <= barrier);
-        for index in open {
+        for index in self.open_calls() {
             self.count_step();
             let call = self.call(index);
-            if index != except
-                && call.is_blind()
-                && call.is_required()
-                && self.has_predecessors_placed(index)
-            {
+            let is_required_write = call.is_blind() && call.is_required();
+            if index != except && is_required_write && self.has_predecessors_placed(index) {
                 sum = sum.wrapping_add(self.call_hashes[index]);
             }
         }
@@ -153,11 +148,10 @@ impl Search<'_> {
 
     /// Whether a call can be placed where no call reads its effect.
     pub(super) fn can_hide(&self, call: usize) -> bool {
-        self.call(call).is_blind()
-            && match self.view {
-                View::Hidden => true,
-                View::Visible(_) => self.can_precede_last_write(call),
-            }
+        match self.view {
+            View::Hidden => self.call(call).is_blind(),
+            View::Visible(_) => self.can_precede_last_write(call),
+        }
     }
 
     /// Whether call `index` is a put, append or delete that can be placed right before the write

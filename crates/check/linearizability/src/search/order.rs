@@ -57,18 +57,29 @@ impl Search<'_> {
     }
 }
 
+/// Where a call belongs in the order.
+struct Placement {
+    call: usize,
+    /// The index of the move that placed the call or, for a hidden call, the write that hides it.
+    move_index: usize,
+    /// Whether the call comes just before the call that this move placed.
+    is_hidden: bool,
+}
+
 /// Returns the order produced by `frames`, as positions in the history.
 fn frames_to_order(problem: &Problem, frames: &[Frame]) -> Vec<usize> {
-    let mut places = Vec::with_capacity(frames.len());
-    for (index, frame) in frames.iter().enumerate() {
-        let place = match (frame.mv, frame.before) {
+    let mut placements = Vec::with_capacity(frames.len());
+    for (move_index, frame) in frames.iter().enumerate() {
+        placements.push(match (frame.mv, frame.before) {
             (Move::EndSegment, _) => continue,
-            (Move::Place(call), _) | (Move::Hide(call), View::Hidden) => (index, true, call),
-            (Move::Hide(call), View::Visible(segment)) => (segment.start, false, call),
-        };
-        places.push(place);
+            (Move::Place(call), _) | (Move::Hide(call), View::Hidden) => {
+                Placement { call, move_index, is_hidden: false }
+            }
+            (Move::Hide(call), View::Visible(segment)) => {
+                Placement { call, move_index: segment.start, is_hidden: true }
+            }
+        });
     }
-    places.sort_by_key(|&(index, is_at_end, _)| (index, is_at_end));
-    let position = |(_, _, call): (usize, bool, usize)| problem.calls[call].position;
-    places.into_iter().map(position).collect()
+    placements.sort_by_key(|placement| (placement.move_index, !placement.is_hidden));
+    placements.iter().map(|placement| problem.calls[placement.call].position).collect()
 }
