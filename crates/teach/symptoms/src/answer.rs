@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use crate::demo::Demo;
 
 /// A course or Raft library that has its own catalog of symptoms.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Course {
     /// PingCAP's TinyKV.
     TinyKv,
@@ -68,7 +69,7 @@ pub struct Answer {
     /// Other courses that match the text better, or the candidate courses if `course` is `None`.
     pub other_courses: Vec<Course>,
     /// The kind of match that produced `found`.
-    pub outcome: Outcome,
+    pub outcome: MatchQuality,
     /// Matched symptoms or catalog entries.
     pub found: Vec<Found>,
     /// The tests that the catalog can be filtered by. Empty unless `found` lists the catalog
@@ -80,7 +81,7 @@ pub struct Answer {
 
 /// How well a query matched a catalog. The variants are ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize)]
-pub enum Outcome {
+pub enum MatchQuality {
     /// The text is empty. The answer lists the catalog.
     #[default]
     Empty,

@@ -7,26 +7,13 @@ use i18n::Lang;
 
 use crate::{
     answer::{Course, TestGroup},
-    data::{DataError, Entry, parse_entries},
+    data::{
+        self, CauseEntry, CauseReference, DataError, DemoEntry, SharedData, SymptomEntry,
+        TestGroupEntry, Text,
+    },
     input::Input,
     template::{Match, Template},
 };
-
-const TINYKV_RAFT_ERRORS: &str = include_str!("../data/errors-raft.txt");
-const TINYKV_STORE_ERRORS: &str = include_str!("../data/errors-tinykv.txt");
-const MIT_ERRORS: &str = include_str!("../data/errors-mit.txt");
-const ETCD_ERRORS: &str = include_str!("../data/errors-etcd.txt");
-const GO_ERRORS: &str = include_str!("../data/errors-go.txt");
-const BEHAVIORS: &str = include_str!("../data/behaviors.txt");
-const TESTS: &str = include_str!("../data/tests.txt");
-const CAUSES: [&str; 6] = [
-    include_str!("../data/causes-go.txt"),
-    include_str!("../data/causes-raft.txt"),
-    include_str!("../data/causes-store.txt"),
-    include_str!("../data/causes-service.txt"),
-    include_str!("../data/causes-etcd.txt"),
-    include_str!("../data/causes-normal.txt"),
-];
 
 /// Substrings that identify an output line as a fatal error or test failure. Other lines may be
 /// harmless log output.
@@ -36,7 +23,7 @@ const FATAL_MARKERS: [&str; 3] = ["panic", "fatal", "_test.go:"];
 pub(crate) struct Catalog {
     pub(crate) course: Course,
     pub(crate) symptoms: Vec<Symptom>,
-    groups: Vec<Entry>,
+    groups: Vec<TestGroupEntry>,
     /// All tests, keyed by name. A test appears once for each name that it has had in an edition of
     /// the course.
     tests: BTreeMap<String, Test>,
@@ -44,95 +31,74 @@ pub(crate) struct Catalog {
 
 #[derive(Debug)]
 pub(crate) struct Test {
-    group: &'static str,
+    group: String,
     /// The test's name in the oldest edition of the course.
     pub(crate) name: String,
 }
 
 #[derive(Debug)]
 pub(crate) struct Symptom {
-    pub(crate) entry: Entry,
-    rank: Rank,
+    pub(crate) entry: SymptomEntry,
+    course: Course,
     templates: Vec<Template>,
-    pub(crate) links: Vec<Link>,
+    pub(crate) causes: Vec<PossibleCause>,
 }
 
-/// The sort priority of a symptom when the output contains several error lines.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
-    /// A root cause of other failures, which is listed first.
-    First,
-    Normal,
-    /// A line that is often harmless, which is listed last.
-    Last,
-}
-
-/// One possible cause of a symptom.
+/// One possible cause of a symptom, with the advice for one course.
 #[derive(Debug)]
-pub(crate) struct Link {
-    pub(crate) cause: Entry,
-    /// What distinguishes this cause from the symptom's other causes, in English and Chinese.
-    pub(crate) sign: [&'static str; 2],
-    pub(crate) demo: Option<Entry>,
+pub(crate) struct PossibleCause {
+    pub(crate) id: String,
+    pub(crate) entry: CauseEntry,
+    /// What distinguishes this cause from the symptom's other causes.
+    pub(crate) clue: Text,
+    pub(crate) demo: Option<DemoEntry>,
+}
+
+/// A symptom's error line in the pasted text.
+pub(crate) struct Occurrence<'a> {
+    pub(crate) symptom: &'a Symptom,
+    pub(crate) matched: Match,
+    is_fatal: bool,
 }
 
 impl Catalog {
-    pub(crate) fn read(course: Course, demos: &[Entry]) -> Result<Self, DataError> {
-        let read = |files: &[&'static str]| {
-            let files = files.iter().map(|file| parse_entries(file, Some(course)));
-            Ok(files.collect::<Result<Vec<_>, DataError>>()?.concat())
-        };
-        let causes = read(&CAUSES)?;
-        let mut symptoms = read(match course {
-            Course::TinyKv => &[TINYKV_STORE_ERRORS, TINYKV_RAFT_ERRORS, GO_ERRORS, BEHAVIORS],
-            Course::Mit => &[MIT_ERRORS, GO_ERRORS, BEHAVIORS],
-            Course::Etcd => &[ETCD_ERRORS],
-        })?;
+    pub(crate) fn read(course: Course, shared: &SharedData) -> Result<Self, DataError> {
+        let mut symptoms = data::read_symptoms(course)?
+            .into_iter()
+            .map(|entry| Symptom::new(entry, course, shared))
+            .collect::<Result<Vec<_>, _>>()?;
         // Drop symptoms from shared files whose causes all belong to other courses.
-        symptoms.retain(|entry| !entry.get("cause").is_empty());
-        let symptoms = symptoms.into_iter().map(|entry| Symptom::read(entry, &causes, demos));
-        let mut groups = read(&[TESTS])?;
-        groups.retain(|group| !group.get("labs").is_empty());
-        let mut tests = BTreeMap::new();
-        for group in &groups {
-            for (stem, name) in group.words("test").zip(test_names_in_group(group)) {
-                for lab in group.words("labs") {
-                    let (group, name) = (group.name, name.clone());
-                    tests.insert(format!("{stem}{lab}"), Test { group, name });
-                }
-            }
-        }
-        Ok(Self { course, symptoms: symptoms.collect::<Result<_, _>>()?, groups, tests })
+        symptoms.retain(|symptom| !symptom.causes.is_empty());
+        let groups: Vec<TestGroupEntry> =
+            shared.test_groups.iter().filter(|group| group.course == course).cloned().collect();
+        let tests = index_tests(&groups);
+        Ok(Self { course, symptoms, groups, tests })
     }
 
     /// Finds the symptoms whose error line appears in `input`, at most one per line. They are
     /// sorted by rank. Within a rank, fatal lines come first, and ties keep their order in the
     /// input.
-    pub(crate) fn find_matches(&self, input: &Input) -> Vec<(&Symptom, Match)> {
+    pub(crate) fn find_matches(&self, input: &Input) -> Vec<Occurrence<'_>> {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
-            if let Some(matched) = symptom.find(input) {
-                by_line.entry(input.line_bounds(matched.all.start)).or_insert((symptom, matched));
-            }
+            let Some(matched) = symptom.find(input) else {
+                continue;
+            };
+            let line = input.line_range(matched.all.start);
+            by_line.entry(line.start).or_insert_with(|| {
+                let text = &input.lower[line];
+                let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
+                Occurrence { symptom, matched, is_fatal }
+            });
         }
-        let mut matches: Vec<_> = by_line.into_iter().collect();
-        matches.sort_by_key(|((start, end), (symptom, _))| {
-            let line = &input.lower[*start..*end];
-            (symptom.rank, !FATAL_MARKERS.iter().any(|word| line.contains(word)))
-        });
-        matches.into_iter().map(|(_, found)| found).collect()
+        let mut occurrences: Vec<Occurrence<'_>> = by_line.into_values().collect();
+        occurrences.sort_by_key(|found| (found.symptom.entry.rank, !found.is_fatal));
+        occurrences
     }
 
     /// Finds the symptoms whose name, samples or description contain every word of `input`.
     pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
-        let has_words = |symptom: &&Symptom| {
-            let entry = &symptom.entry;
-            let texts = ["sample", "en", "zh"].into_iter().flat_map(|field| entry.values(field));
-            let text = texts.chain([entry.name]).collect::<Vec<_>>().join("\n");
-            let text = text.to_ascii_lowercase();
-            input.lower.split_whitespace().all(|word| text.contains(word))
-        };
-        self.symptoms.iter().filter(has_words).collect()
+        self.symptoms.iter().filter(|symptom| symptom.has_keywords(input)).collect()
     }
 
     pub(crate) fn test_by_name(&self, name: &str) -> Option<&Test> {
@@ -150,85 +116,120 @@ impl Catalog {
     }
 
     pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {
-        let group = |group: &Entry| {
-            let labs = group.get("labs").replace(' ', " / ");
-            TestGroup {
-                title: format!("{labs}: {}", group.get(lang.pick("en", "zh"))),
-                tests: test_names_in_group(group).collect(),
-            }
-        };
-        self.groups.iter().map(group).collect()
+        self.groups
+            .iter()
+            .map(|group| TestGroup {
+                title: format!("{}: {}", group.labs.join(" / "), group.title.get(lang)),
+                tests: group.stems.iter().map(|stem| group.oldest_name(stem)).collect(),
+            })
+            .collect()
     }
 }
 
-fn test_names_in_group(group: &Entry) -> impl Iterator<Item = String> {
-    let lab = group.words("labs").next().unwrap_or_default();
-    group.words("test").map(move |stem| format!("{stem}{lab}"))
+fn index_tests(groups: &[TestGroupEntry]) -> BTreeMap<String, Test> {
+    let mut tests = BTreeMap::new();
+    for group in groups {
+        for stem in &group.stems {
+            for lab in &group.labs {
+                let test = Test { group: group.id.clone(), name: group.oldest_name(stem) };
+                tests.insert(format!("{stem}{lab}"), test);
+            }
+        }
+    }
+    tests
+}
+
+impl PossibleCause {
+    fn resolve(
+        reference: &CauseReference,
+        symptom: &str,
+        course: Course,
+        shared: &SharedData,
+    ) -> Result<Self, DataError> {
+        let id = reference.id.clone();
+        let Some(entry) = shared.causes.get(&id) else {
+            return Err(DataError::UnknownCause { symptom: symptom.to_owned(), cause: id });
+        };
+        let demo = entry.demo.as_ref().and_then(|bug| shared.demos.get(bug)).cloned();
+        if let Some(bug) = &entry.demo
+            && demo.is_none()
+        {
+            return Err(DataError::UnknownDemo { cause: id, demo: bug.clone() });
+        }
+        Ok(Self { id, entry: entry.clone().for_course(course), clue: reference.clue.clone(), demo })
+    }
 }
 
 impl Symptom {
-    fn read(entry: Entry, causes: &[Entry], demos: &[Entry]) -> Result<Self, DataError> {
-        let rank = match entry.get("rank") {
-            "first" => Rank::First,
-            "" => Rank::Normal,
-            "last" => Rank::Last,
-            other => return Err(entry.value_error("rank", other)),
-        };
-        let template = |text| Template::read(text).ok_or_else(|| entry.value_error("match", text));
-        let named = |all: &[Entry], field, name: &'static str| {
-            let found = all.iter().find(|entry| entry.name == name);
-            found.cloned().ok_or_else(|| entry.value_error(field, name))
-        };
-        let link = |line: &'static str| {
-            let mut parts = line.split('|').map(str::trim);
-            let [name, en, zh] = [(); 3].map(|()| parts.next().unwrap_or_default());
-            let cause = named(causes, "cause", name)?;
-            let demo = cause.values("demo").next().map(|name| named(demos, "demo", name));
-            Ok(Link { demo: demo.transpose()?, cause, sign: [en, zh] })
-        };
-        Ok(Self {
-            rank,
-            templates: entry.values("match").map(template).collect::<Result<_, _>>()?,
-            links: entry.values("cause").map(link).collect::<Result<_, _>>()?,
-            entry,
-        })
+    fn new(entry: SymptomEntry, course: Course, shared: &SharedData) -> Result<Self, DataError> {
+        let templates = entry
+            .patterns
+            .iter()
+            .map(|pattern| {
+                Template::read(pattern).ok_or_else(|| DataError::Pattern {
+                    symptom: entry.id.clone(),
+                    pattern: pattern.clone(),
+                })
+            })
+            .collect::<Result<_, _>>()?;
+        let causes = entry
+            .causes
+            .iter()
+            .filter(|cause| cause.course.is_none_or(|only| only == course))
+            .map(|cause| PossibleCause::resolve(cause, &entry.id, course, shared))
+            .collect::<Result<_, _>>()?;
+        Ok(Self { entry, course, templates, causes })
+    }
+
+    fn has_keywords(&self, input: &Input) -> bool {
+        let SymptomEntry { id, samples, meaning, .. } = &self.entry;
+        let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh)
+            .to_ascii_lowercase();
+        input.lower.split_whitespace().all(|word| text.contains(word))
+    }
+
+    /// Whether one of the causes has a demo of the injected bug `bug`.
+    pub(crate) fn has_demo_of(&self, bug: &str) -> bool {
+        self.causes.iter().any(|cause| cause.entry.demo.as_deref() == Some(bug))
     }
 
     /// Finds the first occurrence of this symptom's error line in `input`.
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
-        let matches = self.templates.iter().filter_map(|template| template.find(&input.lower));
-        matches.min_by_key(|matched| matched.all.start)
+        self.templates
+            .iter()
+            .filter_map(|template| template.find(&input.lower))
+            .min_by_key(|matched| matched.all.start)
     }
 
     /// Returns whether this symptom can occur in `test`. A symptom without a `tests` field applies
     /// to all tests.
     pub(crate) fn applies_to(&self, test: &Test) -> bool {
         let path = format!("{}/{}", test.group, test.name);
-        self.entry.get("tests").is_empty()
-            || self.entry.words("tests").any(|part| path.contains(part))
+        let filters = self.entry.test_filters(self.course);
+        filters.is_empty() || filters.iter().any(|filter| path.contains(filter))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::demo::DEMOS;
 
     fn load_catalogs() -> [Catalog; 3] {
-        let demos = parse_entries(DEMOS, None).expect("valid demos");
-        Course::ALL.map(|course| Catalog::read(course, &demos).expect("valid data"))
+        let shared = SharedData::read().expect("valid data");
+        Course::ALL.map(|course| Catalog::read(course, &shared).expect("valid data"))
     }
 
     #[test]
     fn every_sample_matches_only_its_symptom() {
         for catalog in load_catalogs() {
             for symptom in &catalog.symptoms {
-                let name = symptom.entry.name;
-                let has_sample = !symptom.entry.get("sample").is_empty();
+                let name = &symptom.entry.id;
+                let has_sample = !symptom.entry.samples.is_empty();
                 assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
-                for sample in symptom.entry.values("sample") {
+                for sample in &symptom.entry.samples {
                     let matches = catalog.find_matches(&Input::new(sample));
-                    let names: Vec<_> = matches.iter().map(|(item, _)| item.entry.name).collect();
+                    let names: Vec<_> =
+                        matches.iter().map(|found| &found.symptom.entry.id).collect();
                     assert_eq!(names, [name], "{sample}");
                 }
             }
@@ -238,12 +239,14 @@ mod tests {
     #[test]
     fn every_cause_belongs_to_a_symptom() {
         let catalogs = load_catalogs();
-        let symptoms = catalogs.iter().flat_map(|catalog| &catalog.symptoms);
-        let links = symptoms.flat_map(|symptom| &symptom.links);
-        let linked: Vec<&str> = links.map(|link| link.cause.name).collect();
-        for cause in CAUSES.iter().flat_map(|file| parse_entries(file, None).expect("valid causes"))
-        {
-            assert!(linked.contains(&cause.name), "{}", cause.name);
+        let linked: Vec<&String> = catalogs
+            .iter()
+            .flat_map(|catalog| &catalog.symptoms)
+            .flat_map(|symptom| &symptom.causes)
+            .map(|cause| &cause.id)
+            .collect();
+        for id in SharedData::read().expect("valid data").causes.keys() {
+            assert!(linked.contains(&id), "{id}");
         }
     }
 
@@ -252,7 +255,7 @@ mod tests {
         for catalog in load_catalogs().iter().filter(|catalog| !catalog.tests.is_empty()) {
             for symptom in &catalog.symptoms {
                 let is_listed = catalog.tests.values().any(|test| symptom.applies_to(test));
-                assert!(is_listed, "{:?}: {}", catalog.course, symptom.entry.name);
+                assert!(is_listed, "{:?}: {}", catalog.course, symptom.entry.id);
             }
         }
     }

@@ -1,76 +1,262 @@
-//! The parser for the files in `data/`.
+//! The format of the files in `data/`. See `docs/internals/symptoms.md`.
 
-use crate::answer::Course;
+use std::collections::BTreeMap;
+
+use i18n::Lang;
+use serde::{Deserialize, de::DeserializeOwned};
+
+use crate::{
+    answer::Course,
+    demo::{Step, Target},
+};
 
 /// An error in a data file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DataError {
-    /// A line is not an entry header, a field or a comment.
-    #[error("cannot parse line: {0}")]
-    Syntax(&'static str),
-    /// A field has an invalid value, or refers to an entry that does not exist.
-    #[error("[{entry}]: invalid `{field}`: {value}")]
-    Value {
-        /// The name of the entry.
-        entry: &'static str,
-        /// The name of the field.
-        field: &'static str,
-        /// The invalid part of the field's value.
-        value: &'static str,
-    },
+    /// A file is not valid TOML, or has a missing or unknown key.
+    #[error("data/{file}: {error}")]
+    Toml { file: &'static str, error: toml::de::Error },
+    /// A pattern has nothing to search for.
+    #[error("symptom {symptom}: add literal text to each part of the pattern {pattern:?}")]
+    Pattern { symptom: String, pattern: String },
+    /// A symptom lists a cause that does not exist.
+    #[error("symptom {symptom}: unknown cause {cause:?}; add it to a data/causes-*.toml file")]
+    UnknownCause { symptom: String, cause: String },
+    /// A cause names a demo that does not exist.
+    #[error("cause {cause}: unknown demo {demo:?}; add it to data/demos.toml")]
+    UnknownDemo { cause: String, demo: String },
 }
 
-/// A `[name]` header and the `field: value` lines below it.
-#[derive(Debug, Clone)]
-pub(crate) struct Entry {
-    pub(crate) name: &'static str,
-    fields: Vec<(&'static str, &'static str)>,
+/// A file that is embedded in the program.
+struct DataFile {
+    name: &'static str,
+    text: &'static str,
 }
 
-impl Entry {
-    pub(crate) fn values(&self, field: &str) -> impl Iterator<Item = &'static str> {
-        let named = self.fields.iter().filter(move |(name, _)| *name == field);
-        named.map(|(_, value)| *value)
-    }
-
-    /// The first value of a field, or an empty string.
-    pub(crate) fn get(&self, field: &str) -> &'static str {
-        self.values(field).next().unwrap_or_default()
-    }
-
-    pub(crate) fn words(&self, field: &str) -> impl Iterator<Item = &'static str> {
-        self.values(field).flat_map(str::split_whitespace)
-    }
-
-    pub(crate) const fn value_error(&self, field: &'static str, value: &'static str) -> DataError {
-        let entry = self.name;
-        DataError::Value { entry, field, value }
+impl DataFile {
+    fn parse<T: DeserializeOwned>(&self) -> Result<T, DataError> {
+        toml::from_str(self.text).map_err(|error| DataError::Toml { file: self.name, error })
     }
 }
 
-/// Parses a file for one course. A field written as `field@course` is dropped for other courses.
-pub(crate) fn parse_entries(
-    file: &'static str,
-    course: Option<Course>,
-) -> Result<Vec<Entry>, DataError> {
-    let mut entries: Vec<Entry> = Vec::new();
-    for line in file.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-        if let Some(name) = line.strip_prefix('[').and_then(|line| line.strip_suffix(']')) {
-            let fields = Vec::new();
-            entries.push(Entry { name, fields });
-            continue;
+macro_rules! data_file {
+    ($name:literal) => {
+        DataFile { name: $name, text: include_str!(concat!("../data/", $name)) }
+    };
+}
+
+const TINYKV_RAFT_ERRORS: DataFile = data_file!("errors-raft.toml");
+const TINYKV_STORE_ERRORS: DataFile = data_file!("errors-tinykv.toml");
+const MIT_ERRORS: DataFile = data_file!("errors-mit.toml");
+const ETCD_ERRORS: DataFile = data_file!("errors-etcd.toml");
+const GO_ERRORS: DataFile = data_file!("errors-go.toml");
+const BEHAVIORS: DataFile = data_file!("behaviors.toml");
+const TESTS: DataFile = data_file!("tests.toml");
+const DEMOS: DataFile = data_file!("demos.toml");
+const CAUSES: [DataFile; 6] = [
+    data_file!("causes-go.toml"),
+    data_file!("causes-raft.toml"),
+    data_file!("causes-store.toml"),
+    data_file!("causes-service.toml"),
+    data_file!("causes-etcd.toml"),
+    data_file!("causes-normal.toml"),
+];
+
+/// The entries that all courses share.
+#[derive(Debug)]
+pub(crate) struct SharedData {
+    /// The causes, by ID.
+    pub(crate) causes: BTreeMap<String, CauseEntry>,
+    /// The demos, by the name of their injected bug.
+    pub(crate) demos: BTreeMap<String, DemoEntry>,
+    pub(crate) test_groups: Vec<TestGroupEntry>,
+}
+
+impl SharedData {
+    pub(crate) fn read() -> Result<Self, DataError> {
+        #[derive(Deserialize)]
+        #[serde(deny_unknown_fields)]
+        struct TestFile {
+            group: Vec<TestGroupEntry>,
         }
-        let (entry, (mut field, value)) =
-            entries.last_mut().zip(line.split_once(':')).ok_or(DataError::Syntax(line))?;
-        if let Some((name, id)) = field.split_once('@') {
-            let owner = Course::ALL.into_iter().find(|course| course.id() == id);
-            if Some(owner.ok_or(DataError::Syntax(line))?) != course {
-                continue;
-            }
-            field = name;
+        let mut causes = BTreeMap::new();
+        for file in &CAUSES {
+            causes.append(&mut file.parse()?);
         }
-        // Strip only one space, because code keeps its indentation.
-        entry.fields.push((field, value.strip_prefix(' ').unwrap_or(value)));
+        Ok(Self { causes, demos: read_demos()?, test_groups: TESTS.parse::<TestFile>()?.group })
     }
-    Ok(entries)
+}
+
+pub(crate) fn read_demos() -> Result<BTreeMap<String, DemoEntry>, DataError> {
+    DEMOS.parse()
+}
+
+/// Reads the symptom files of `course`, in display order.
+pub(crate) fn read_symptoms(course: Course) -> Result<Vec<SymptomEntry>, DataError> {
+    #[derive(Deserialize)]
+    #[serde(deny_unknown_fields)]
+    struct SymptomFile {
+        symptom: Vec<SymptomEntry>,
+    }
+    let files: &[DataFile] = match course {
+        Course::TinyKv => &[TINYKV_STORE_ERRORS, TINYKV_RAFT_ERRORS, GO_ERRORS, BEHAVIORS],
+        Course::Mit => &[MIT_ERRORS, GO_ERRORS, BEHAVIORS],
+        Course::Etcd => &[ETCD_ERRORS],
+    };
+    let mut symptoms = Vec::new();
+    for file in files {
+        symptoms.extend(file.parse::<SymptomFile>()?.symptom);
+    }
+    Ok(symptoms)
+}
+
+/// A text in both languages. It is empty if an optional key is missing.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Text {
+    pub(crate) en: String,
+    pub(crate) zh: String,
+}
+
+impl Text {
+    pub(crate) fn get(&self, lang: Lang) -> &str {
+        match lang {
+            Lang::En => &self.en,
+            Lang::Zh => &self.zh,
+        }
+    }
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SymptomEntry {
+    pub(crate) id: String,
+    #[serde(default)]
+    pub(crate) patterns: Vec<String>,
+    #[serde(default)]
+    pub(crate) samples: Vec<String>,
+    #[serde(default)]
+    pub(crate) printed_in: String,
+    #[serde(default)]
+    pub(crate) rank: Rank,
+    #[serde(default)]
+    tests: Vec<String>,
+    #[serde(default)]
+    course_tests: BTreeMap<Course, Vec<String>>,
+    pub(crate) meaning: Text,
+    #[serde(default)]
+    pub(crate) question: Text,
+    pub(crate) causes: Vec<CauseReference>,
+}
+
+impl SymptomEntry {
+    /// Returns the substrings that select the tests of `course` in which the symptom can occur.
+    pub(crate) fn test_filters(&self, course: Course) -> &[String] {
+        self.course_tests.get(&course).unwrap_or(&self.tests)
+    }
+}
+
+/// The sort priority of a symptom when the output contains several error lines.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Rank {
+    /// A root cause of other failures, which is listed first.
+    First,
+    #[default]
+    Normal,
+    /// A line that is often harmless, which is listed last.
+    Last,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CauseReference {
+    pub(crate) id: String,
+    /// The only course in which this cause applies, or `None` for all courses.
+    pub(crate) course: Option<Course>,
+    /// What distinguishes this cause from the symptom's other causes.
+    #[serde(default)]
+    pub(crate) clue: Text,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CauseEntry {
+    pub(crate) title: Text,
+    pub(crate) check: Text,
+    #[serde(default)]
+    pub(crate) fix: Text,
+    #[serde(default)]
+    pub(crate) code: String,
+    #[serde(default, rename = "course")]
+    overrides: BTreeMap<Course, CauseOverride>,
+    pub(crate) demo: Option<String>,
+    pub(crate) bug: Option<String>,
+    #[serde(default)]
+    pub(crate) lesson: String,
+    #[serde(default)]
+    pub(crate) scenario: String,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct CauseOverride {
+    fix: Option<Text>,
+    code: Option<String>,
+}
+
+impl CauseEntry {
+    /// Applies the overrides of `course`.
+    pub(crate) fn for_course(mut self, course: Course) -> Self {
+        if let Some(CauseOverride { fix, code }) = self.overrides.remove(&course) {
+            self.fix = fix.unwrap_or(self.fix);
+            self.code = code.unwrap_or(self.code);
+        }
+        self
+    }
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DemoEntry {
+    pub(crate) target: Target,
+    #[serde(default)]
+    pub(crate) all_stores: bool,
+    #[serde(default)]
+    pub(crate) panics: bool,
+    pub(crate) steps: Vec<Step>,
+    #[serde(default)]
+    pub(crate) until: Vec<String>,
+    #[serde(default)]
+    pub(crate) inspect: Inspect,
+    pub(crate) effect: Text,
+}
+
+/// Where the effect of a demo is visible.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Inspect {
+    pub(crate) store: u64,
+    #[serde(default)]
+    pub(crate) panel: String,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct TestGroupEntry {
+    pub(crate) id: String,
+    pub(crate) course: Course,
+    /// The suffixes of the test names, starting with that of the oldest edition of the course.
+    pub(crate) labs: Vec<String>,
+    pub(crate) title: Text,
+    /// The test names without their suffix.
+    pub(crate) stems: Vec<String>,
+}
+
+impl TestGroupEntry {
+    /// Returns a test's name in the oldest edition of the course.
+    pub(crate) fn oldest_name(&self, stem: &str) -> String {
+        let lab = self.labs.first().map_or("", String::as_str);
+        format!("{stem}{lab}")
+    }
 }

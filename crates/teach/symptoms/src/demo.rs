@@ -1,13 +1,11 @@
-//! Demos: an injected bug and the steps that make its effect visible. See `data/demos.txt`.
+//! Demos: an injected bug and the steps that make its effect visible. See `data/demos.toml`.
 
 use serde::{Deserialize, Serialize};
-use strum::{EnumString, IntoStaticStr};
+use strum::IntoStaticStr;
 
 use i18n::Lang;
 
-use crate::data::{DataError, Entry, parse_entries};
-
-pub(crate) const DEMOS: &str = include_str!("../data/demos.txt");
+use crate::data::{self, DemoEntry};
 
 /// An injected bug and the steps that make its effect visible in a running cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +41,7 @@ pub const DEFAULT_SEED: u64 = 1;
 
 /// The store that a demo's steps act on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Target {
     /// The leader of the displayed region.
     Leader,
@@ -51,7 +50,8 @@ pub enum Target {
 }
 
 /// A step of a demo.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, EnumString, IntoStaticStr)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Step {
     /// Crash the store.
@@ -107,39 +107,26 @@ impl Step {
 }
 
 impl Demo {
-    pub(crate) fn read(entry: &Entry, lang: Lang) -> Result<Self, DataError> {
-        let on = entry.get("on");
-        let target = match on.trim_start_matches("all ") {
-            "leader" => Target::Leader,
-            "follower" => Target::Follower,
-            _ => return Err(entry.value_error("on", on)),
-        };
-        let step = |name| Step::try_from(name).map_err(|_| entry.value_error("do", name));
-        let sees = entry.get("see").split(';').map(str::trim);
-        let sees = sees.filter(|condition| !condition.is_empty());
-        let mut look = entry.words("look");
-        let store = look.next().and_then(|store| store.strip_prefix('S')?.parse().ok());
-        Ok(Self {
-            bug: entry.name.to_owned(),
-            target,
-            is_everywhere: on.starts_with("all "),
-            is_fatal: entry.get("fatal") == "yes",
-            steps: entry.words("do").map(step).collect::<Result<_, _>>()?,
-            effect: entry.get(lang.pick("en", "zh")).to_owned(),
-            sees: sees.map(str::to_owned).collect(),
-            store: store.unwrap_or_default(),
-            panel: look.next().unwrap_or_default().to_owned(),
+    pub(crate) fn new(bug: &str, entry: &DemoEntry, lang: Lang) -> Self {
+        Self {
+            bug: bug.to_owned(),
+            target: entry.target,
+            is_everywhere: entry.all_stores,
+            is_fatal: entry.panics,
+            steps: entry.steps.clone(),
+            effect: entry.effect.get(lang).to_owned(),
+            sees: entry.until.clone(),
+            store: entry.inspect.store,
+            panel: entry.inspect.panel.clone(),
             seed: DEFAULT_SEED,
-        })
+        }
     }
 }
 
 /// Returns the demo of an injected bug, or `None` if it has none. Unlike
-/// [`Library`](crate::Library), this function does not use the symptom catalogs, which keeps them
-/// out of the caller's binary.
+/// [`Library`](crate::Library), this function does not parse the symptom catalogs.
 #[must_use]
 pub fn demo(bug: &str, lang: Lang) -> Option<Demo> {
-    let entries = parse_entries(DEMOS, None).ok()?;
-    let entry = entries.iter().find(|entry| entry.name == bug)?;
-    Demo::read(entry, lang).ok()
+    let demos = data::read_demos().ok()?;
+    Some(Demo::new(bug, demos.get(bug)?, lang))
 }

@@ -1,5 +1,7 @@
 //! Normalizes pasted text: strips color codes and control characters, and collapses whitespace.
 
+use std::ops::Range;
+
 /// Pasted text, normalized for searching. `text` and `lower` have the same length, so a byte offset
 /// into one is also valid in the other.
 pub(crate) struct Input {
@@ -38,11 +40,11 @@ impl Input {
         Self { text, lower }
     }
 
-    /// Returns the start and end offsets of the line that contains byte offset `at`.
-    pub(crate) fn line_bounds(&self, at: usize) -> (usize, usize) {
-        let begin = self.lower[..at].rfind('\n').map_or(0, |before| before + 1);
-        let end = self.lower[at..].find('\n');
-        (begin, end.map_or(self.lower.len(), |length| at + length))
+    /// Returns the byte range of the line that contains byte offset `at`.
+    pub(crate) fn line_range(&self, at: usize) -> Range<usize> {
+        let start = self.lower[..at].rfind('\n').map_or(0, |newline| newline + 1);
+        let end = self.lower[at..].find('\n').map_or(self.lower.len(), |length| at + length);
+        start..end
     }
 }
 
@@ -65,6 +67,6 @@ mod tests {
         let input = Input::new("\u{1b}[1;31mpanic:\u{1b}[0m \t request\r\n  Timeout\u{7}\u{1b}");
         assert_eq!(input.text, "panic: request\nTimeout");
         assert_eq!(input.lower, "panic: request\ntimeout");
-        assert_eq!(input.line_bounds(16), (15, 22));
+        assert_eq!(input.line_range(16), 15..22);
     }
 }

@@ -18,7 +18,9 @@ mod library;
 mod show;
 mod template;
 
-pub use answer::{Answer, Cause, CodeLine, Course, Found, Outcome, Piece, Question, TestGroup};
+pub use answer::{
+    Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Question, TestGroup,
+};
 pub use data::DataError;
 pub use demo::{DEFAULT_SEED, Demo, Step, Target, demo};
 pub use library::Library;

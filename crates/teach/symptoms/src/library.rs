@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use i18n::Lang;
 
 use crate::{
-    answer::{Answer, Course, Found, Outcome, Question},
-    catalog::{Catalog, Symptom},
-    data::{DataError, parse_entries},
-    demo::{DEMOS, Demo},
+    answer::{Answer, Course, Found, MatchQuality, Question},
+    catalog::Catalog,
+    data::{DataError, SharedData},
+    demo::Demo,
     input::Input,
 };
 
@@ -20,13 +20,13 @@ const MAX_QUERY_BYTES: usize = 200;
 #[derive(Debug)]
 pub struct Library {
     catalogs: Vec<Catalog>,
-    demos: BTreeMap<&'static str, Demo>,
+    demos: BTreeMap<String, Demo>,
 }
 
 /// The result of looking up a text in one catalog.
 struct Lookup<'a> {
     catalog: &'a Catalog,
-    outcome: Outcome,
+    outcome: MatchQuality,
     found: Vec<Found>,
     /// The name of the test mentioned in the query text, if it belongs to this course.
     test: Option<&'a str>,
@@ -37,15 +37,19 @@ impl Library {
     ///
     /// # Errors
     ///
-    /// Returns the first invalid line or field.
+    /// Returns the first invalid entry.
     pub fn read() -> Result<Self, DataError> {
-        let demos = parse_entries(DEMOS, None)?;
-        let catalogs = Course::ALL.map(|course| Catalog::read(course, &demos));
-        let demos = demos.iter().map(|entry| Ok((entry.name, Demo::read(entry, Lang::En)?)));
-        Ok(Self {
-            catalogs: catalogs.into_iter().collect::<Result<_, _>>()?,
-            demos: demos.collect::<Result<_, DataError>>()?,
-        })
+        let shared = SharedData::read()?;
+        let catalogs = Course::ALL
+            .into_iter()
+            .map(|course| Catalog::read(course, &shared))
+            .collect::<Result<_, _>>()?;
+        let demos = shared
+            .demos
+            .iter()
+            .map(|(bug, entry)| (bug.clone(), Demo::new(bug, entry, Lang::En)))
+            .collect();
+        Ok(Self { catalogs, demos })
     }
 
     /// Looks up the question's text in the catalog of the selected course. If no course is
@@ -59,8 +63,8 @@ impl Library {
     }
 
     /// The names of all injected bugs that have a demo.
-    pub fn bugs_with_demo(&self) -> impl Iterator<Item = &'static str> {
-        self.demos.keys().copied()
+    pub fn bugs_with_demo(&self) -> impl Iterator<Item = &str> {
+        self.demos.keys().map(String::as_str)
     }
 
     /// Returns the demo of an injected bug, with its text in English, or `None` if the bug has no
@@ -74,91 +78,118 @@ impl Library {
     /// with the cause that the bug's demo reproduces.
     fn lookup_bug(&self, question: &Question) -> Option<Answer> {
         let bug = &self.demo(&question.text)?.bug;
-        let is_selected = |course| question.course.is_none_or(|selected| selected == course);
-        let mut catalogs = self.catalogs.iter().filter(|item| is_selected(item.course));
-        catalogs.find_map(|catalog| {
-            let mut symptoms = catalog.symptoms.iter();
-            let symptom = symptoms
-                .find(|symptom| symptom.links.iter().any(|link| link.cause.get("demo") == bug))?;
-            let mut found = symptom.to_catalog_entry(question.lang);
-            found.causes.retain(|cause| cause.demo.is_some() && cause.bug == *bug);
-            found.causes.truncate(1);
-            Some(Answer {
-                course: Some(catalog.course),
-                outcome: Outcome::Match,
-                found: vec![found],
-                ..Answer::default()
+        self.catalogs
+            .iter()
+            .filter(|catalog| question.course.is_none_or(|course| course == catalog.course))
+            .find_map(|catalog| {
+                let symptom = catalog.symptoms.iter().find(|symptom| symptom.has_demo_of(bug))?;
+                let mut found = symptom.to_catalog_entry(question.lang);
+                found.causes.retain(|cause| cause.demo.is_some() && cause.bug == *bug);
+                found.causes.truncate(1);
+                Some(Answer {
+                    course: Some(catalog.course),
+                    outcome: MatchQuality::Match,
+                    found: vec![found],
+                    ..Answer::default()
+                })
             })
-        })
     }
 
     fn search(&self, question: &Question) -> Answer {
-        let (input, lang) = (Input::new(&question.text), question.lang);
-        let lookup = |catalog| Lookup::new(catalog, &input, lang);
-        let lookups: Vec<Lookup<'_>> = self.catalogs.iter().map(lookup).collect();
-        let best = lookups.iter().map(Lookup::match_score).max();
-        let candidates = lookups.iter().filter(|lookup| match question.course {
-            Some(course) => lookup.catalog.course == course,
-            None => Some(lookup.match_score()) == best,
-        });
-        let candidates: Vec<&Lookup<'_>> = candidates.collect();
-        let has_results = |lookup: &&Lookup<'_>| !lookup.found.is_empty();
-        let course = |lookup: &Lookup<'_>| lookup.catalog.course;
+        let input = Input::new(&question.text);
+        let lookups: Vec<Lookup<'_>> = self
+            .catalogs
+            .iter()
+            .map(|catalog| Lookup::new(catalog, &input, question.lang))
+            .collect();
+        let best_score = lookups.iter().map(Lookup::match_score).max();
+        let candidates: Vec<&Lookup<'_>> = lookups
+            .iter()
+            .filter(|lookup| match question.course {
+                Some(course) => lookup.course() == course,
+                None => Some(lookup.match_score()) == best_score,
+            })
+            .collect();
         let [chosen] = candidates[..] else {
-            return Answer {
-                outcome: candidates.first().map(|item| item.outcome).unwrap_or_default(),
-                other_courses: candidates.into_iter().filter(has_results).map(course).collect(),
-                ..Answer::default()
-            };
+            return ambiguous_answer(&candidates);
         };
-        let better = lookups.iter().filter(|lookup| lookup.outcome > chosen.outcome);
-        let mut answer = Answer {
-            course: Some(course(chosen)),
-            other_courses: better.map(course).collect(),
-            outcome: chosen.outcome,
-            found: chosen.found.clone(),
-            ..Answer::default()
-        };
-        if answer.found.is_empty() {
-            let catalog = chosen.catalog;
-            let test = question.test.as_deref().or(chosen.test);
-            let test = test.and_then(|name| catalog.test_by_name(name));
-            let is_listed = |symptom: &&Symptom| test.is_none_or(|test| symptom.applies_to(test));
-            let listed = catalog.symptoms.iter().filter(is_listed);
-            answer.found = listed.map(|symptom| symptom.to_catalog_entry(lang)).collect();
-            answer.tests = catalog.test_groups(lang);
-            answer.test = test.map(|test| test.name.clone()).unwrap_or_default();
-        }
-        answer
+        let other_courses = lookups
+            .iter()
+            .filter(|lookup| lookup.outcome > chosen.outcome)
+            .map(Lookup::course)
+            .collect();
+        Answer { other_courses, ..chosen.to_answer(question) }
+    }
+}
+
+/// Returns an answer that asks the user to select one of several equally good courses.
+fn ambiguous_answer(candidates: &[&Lookup<'_>]) -> Answer {
+    Answer {
+        outcome: candidates.first().map(|lookup| lookup.outcome).unwrap_or_default(),
+        other_courses: candidates
+            .iter()
+            .filter(|lookup| !lookup.found.is_empty())
+            .map(|lookup| lookup.course())
+            .collect(),
+        ..Answer::default()
     }
 }
 
 impl<'a> Lookup<'a> {
     fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
-        let matches = catalog.find_matches(input).into_iter();
-        let mut found: Vec<Found> = matches
-            .map(|(symptom, matched)| symptom.to_search_result(input, Some(&matched), lang))
-            .collect();
-        let outcome = if input.text.trim().is_empty() {
-            Outcome::Empty
-        } else if !found.is_empty() {
-            Outcome::Match
-        } else {
-            if input.text.len() <= MAX_QUERY_BYTES {
-                let symptoms = catalog.search_keywords(input).into_iter();
-                found.extend(symptoms.map(|symptom| symptom.to_catalog_entry(lang)));
-            }
-            if found.is_empty() { Outcome::NoMatch } else { Outcome::Keywords }
-        };
         let test = catalog.find_test_in(&input.text).map(|test| test.name.as_str());
+        if input.text.trim().is_empty() {
+            return Self { catalog, outcome: MatchQuality::Empty, found: Vec::new(), test };
+        }
+        let mut found: Vec<Found> = catalog
+            .find_matches(input)
+            .iter()
+            .map(|line| line.symptom.to_search_result(input, Some(&line.matched), lang))
+            .collect();
+        if !found.is_empty() {
+            return Self { catalog, outcome: MatchQuality::Match, found, test };
+        }
+        if input.text.len() <= MAX_QUERY_BYTES {
+            let symptoms = catalog.search_keywords(input);
+            found = symptoms.iter().map(|symptom| symptom.to_catalog_entry(lang)).collect();
+        }
+        let outcome = if found.is_empty() { MatchQuality::NoMatch } else { MatchQuality::Keywords };
         Self { catalog, outcome, found, test }
+    }
+
+    const fn course(&self) -> Course {
+        self.catalog.course
+    }
+
+    /// Returns the results, or the catalog for the selected test if there are none.
+    fn to_answer(&self, question: &Question) -> Answer {
+        let answer =
+            Answer { course: Some(self.course()), outcome: self.outcome, ..Answer::default() };
+        if !self.found.is_empty() {
+            return Answer { found: self.found.clone(), ..answer };
+        }
+        let test =
+            question.test.as_deref().or(self.test).and_then(|name| self.catalog.test_by_name(name));
+        let found = self
+            .catalog
+            .symptoms
+            .iter()
+            .filter(|symptom| test.is_none_or(|test| symptom.applies_to(test)))
+            .map(|symptom| symptom.to_catalog_entry(question.lang))
+            .collect();
+        Answer {
+            found,
+            tests: self.catalog.test_groups(question.lang),
+            test: test.map(|test| test.name.clone()).unwrap_or_default(),
+            ..answer
+        }
     }
 
     /// Returns a sort key for how well the query matches this course. A known test name counts
     /// most, because students copy panic messages from etcd into their own code. The number of
     /// matched lines breaks ties, so that a course-specific error wins over a Go panic that matches
     /// every course.
-    fn match_score(&self) -> (bool, Outcome, usize) {
+    fn match_score(&self) -> (bool, MatchQuality, usize) {
         let lines = self.found.iter().filter(|found| found.is_pasted).count();
         (self.test.is_some(), self.outcome, lines)
     }

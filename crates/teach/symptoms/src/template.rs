@@ -58,8 +58,8 @@ pub(crate) struct Capture {
 impl Template {
     /// Parses a template. Returns `None` if any segment has no literal text to search for.
     pub(crate) fn read(source: &str) -> Option<Self> {
-        let segments = source.split("{*}").map(str::trim).map(parse_segment);
-        let segments = segments.collect::<Option<Vec<Segment>>>()?;
+        let segments =
+            source.split("{*}").map(str::trim).map(parse_segment).collect::<Option<_>>()?;
         Some(Self { segments })
     }
 
@@ -67,54 +67,76 @@ impl Template {
     pub(crate) fn find(&self, lower: &str) -> Option<Match> {
         let (first, others) = self.segments.split_first()?;
         let mut from = 0;
-        while let Some(mut matched) = first.find(lower, from, lower.len()) {
-            let end = lower[matched.all.end..].find('\n');
-            let end = end.map_or(lower.len(), |length| matched.all.end + length);
-            let matches = others.iter().all(|segment| {
-                let Some(next) = segment.find(lower, matched.all.end, end) else {
-                    return false;
-                };
+        while let Some(start) = first.find(lower, from, lower.len()) {
+            let line_end = lower[start.all.end..]
+                .find('\n')
+                .map_or(lower.len(), |length| start.all.end + length);
+            let complete = others.iter().try_fold(start, |mut matched, segment| {
+                let next = segment.find(lower, matched.all.end, line_end)?;
                 matched.all.end = next.all.end;
                 matched.captures.extend(next.captures);
-                true
+                Some(matched)
             });
-            if matches {
-                return Some(matched);
+            if complete.is_some() {
+                return complete;
             }
             // Skip the rest of the line: a segment that is not found after this position cannot be
             // found after a later one either.
-            from = end;
+            from = line_end;
         }
         None
     }
 }
 
+const PLACEHOLDERS: [(&str, Part); 3] =
+    [("{n}", Part::Number), ("{h}", Part::Hex), ("{w}", Part::Word)];
+
+/// Returns `None` unless `source` starts with literal text, optionally preceded by `{n}`.
 fn parse_segment(source: &str) -> Option<Segment> {
-    let mut segment = Segment::default();
-    let mut left = source;
-    if let Some(rest) = left.strip_prefix("{n}") {
-        (segment.after_number, left) = (true, rest);
-    }
-    while !left.is_empty() {
-        let placeholders = [("{n}", Part::Number), ("{h}", Part::Hex), ("{w}", Part::Word)];
-        if let Some((name, part)) =
-            placeholders.into_iter().find(|(name, _)| left.starts_with(name))
-        {
-            segment.rest.push(part);
-            left = &left[name.len()..];
-            continue;
-        }
-        let places = ["{n}", "{h}", "{w}"].map(|name| left.find(name));
-        let end = places.into_iter().flatten().min().unwrap_or(left.len());
-        let text = left[..end].to_ascii_lowercase();
-        if segment.text.is_empty() && segment.rest.is_empty() {
-            segment.text = text;
+    let after_number = source.starts_with("{n}");
+    let mut parts = parse_parts(source).into_iter().skip(usize::from(after_number));
+    let Part::Text(text) = parts.next()? else {
+        return None;
+    };
+    Some(Segment { after_number, text, rest: parts.collect() })
+}
+
+fn parse_parts(mut source: &str) -> Vec<Part> {
+    let mut parts = Vec::new();
+    while !source.is_empty() {
+        let placeholder = PLACEHOLDERS.into_iter().find(|(name, _)| source.starts_with(name));
+        if let Some((name, part)) = placeholder {
+            parts.push(part);
+            source = &source[name.len()..];
         } else {
-            segment.rest.push(Part::Text(text));
+            let next_placeholder =
+                PLACEHOLDERS.iter().filter_map(|(name, _)| source.find(name)).min();
+            let (text, rest) = source.split_at(next_placeholder.unwrap_or(source.len()));
+            parts.push(Part::Text(text.to_ascii_lowercase()));
+            source = rest;
         }
-        left = &left[end..];
     }
-    (!segment.text.is_empty()).then_some(segment)
+    parts
+}
+
+impl Part {
+    /// Returns the length of the prefix of `text` that this part matches.
+    fn match_length(&self, text: &str) -> Option<usize> {
+        match self {
+            Self::Text(literal) => text.starts_with(literal).then_some(literal.len()),
+            Self::Number => {
+                let sign = usize::from(text.starts_with('-'));
+                let digits = count_leading_bytes(&text[sign..], |byte| byte.is_ascii_digit());
+                (digits > 0).then_some(sign + digits)
+            }
+            Self::Hex => Some(count_leading_bytes(text, |byte| byte.is_ascii_hexdigit())),
+            Self::Word => {
+                let length =
+                    count_leading_bytes(text, |byte| byte.is_ascii_alphanumeric() || byte == b'_');
+                (length > 0).then_some(length)
+            }
+        }
+    }
 }
 
 impl Segment {
@@ -135,36 +157,18 @@ impl Segment {
         let mut all = begin..begin + self.text.len();
         let mut captures = Vec::new();
         if self.after_number {
-            let before = &lower.as_bytes()[from..begin];
-            let digits = before.iter().rev().take_while(|byte| byte.is_ascii_digit());
-            all.start -= digits.count();
-            if all.start == begin {
+            let digits = lower[from..begin].bytes().rev().take_while(u8::is_ascii_digit).count();
+            if digits == 0 {
                 return None;
             }
-            let at = all.start..begin;
-            captures.push(Capture { at, is_hex: false });
+            all.start -= digits;
+            captures.push(Capture { at: all.start..begin, is_hex: false });
         }
         for part in &self.rest {
-            let left = &lower[all.end..end];
-            let length = match part {
-                Part::Text(text) => left.starts_with(text).then_some(text.len()),
-                Part::Number => {
-                    let sign = usize::from(left.starts_with('-'));
-                    let digits = count_leading_bytes(&left[sign..], |byte| byte.is_ascii_digit());
-                    (digits > 0).then_some(sign + digits)
-                }
-                Part::Hex => Some(count_leading_bytes(left, |byte| byte.is_ascii_hexdigit())),
-                Part::Word => {
-                    let length = count_leading_bytes(left, |byte| {
-                        byte.is_ascii_alphanumeric() || byte == b'_'
-                    });
-                    (length > 0).then_some(length)
-                }
-            }?;
+            let length = part.match_length(&lower[all.end..end])?;
             if !matches!(part, Part::Text(_)) {
-                let at = all.end..all.end + length;
-                let is_hex = *part == Part::Hex;
-                captures.push(Capture { at, is_hex });
+                captures
+                    .push(Capture { at: all.end..all.end + length, is_hex: *part == Part::Hex });
             }
             all.end += length;
         }

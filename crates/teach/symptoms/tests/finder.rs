@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use i18n::Lang;
 use proptest::prelude::*;
-use symptoms::{Answer, Course, Found, Library, Outcome, Question};
+use symptoms::{Answer, Course, Found, Library, MatchQuality, Question};
 
 static LIBRARY: LazyLock<Library> =
     LazyLock::new(|| Library::read().unwrap_or_else(|error| panic!("{error}")));
@@ -78,7 +78,7 @@ fn error_line_identifies_its_course() {
         ("panic: need non-empty snapshot", Course::Etcd, "need-snapshot"),
     ] {
         let answer = lookup(text, None);
-        assert_eq!((answer.course, answer.outcome), (Some(course), Outcome::Match), "{text}");
+        assert_eq!((answer.course, answer.outcome), (Some(course), MatchQuality::Match), "{text}");
         assert_eq!(symptom_ids(&answer), [symptom]);
         assert!(!answer.found[0].meaning.contains('{'), "{text}");
     }
@@ -99,7 +99,7 @@ fn generic_go_panic_requires_course_selection() {
 #[test]
 fn error_from_unselected_course_does_not_match() {
     let answer = lookup("config.go:545: one(101) failed to reach agreement", Some(Course::TinyKv));
-    assert_eq!(answer.outcome, Outcome::NoMatch);
+    assert_eq!(answer.outcome, MatchQuality::NoMatch);
     assert_eq!(answer.other_courses, [Course::Mit]);
     assert_eq!(answer.found, list_catalog(Course::TinyKv, Lang::En));
 }
@@ -129,10 +129,10 @@ fn prose_and_unrelated_output_do_not_match() {
         "no_such_bug",
     ] {
         let answer = lookup(text, None);
-        assert_eq!((answer.outcome, answer.found.len()), (Outcome::NoMatch, 0), "{text}");
+        assert_eq!((answer.outcome, answer.found.len()), (MatchQuality::NoMatch, 0), "{text}");
         assert_eq!(answer.other_courses, [], "{text}");
     }
-    assert_eq!(lookup(" \n ", None).outcome, Outcome::Empty);
+    assert_eq!(lookup(" \n ", None).outcome, MatchQuality::Empty);
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn keywords_filter_the_catalog() {
         let answer = lookup(text, None);
         assert_eq!(
             (answer.outcome, symptom_ids(&answer)),
-            (Outcome::Keywords, vec![symptom]),
+            (MatchQuality::Keywords, vec![symptom]),
             "{text}"
         );
     }
@@ -156,7 +156,7 @@ fn keywords_filter_the_catalog() {
 fn failing_test_filters_the_catalog() {
     let output = "--- PASS: TestRejoin3B (4s)\n--- FAIL: TestRPCBytes3B (1s)\n=== RUN TestCount3B";
     let answer = lookup(output, None);
-    assert_eq!((answer.course, answer.outcome), (Some(Course::Mit), Outcome::NoMatch));
+    assert_eq!((answer.course, answer.outcome), (Some(Course::Mit), MatchQuality::NoMatch));
     assert_eq!(answer.test, "TestRPCBytes2B");
     assert!(symptom_ids(&answer).contains(&"too-many-bytes"));
     assert!(!symptom_ids(&answer).contains(&"element-twice"));

@@ -1,7 +1,7 @@
 //! The state of the symptom finder (*My test fails*): the query, the checklist of causes, and the
 //! running demo.
 
-use symptoms::{Answer, Cause, Course, Demo, Found, Outcome};
+use symptoms::{Answer, Cause, Course, Demo, Found, MatchQuality};
 use types::id::StoreId;
 
 /// The state of the finder.
@@ -80,7 +80,7 @@ impl Finder {
     /// is expanded only if it is an exact match.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
-        let symptom = (answer.outcome == Outcome::Match).then_some(0);
+        let symptom = (answer.outcome == MatchQuality::Match).then_some(0);
         self.answer = Some(answer);
         if is_new {
             self.ruled_out.clear();

@@ -1,7 +1,7 @@
 //! The *My test fails* dialog, and the steps that demonstrate an injected bug.
 
 use protocol::OtherRun;
-use symptoms::{Answer, Cause, CodeLine, Course, Found, Outcome, Piece, Step, TestGroup};
+use symptoms::{Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Step, TestGroup};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -106,7 +106,7 @@ fn render_filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
                         { for answer.tests.iter().map(group) }
                     </Select>
                 </label>
-            } else if answer.outcome >= Outcome::Keywords {
+            } else if answer.outcome >= MatchQuality::Keywords {
                 { button(cx, "btn", "finder-browse", "", "finder-browse", FinderMsg::Browse) }
             }
         </div>
@@ -116,16 +116,16 @@ fn render_filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
 /// Renders a status line that reports whether a known error message matched and what to do next.
 fn render_match_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let next = match (answer.course, answer.outcome) {
-        (None, Outcome::Empty | Outcome::NoMatch) => "finder-select-course",
+        (None, MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-course",
         (None, _) => "finder-several-courses",
-        (Some(_), Outcome::Empty | Outcome::NoMatch) => "finder-select-symptom",
-        (Some(_), Outcome::Keywords) => "finder-keywords",
-        (Some(_), Outcome::Match) => "finder-matched",
+        (Some(_), MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-symptom",
+        (Some(_), MatchQuality::Keywords) => "finder-keywords",
+        (Some(_), MatchQuality::Match) => "finder-matched",
     };
     let others: Vec<&str> = answer.other_courses.iter().map(|one| one.name()).collect();
     html! {
         <p class="fi-status" role="status">
-            if matches!(answer.outcome, Outcome::NoMatch | Outcome::Keywords) {
+            if matches!(answer.outcome, MatchQuality::NoMatch | MatchQuality::Keywords) {
                 <b data-testid="finder-none">{ cx.t("finder-none") }</b>{ " " }
             }
             if answer.course.is_some() && !others.is_empty() {

@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use protocol::{BUILT_IN_SCENARIOS, OtherRun, course::CourseTest, lesson::Entry};
-use symptoms::{Found, Outcome};
+use symptoms::{Found, MatchQuality};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -284,7 +284,7 @@ fn search_symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
         msg: Some(Msg::Search(msg)),
     };
     match answer.course {
-        Some(course) if answer.outcome >= Outcome::Keywords => {
+        Some(course) if answer.outcome >= MatchQuality::Keywords => {
             let symptom = |(nth, found): (usize, &Found)| {
                 let text = found.meaning.replace('`', "");
                 hit(&found.id, text, course.name(), SearchMsg::Symptom(nth))
