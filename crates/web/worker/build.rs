@@ -14,6 +14,7 @@ fn main() -> std::io::Result<()> {
         "check/invariants",
         "core/cluster",
         "check/mutants",
+        "teach/teach-types",
         "web/port",
         "web/protocol",
         "web/worker",

@@ -88,7 +88,9 @@ bugs! {
     unlimited_log_compacted { is_log_too_large: |bytes, limit| bytes >= limit }
     applied_index_not_persisted { should_write_applied_index: |by| by != Flush::Data }
     stale_entries_not_deleted { first_index_to_delete: |_, last| last.next() }
-    last_term_not_updated { last_position_after_append: |old, new| LogPosition { term: old.term, ..new } }
+    last_term_not_updated {
+        last_position_after_append: |old, new| LogPosition { term: old.term, ..new },
+    }
     log_lost_on_restart { last_index_on_restart: |truncated, _| truncated }
     entry_reapplied_on_restart {
         applied_index_on_restart: |truncated, applied| applied.prev().max(truncated),

@@ -1,17 +1,13 @@
-//! Tests that every injected store bug is detected. Most have a demo in the symptom finder, which
-//! `scenario/tests/bugs.rs` runs. This file covers the rest with small clusters and soak runs.
+//! Tests injected store bugs on small clusters. Most other store bugs have a demo, which
+//! `scenario/tests/bugs.rs` runs, and `scenario/tests/bugs_without_demo.rs` covers the rest.
 //! Scheduler bugs are covered by `scheduler/tests/broken.rs`.
 
 #[path = "../../../core/raftstore/tests/store/harness.rs"]
 mod harness;
 mod support;
 
-use std::collections::BTreeSet;
-
-use mutants::{RULE_REGISTRIES, STORES};
 use raftstore::RuleRegistry;
-use simulator::soak::{self, InjectedBug, Profile};
-use symptoms::Library;
+
 use types::{
     id::{PeerId, RegionId, StoreId},
     io::StoreOptions,
@@ -21,10 +17,7 @@ use types::{
 };
 
 use harness::{R1, R2, TestEnv, config, peer, put, to_bytes};
-use support::map_on_two_threads;
-
-/// A soak must find a bug within this many seeds.
-const MAX_SEEDS_PER_BUG: u64 = 20;
+use support::STORE_BUGS_WITH_OWN_TEST;
 
 /// Runs a scenario on a three-store cluster and returns whether it behaved correctly.
 type Case = fn(&mut TestEnv) -> bool;
@@ -102,32 +95,11 @@ fn new_cluster(bug: Option<&'static str>, limit: Option<u64>) -> TestEnv {
 
 #[test]
 fn bug_scenarios_fail_only_when_bug_is_injected() {
+    assert_eq!(BUG_SCENARIOS.map(|(bug, ..)| bug), STORE_BUGS_WITH_OWN_TEST);
     for (bug, limit, case) in BUG_SCENARIOS {
         assert!(case(&mut new_cluster(None, limit)), "without {bug}");
         // A panic in the test harness also counts as detecting the bug.
         let with_bug = std::panic::catch_unwind(|| case(&mut new_cluster(Some(bug), limit)));
         assert!(!with_bug.unwrap_or(false), "with {bug}");
     }
-}
-
-#[test]
-fn soak_detects_store_bugs_that_have_no_dedicated_test() {
-    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
-    let cases = BUG_SCENARIOS.iter().map(|(bug, ..)| *bug);
-    let covered: BTreeSet<&str> = library.bugs_with_demo().chain(cases).collect();
-    let bugs = STORES.iter().map(|bug| bug.name);
-    // `tests/merge` has a test for each of these.
-    let bugs = bugs.filter(|bug| !bug.starts_with("merge_"));
-    let remaining: Vec<&str> = bugs.filter(|bug| !covered.contains(bug)).collect();
-    let missed = map_on_two_threads(remaining, |name| {
-        let (raft, rule_registries) = (None, RULE_REGISTRIES);
-        let bug = InjectedBug { name, raft, rule_registries };
-        let is_found = |seed| {
-            let report = soak::run(seed, Profile::MultiRaft, Some(bug));
-            !report.failures.is_empty()
-        };
-        (!(0..MAX_SEEDS_PER_BUG).any(is_found)).then_some(name)
-    });
-    let missed: Vec<&str> = missed.into_iter().flatten().collect();
-    assert!(missed.is_empty(), "not detected by the soak test: {missed:?}");
 }

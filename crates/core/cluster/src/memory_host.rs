@@ -242,15 +242,6 @@ impl<N: Node> MemoryHost<N> {
         }
     }
 
-    /// Delivers the queued report of one store ahead of the others.
-    pub fn deliver_report_from(&mut self, conductor: &mut Conductor, store: StoreId) {
-        let nth = self.reports.iter().position(|(from, _)| *from == store);
-        if let Some((_, report)) = nth.and_then(|nth| self.reports.remove(nth)) {
-            self.deliver(conductor, store, report);
-            self.settle(conductor);
-        }
-    }
-
     /// Executes the conductor's effects and delivers the resulting reports. An open round stays
     /// open. Call this after each action.
     pub fn settle(&mut self, conductor: &mut Conductor) {

@@ -16,7 +16,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use i18n::{Lang, Locale};
 use protocol::submissions::{File, Report, Row, Status, Task};
-use submissions::{Exercise, Outcome, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{Exercise, LinkVerdict, Submission, TIMEOUT_SECS, Unchecked, report};
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
@@ -102,6 +102,6 @@ fn check_submission(exercise: &Exercise, submission: &Submission, locale: &Local
     let start = Instant::now();
     let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
     let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
-    let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
+    let outcome = outcome.unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
     report::build_result_row(submission, &outcome, locale)
 }

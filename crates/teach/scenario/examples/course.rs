@@ -10,8 +10,8 @@
 use std::path::Path;
 
 use mutants::RULE_REGISTRIES;
-use protocol::course::CourseTest;
 use scenario::course::{TestRun, parse_tests, run_test, run_test_with_bug_and_seed};
+use teach_types::course::CourseTest;
 
 fn load_tests() -> Vec<CourseTest> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/course");
@@ -36,8 +36,8 @@ fn print_run(test: &CourseTest, result: &TestRun) {
 }
 
 fn main() {
-    let seeds = std::env::var("COURSE_SEEDS").ok();
-    let seeds = seeds.map_or(5, |seeds| seeds.parse().expect("COURSE_SEEDS must be a number"));
+    let seeds = std::env::var("COURSE_SEEDS")
+        .map_or(5, |seeds| seeds.parse().expect("COURSE_SEEDS must be a number"));
     let mut arguments = std::env::args().skip(1);
     let filter = arguments.next().unwrap_or_default();
     let mut bugs: Vec<String> = arguments.collect();
@@ -58,7 +58,8 @@ fn main() {
                     .expect("failed to run the test");
                 // Ignore failures caused by a panic, because a panic would abort the run in a
                 // browser.
-                let failure = result.run.failure.filter(|it| !it.contains("stopped: panic"))?;
+                let failure =
+                    result.run.failure.filter(|failure| !failure.contains("stopped: panic"))?;
                 Some((seed, result.run.step_starts.len(), failure))
             });
             if let Some((seed, step, failure)) = found {

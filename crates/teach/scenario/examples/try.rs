@@ -24,23 +24,25 @@ fn main() -> ExitCode {
     code
 }
 
-fn check_file(file: &str) -> Result<(), String> {
-    let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
-    let scenario = Scenario::read(file, &text).map_err(|error| error.to_string())?;
-    check(&scenario, mutants::RULE_REGISTRIES, |place, frame| {
-        print_frame(place, &frame);
-    })
-    .map_err(|errors| {
-        let lines = errors.iter().map(|err| format!("  {err}"));
-        lines.collect::<Vec<_>>().join("\n")
-    })
+fn check_file(file: &str) -> anyhow::Result<()> {
+    let scenario = Scenario::read(file, &std::fs::read_to_string(file)?)?;
+    let result =
+        check(&scenario, mutants::RULE_REGISTRIES, |place, frame| print_frame(place, &frame));
+    if let Err(errors) = result {
+        let lines: Vec<String> = errors.iter().map(|error| format!("  {error}")).collect();
+        anyhow::bail!(lines.join("\n"));
+    }
+    Ok(())
 }
 
 fn print_frame(place: Section, frame: &Frame) {
     println!("  {place}, at {} ms", frame.now.get() / 1_000);
     for store in &frame.stores {
-        let entries = store.entries.iter();
-        let entries = entries.map(|entry| format!("{}@{}", entry.index.get(), entry.term.get()));
+        let entries: Vec<String> = store
+            .entries
+            .iter()
+            .map(|entry| format!("{}@{}", entry.index.get(), entry.term.get()))
+            .collect();
         println!(
             "    {} {:?} {:?} term {} commit {} applied {} log {}",
             store.id,
@@ -49,7 +51,7 @@ fn print_frame(place: Section, frame: &Frame) {
             store.term.get(),
             store.commit.get(),
             store.applied.get(),
-            entries.collect::<Vec<_>>().join(" "),
+            entries.join(" "),
         );
     }
     for operation in &frame.operations {

@@ -8,8 +8,8 @@ use cluster::{
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
-use protocol::Difference;
 use symptoms::{DEFAULT_SEED, Demo, Step, Target};
+use teach_types::demo::Difference;
 use types::{
     action::Action,
     codec,
@@ -18,13 +18,17 @@ use types::{
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
-    store::{AdminCommand, AdminRequest, Command},
+    store::{AdminCommand, Command},
     time::{US_PER_MS, VirtualTime},
     verdict::{Invariant, Violation},
     view::FactBody,
 };
 
-use crate::{Condition, Progress, RunError, condition::is_leading};
+use crate::{
+    Condition, ConditionTracker, RunError,
+    condition::is_leading,
+    instruction::{admin_action, operator_action},
+};
 
 /// Default pause between steps, in virtual milliseconds.
 const STEP_PAUSE_MS: u64 = 2_000;
@@ -45,23 +49,19 @@ const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 ///
 /// # Errors
 ///
-/// Returns [`RunError::Recording`] if the recording cannot be decoded or replayed.
+/// Returns [`RunError`] if the recording cannot be decoded or replayed.
 pub fn run_until_bug_is_visible(
     demo: &Demo,
     has_bug: bool,
     rule_registries: RuleRegistries,
 ) -> Result<(Recording, Option<Violation>), RunError> {
-    let (mut run, violation) = run_demo(demo, has_bug, rule_registries);
-    let to_run_error =
-        |error: &dyn std::fmt::Display| RunError::Recording { reason: error.to_string() };
-    let recording = Recording::decode(run.sim.recording()).map_err(|error| to_run_error(&error))?;
-    let Some(violation) = violation else {
+    let mut run = run_demo(demo, has_bug, rule_registries);
+    let recording = Recording::decode(run.sim.recording())?;
+    let Some(violation) = run.sim.conductor().violation().cloned() else {
         return Ok((recording, None));
     };
     let mut playback = Playback::<Server>::new(recording.clone(), rule_registries);
-    let (event, now) = (violation.moment.event, None);
-    let result = playback.seek(Goal::Event { event, now });
-    result.map_err(|error| to_run_error(&error))?;
+    playback.seek(Goal::Event { event: violation.moment.event, now: None })?;
     Ok((playback.recording_up_to_position().unwrap_or(recording), Some(violation)))
 }
 
@@ -79,48 +79,44 @@ pub fn record_demo(
     let demo = Demo { sees: Vec::new(), ..demo.clone() };
     let mut run = BugRun::from_demo(&demo, has_bug, rule_registries);
     run.sim.run_ms(COOLDOWN_MS);
-    Recording::decode(run.sim.recording())
-        .map_err(|error| RunError::Recording { reason: error.to_string() })
+    Ok(Recording::decode(run.sim.recording())?)
 }
 
 /// Returns the first reported state change that differs between two runs, ignoring the bug
 /// injection itself.
 #[must_use]
 pub fn first_difference(left: &[Frame], right: &[Frame]) -> Option<Difference> {
-    let facts = |frames: &[Frame]| {
-        let facts = frames.iter().flat_map(|frame| frame.facts.clone());
-        let is_injection =
-            |fact: &FactFrame| matches!(fact.fact.body, FactBody::RulesChanged { .. });
-        let facts = facts.filter(|fact| !is_injection(fact));
-        facts.collect::<Vec<FactFrame>>()
-    };
-    let (mut left, mut right) = (facts(left).into_iter(), facts(right).into_iter());
+    let mut left = facts_without_injection(left);
+    let mut right = facts_without_injection(right);
     loop {
         let pair = [left.next(), right.next()];
-        match &pair {
-            [None, None] => return None,
-            [Some(left), Some(right)]
-                if (left.at, left.store) == (right.at, right.store)
-                    && left.fact.body == right.fact.body => {}
-            [left, right] => {
-                let times = left.iter().chain(right).map(|fact| fact.at);
-                let at = times.min().unwrap_or_default();
-                let facts = pair.map(|fact| fact.filter(|fact| fact.at == at));
-                return Some(Difference { at, facts });
-            }
+        if let [Some(left), Some(right)] = pair
+            && is_same_fact(left, right)
+        {
+            continue;
         }
+        // There is no minimum if both runs have ended.
+        let at = pair.iter().flatten().map(|fact| fact.at).min()?;
+        let facts = pair.map(|fact| fact.filter(|fact| fact.at == at).cloned());
+        return Some(Difference { at, facts });
     }
 }
 
-fn run_demo(
-    demo: &Demo,
-    has_bug: bool,
-    rule_registries: RuleRegistries,
-) -> (BugRun, Option<Violation>) {
+fn facts_without_injection(frames: &[Frame]) -> impl Iterator<Item = &FactFrame> {
+    frames
+        .iter()
+        .flat_map(|frame| &frame.facts)
+        .filter(|fact| !matches!(fact.fact.body, FactBody::RulesChanged { .. }))
+}
+
+fn is_same_fact(left: &FactFrame, right: &FactFrame) -> bool {
+    left.at == right.at && left.store == right.store && left.fact.body == right.fact.body
+}
+
+fn run_demo(demo: &Demo, has_bug: bool, rule_registries: RuleRegistries) -> BugRun {
     let mut run = BugRun::from_demo(demo, has_bug, rule_registries);
     run.run_until_effect_is_visible(COOLDOWN_MS);
-    let violation = run.sim.conductor().violation().cloned();
-    (run, violation)
+    run
 }
 
 /// Searches the seeds after `demo.seed` for a schedule that violates `invariant`, and drops the
@@ -132,12 +128,14 @@ pub fn find_alternative_schedule(
     rule_registries: RuleRegistries,
 ) -> Option<Demo> {
     let violates = |demo: &Demo| {
-        let (_, violation) = run_demo(demo, true, rule_registries);
-        violation.is_some_and(|v| v.invariant == invariant && v.moment.at <= VIOLATION_DEADLINE)
+        let run = run_demo(demo, true, rule_registries);
+        run.sim.conductor().violation().is_some_and(|violation| {
+            violation.invariant == invariant && violation.moment.at <= VIOLATION_DEADLINE
+        })
     };
-    let with_seed =
-        |index| Demo { seed: demo.seed.saturating_add(index) % MAX_SAFE, ..demo.clone() };
-    let mut found = (1..=MAX_SEED_ATTEMPTS).map(with_seed).find(violates)?;
+    let mut found = (1..=MAX_SEED_ATTEMPTS)
+        .map(|attempt| Demo { seed: demo.seed.saturating_add(attempt) % MAX_SAFE, ..demo.clone() })
+        .find(violates)?;
     let mut index = 0;
     while index < found.steps.len() {
         let mut shorter = found.clone();
@@ -151,41 +149,86 @@ pub fn find_alternative_schedule(
     Some(found)
 }
 
-/// Returns a `RemovePeer` step for each follower.
-fn follower_removal_steps(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
-    let leader_id = current_leader(frame);
-    let peers = frame.region.peers.iter();
-    let followers = peers.filter(move |peer| Some(peer.store) != leader_id);
-    followers.map(|peer| OperatorStep::RemovePeer { peer: *peer })
+/// Returns the actions that ask `via` to remove each follower.
+fn remove_followers(frame: &Frame, via: StoreId) -> Vec<Action> {
+    let leader = current_leader(frame);
+    frame
+        .region
+        .peers
+        .iter()
+        .filter(|peer| Some(peer.store) != leader)
+        .map(|&peer| AdminCommand::Step(OperatorStep::RemovePeer { peer }))
+        .map(|command| admin_action(via, frame.region.id, command))
+        .collect()
 }
 
 /// Returns the action that partitions `store` from all other stores.
 fn isolate(store: StoreId, frame: &Frame) -> Action {
-    let stores = frame.stores.iter().map(|store| store.id);
-    let others = stores.filter(|other| *other != store).collect();
-    let groups = vec![vec![store], others];
-    Action::Partition { groups }
+    let others =
+        frame.stores.iter().map(|other| other.id).filter(|other| *other != store).collect();
+    Action::Partition { groups: vec![vec![store], others] }
+}
+
+/// Returns the configuration of the cluster that the page creates for `demo`.
+fn demo_config(demo: &Demo, seed: u64) -> SimulationConfig {
+    // Spare stores without a replica are only needed if a step changes the membership.
+    let changes_membership = demo.steps.iter().any(|step| {
+        matches!(
+            step,
+            Step::Add
+                | Step::Remove
+                | Step::RemoveLeader
+                | Step::RemoveTwo
+                | Step::RemoveAndIsolateLeader
+        )
+    });
+    let mut config = SimulationConfig::without_faults(seed);
+    config.cluster.settings = Settings {
+        seed,
+        scheduler: true,
+        replicas: 3,
+        stores: if changes_membership { 5 } else { 3 },
+        ..Settings::default()
+    };
+    config.host.catch_panics = true;
+    config
+}
+
+fn find_target(target: Target, frame: &Frame) -> Option<StoreId> {
+    let leader = current_leader(frame)?;
+    match target {
+        Target::Leader => Some(leader),
+        Target::Follower => {
+            frame.region.peers.iter().map(|peer| peer.store).find(|store| *store != leader)
+        }
+    }
 }
 
 /// Returns the running leader with the highest term.
 #[must_use]
 pub fn current_leader(frame: &Frame) -> Option<StoreId> {
-    let leaders = frame.stores.iter().filter(|store| is_leading(store));
-    leaders.max_by_key(|store| store.term).map(|store| store.id)
+    frame
+        .stores
+        .iter()
+        .filter(|store| is_leading(store))
+        .max_by_key(|store| store.term)
+        .map(|store| store.id)
 }
 
 /// Runs the steps of a demo on a cluster with the same configuration as in the web UI.
 pub struct BugRun {
     /// The underlying simulation.
     pub sim: Simulation<Server>,
+    /// The store that the steps act on.
     store: StoreId,
+    /// Numbers the written values. It increases with every step.
     written: u64,
     /// Seed for random pauses between steps, or `None` to pause for `STEP_PAUSE_MS`.
     pause_seed: Option<u64>,
     /// Conditions under which the bug's effect is visible. The list stays empty until the last step
     /// that is needed to trigger the bug.
-    sees: Vec<Condition>,
-    progress: Progress,
+    effect: Vec<Condition>,
+    tracker: ConditionTracker,
 }
 
 impl BugRun {
@@ -195,14 +238,17 @@ impl BugRun {
         run.pause_seed = (demo.seed != DEFAULT_SEED).then_some(demo.seed);
         // Trailing writes only show that the effect persists, so start checking for the effect at
         // the last step that is not a write.
-        let last = demo.steps.iter().rposition(|step| *step != Step::Write);
+        let trigger = demo.steps.iter().rposition(|step| *step != Step::Write).unwrap_or(0);
         for (index, step) in demo.steps.iter().enumerate() {
-            if index == last.unwrap_or_default() {
-                let sees = demo.sees.iter().cloned().map(Condition::try_from);
-                run.sees = sees.filter_map(Result::ok).collect();
+            if index == trigger {
+                run.effect = demo
+                    .sees
+                    .iter()
+                    .filter_map(|text| Condition::try_from(text.clone()).ok())
+                    .collect();
             }
             run.run_step(*step);
-            if !run.sees.is_empty() && run.is_effect_visible() {
+            if !run.effect.is_empty() && run.is_effect_visible() {
                 break;
             }
         }
@@ -222,42 +268,22 @@ impl BugRun {
         rule_registries: RuleRegistries,
         begin_ms: u64,
     ) -> Self {
-        // Spare stores without a replica are only needed if a step changes the membership.
-        let changes_membership = |step: &Step| {
-            use Step::{Add, Remove, RemoveAndIsolateLeader, RemoveLeader, RemoveTwo};
-            matches!(step, Add | Remove | RemoveLeader | RemoveTwo | RemoveAndIsolateLeader)
-        };
-        let mut config = SimulationConfig::without_faults(seed);
-        config.cluster.settings = Settings {
-            seed,
-            scheduler: true,
-            replicas: 3,
-            stores: if demo.steps.iter().any(changes_membership) { 5 } else { 3 },
-            ..Settings::default()
-        };
-        config.host.catch_panics = true;
-        let mut sim = Simulation::with_setup(config, rule_registries);
+        let mut sim = Simulation::with_setup(demo_config(demo, seed), rule_registries);
         sim.conductor_mut().enable_invariant_checks();
         sim.run_ms(begin_ms);
-        let mut run = Self {
-            sim,
-            store: StoreId::new(1),
-            written: 0,
-            pause_seed: None,
-            sees: Vec::new(),
-            progress: Progress::default(),
-        };
-        run.sim.run_until_condition(SETTLE_MS, |sim| {
+        sim.run_until_condition(SETTLE_MS, |sim| {
             current_leader(&sim.conductor_mut().frame()).is_some()
         });
-        let frame = run.frame();
-        let leader = current_leader(&frame).expect("no leader was elected");
-        let mut followers = frame.region.peers.iter().map(|peer| peer.store);
-        run.store = match demo.target {
-            Target::Leader => leader,
-            Target::Follower => followers.find(|store| *store != leader).expect("no follower"),
+        let frame = sim.conductor_mut().frame();
+        let target = find_target(demo.target, &frame).expect("no leader was elected");
+        let mut run = Self {
+            sim,
+            store: target,
+            written: 0,
+            pause_seed: None,
+            effect: Vec::new(),
+            tracker: ConditionTracker::default(),
         };
-        let target = run.store;
         for store in frame.stores.iter().map(|store| store.id) {
             // The run without the bug also gets a `Rule` action, so both runs have identical events
             // until the bug takes effect.
@@ -282,89 +308,94 @@ impl BugRun {
 
     /// Performs the user actions for `step`, then pauses.
     pub fn run_step(&mut self, step: Step) {
-        let (store, frame) = (self.store, self.frame());
-        let region = frame.region.id;
-        let leader_id = current_leader(&frame);
-        let operator = |request| vec![Action::Operator { request }];
-        let admin = |store: StoreId, command| {
-            let request = AdminRequest { region, command };
-            vec![Action::Admin { store, request }]
-        };
-        let put = |index, via| {
-            let command = Command::put(format!("k{index}"), format!("v{}", self.written + index));
-            Action::Submit { command, via }
-        };
-        let actions = match step {
-            Step::Crash => vec![Action::Crash { store }],
-            Step::Restart => vec![Action::Start { store }],
-            Step::CrashLeader => {
-                leader_id.map(|store| Action::Crash { store }).into_iter().collect()
-            }
-            Step::Isolate => vec![isolate(store, &frame)],
-            Step::Heal => vec![Action::Heal],
-            Step::Write => (1..=3).map(|index| put(index, None)).collect(),
-            Step::WriteHere => (1..=6).map(|index| put(index, Some(store))).collect(),
-            Step::ReadHere => {
-                let command = Command::get("k1");
-                vec![Action::Submit { command, via: Some(store) }]
-            }
-            Step::Compact => leader_id.map_or_else(Vec::new, |leader| {
-                admin(leader, AdminCommand::CompactLog { keep: 0 })
-            }),
-            Step::FillDisk => vec![Action::FillDisk { store, full: true }],
-            Step::FreeDisk => vec![Action::FillDisk { store, full: false }],
-            Step::Campaign => admin(store, AdminCommand::Campaign),
-            Step::HoldVote => self.hold_vote_actions(&frame, leader_id),
-            Step::Lead => frame.region.peer_on(store).map_or_else(Vec::new, |peer| {
-                let command = AdminCommand::TransferLeader { to: peer.id };
-                admin(leader_id.unwrap_or(store), command)
-            }),
-            Step::RemoveAndIsolateLeader => return self.remove_and_isolate_leader(&frame),
-            Step::Remove => operator(OperatorRequest::RemovePeer { region, store }),
-            Step::RemoveLeader => leader_id.map_or_else(Vec::new, |store| {
-                operator(OperatorRequest::RemovePeer { region, store })
-            }),
-            Step::RemoveTwo => follower_removal_steps(&frame)
-                .map(AdminCommand::Step)
-                .flat_map(|command| admin(leader_id.unwrap_or(store), command))
-                .collect(),
-            Step::Add => operator(OperatorRequest::AddPeer { region, store }),
-            Step::Split => operator(OperatorRequest::Split { region, key: None }),
-        };
-        self.written += 3;
-        for action in actions {
+        let frame = self.frame();
+        if step == Step::RemoveAndIsolateLeader {
+            return self.remove_and_isolate_leader(&frame);
+        }
+        for action in self.step_actions(step, &frame).unwrap_or_default() {
             self.apply_action(action);
         }
+        self.written += 3;
         self.pause_between_steps();
+    }
+
+    /// Returns the actions of a step, or `None` if they cannot be derived from `frame`, for example
+    /// because there is no leader.
+    fn step_actions(&self, step: Step, frame: &Frame) -> Option<Vec<Action>> {
+        let store = self.store;
+        let region = frame.region.id;
+        let leader = current_leader(frame);
+        let action = match step {
+            Step::Write => return Some(self.puts(3, None)),
+            Step::WriteHere => return Some(self.puts(6, Some(store))),
+            Step::HoldVote => return Some(self.hold_vote_actions(frame, leader?)),
+            Step::RemoveTwo => return Some(remove_followers(frame, leader.unwrap_or(store))),
+            Step::RemoveAndIsolateLeader => return None,
+            Step::Crash => Action::Crash { store },
+            Step::Restart => Action::Start { store },
+            Step::CrashLeader => Action::Crash { store: leader? },
+            Step::Isolate => isolate(store, frame),
+            Step::Heal => Action::Heal,
+            Step::ReadHere => Action::Submit { command: Command::get("k1"), via: Some(store) },
+            Step::Compact => admin_action(leader?, region, AdminCommand::CompactLog { keep: 0 }),
+            Step::FillDisk => Action::FillDisk { store, full: true },
+            Step::FreeDisk => Action::FillDisk { store, full: false },
+            Step::Campaign => admin_action(store, region, AdminCommand::Campaign),
+            Step::Lead => {
+                let to = frame.region.peer_on(store)?.id;
+                admin_action(leader.unwrap_or(store), region, AdminCommand::TransferLeader { to })
+            }
+            Step::Remove => operator_action(OperatorRequest::RemovePeer { region, store }),
+            Step::RemoveLeader => {
+                operator_action(OperatorRequest::RemovePeer { region, store: leader? })
+            }
+            Step::Add => operator_action(OperatorRequest::AddPeer { region, store }),
+            Step::Split => operator_action(OperatorRequest::Split { region, key: None }),
+        };
+        Some(vec![action])
+    }
+
+    /// Returns the actions that write the keys `k1` to `k{count}`.
+    fn puts(&self, count: u64, via: Option<StoreId>) -> Vec<Action> {
+        (1..=count)
+            .map(|index| Command::put(format!("k{index}"), format!("v{}", self.written + index)))
+            .map(|command| Action::Submit { command, via })
+            .collect()
     }
 
     /// Returns the actions that make the target store start an election. The leader still receives
     /// the store's messages, but its responses are held. The store is disconnected from all other
     /// stores.
-    fn hold_vote_actions(&self, frame: &Frame, leader: Option<StoreId>) -> Vec<Action> {
+    fn hold_vote_actions(&self, frame: &Frame, leader: StoreId) -> Vec<Action> {
         let store = self.store;
-        let Some(leader) = leader.filter(|leader| *leader != store) else {
+        if leader == store {
             return Vec::new();
-        };
+        }
         let clogged =
             LinkPlan { clogged: true, ..LinkPlan::from_settings(self.sim.conductor().settings()) };
-        let stores = frame.stores.iter().map(|store| store.id);
-        let others = stores.filter(|other| ![store, leader].contains(other));
-        let ways = others.flat_map(|other| [(store, other), (other, store)]);
-        let request = AdminRequest { region: frame.region.id, command: AdminCommand::Campaign };
+        let ways = frame
+            .stores
+            .iter()
+            .map(|other| other.id)
+            .filter(|other| ![store, leader].contains(other))
+            .flat_map(|other| [(store, other), (other, store)])
+            .collect();
         vec![
             Action::Link { from: leader, to: store, plan: Some(clogged) },
-            Action::Block { ways: ways.collect() },
-            Action::Admin { store, request },
+            Action::Block { ways },
+            admin_action(store, frame.region.id, AdminCommand::Campaign),
         ]
     }
 
     fn pause_between_steps(&mut self) {
-        let random_pause = |seed| 100 + codec::hash_of(&(seed, self.written)) % 900;
-        let ms = self.pause_seed.map_or(STEP_PAUSE_MS, random_pause);
-        match self.sees.is_empty() {
-            true => self.sim.run_ms(ms),
-            false => self.run_until_effect_is_visible(ms),
+        let ms = match self.pause_seed {
+            Some(seed) => 100 + codec::hash_of(&(seed, self.written)) % 900,
+            None => STEP_PAUSE_MS,
+        };
+        if self.effect.is_empty() {
+            self.sim.run_ms(ms);
+        } else {
+            self.run_until_effect_is_visible(ms);
         }
     }
 
@@ -377,11 +408,11 @@ impl BugRun {
     }
 
     fn is_effect_visible(&mut self) -> bool {
-        if self.sees.is_empty() {
+        if self.effect.is_empty() {
             return self.sim.conductor().violation().is_some();
         }
         let frame = self.frame();
-        self.progress.all_satisfied(&self.sees, &frame)
+        self.tracker.all_satisfied(&self.effect, &frame)
     }
 
     /// Makes the leader remove itself, then isolates it so that its last messages are lost.
@@ -390,10 +421,8 @@ impl BugRun {
             return;
         };
         let command = AdminCommand::Step(OperatorStep::RemovePeer { peer });
-        let region = frame.region.id;
-        let request = AdminRequest { region, command };
         let store = peer.store;
-        self.apply_action(Action::Admin { store, request });
+        self.apply_action(admin_action(store, frame.region.id, command));
         for _ in 0..STEP_PAUSE_MS {
             self.sim.run_ms(1);
             let frame = self.frame();

@@ -1,12 +1,15 @@
 //! Validates a scenario: its script completes every step, no step is already complete when it
 //! starts, and every instruction is necessary.
 
-use std::{collections::BTreeSet, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 use cluster::RuleRegistries;
 use types::{frame::Frame, settings::Settings, verdict::HistoryVerdict};
 
-use crate::{Changes, Condition, Line, Run, RunError, Scenario};
+use crate::{Changes, Condition, LessonStep, Line, Run, RunError, Scenario};
 
 /// A section of a scenario file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -81,7 +84,22 @@ enum Part<'a> {
 /// cluster starts a new segment.
 struct Segment<'a> {
     settings: Settings,
-    parts: Vec<(Section, Part<'a>)>,
+    parts: Vec<SectionPart<'a>>,
+}
+
+/// A part, and the section of the file that it comes from.
+#[derive(Clone, Copy)]
+struct SectionPart<'a> {
+    section: Section,
+    part: Part<'a>,
+}
+
+/// Identifies an instruction. Those of `before` have the same ID in every segment.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct InstructionId {
+    section: Section,
+    /// The index in [`Segment::parts`].
+    index: usize,
 }
 
 /// Runs and validates a scenario. Calls `on_section_end` with each section and the cluster state at
@@ -96,84 +114,82 @@ pub fn check(
     rule_registries: RuleRegistries,
     mut on_section_end: impl FnMut(Section, Frame),
 ) -> Result<(), Vec<CheckError>> {
-    let mut without_effect = BTreeSet::new();
+    let mut instructions = BTreeMap::new();
+    // The instructions without which at least one segment fails.
     let mut needed = BTreeSet::new();
     for segment in split_into_segments(scenario) {
         let mut run = Run::new(segment.settings, rule_registries);
-        for (index, (place, part)) in segment.parts.iter().enumerate() {
+        for (index, &SectionPart { section, part }) in segment.parts.iter().enumerate() {
+            let rest = &segment.parts[index + 1..];
             if let Part::Line(Line::Do(instruction)) = part {
-                let name = (*place, index);
-                let rest = &segment.parts[index + 1..];
-                if !needed.contains(&name) && !can_run_without_error(run.clone(), rest) {
-                    needed.insert(name);
-                } else if !needed.contains(&name) {
-                    without_effect.insert((name, instruction.text.clone()));
+                let id = InstructionId { section, index };
+                instructions.insert(id, instruction.text.clone());
+                if !needed.contains(&id) && !can_run_without_error(run.clone(), rest) {
+                    needed.insert(id);
                 }
             }
-            part.execute(*place, &mut run).map_err(|error| vec![error])?;
-            let next = segment.parts.get(index + 1);
-            if next.is_none_or(|(next, _)| next != place) {
-                on_section_end(*place, run.frame());
+            part.execute(section, &mut run).map_err(|error| vec![error])?;
+            if rest.first().is_none_or(|next| next.section != section) {
+                on_section_end(section, run.frame());
             }
         }
         segment.check_invariants(&run.frame()).map_err(|error| vec![error])?;
     }
-    without_effect.retain(|(name, _)| !needed.contains(name));
-    let errors = without_effect
+    let errors: Vec<CheckError> = instructions
         .into_iter()
-        .map(|((place, _), instruction)| CheckError::NoEffect { place, instruction });
-    let errors: Vec<CheckError> = errors.collect();
+        .filter(|(id, _)| !needed.contains(id))
+        .map(|(id, instruction)| CheckError::NoEffect { place: id.section, instruction })
+        .collect();
     if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
-fn can_run_without_error(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
-    parts.iter().all(|(place, part)| part.execute(*place, &mut run).is_ok())
+fn can_run_without_error(mut run: Run, parts: &[SectionPart<'_>]) -> bool {
+    parts.iter().all(|next| next.part.execute(next.section, &mut run).is_ok())
 }
 
 fn split_into_segments(scenario: &Scenario) -> Vec<Segment<'_>> {
-    let new_segment = |changes: &Changes| Segment {
-        settings: scenario.settings(changes).expect("settings were validated during parsing"),
-        parts: { scenario.before.iter() }.map(|line| (Section::Before, Part::Line(line))).collect(),
-    };
-    let mut segments = vec![new_segment(&Changes::new())];
-    for (index, step) in (1..).zip(&scenario.steps) {
+    let mut segments = Vec::new();
+    let mut current = Segment::new(scenario, &Changes::new());
+    for (number, step) in (1..).zip(&scenario.steps) {
         if let Some(changes) = &step.restart {
-            segments.push(new_segment(changes));
+            segments.push(current);
+            current = Segment::new(scenario, changes);
         }
-        let place = Section::Step(index);
-        let setup = step.setup.iter().map(Part::Line);
-        let todo = step.solution.iter().map(Part::Line);
-        let parts = setup.chain([Part::NotYet(&step.until)]).chain(todo);
-        let parts = parts.chain([Part::Until(&step.until), Part::Expect(&step.expect)]);
-        let last = segments.last_mut().expect("segments is not empty");
-        last.parts.extend(parts.map(|part| (place, part)));
+        current.extend(Section::Step(number), step_parts(step));
     }
-    let after = scenario.after.iter().map(Part::Line);
-    segments[0].parts.extend(after.map(|part| (Section::After, part)));
+    // Only a scenario without steps has an `after` script.
+    current.extend(Section::After, scenario.after.iter().map(Part::Line));
+    segments.push(current);
     segments
+}
+
+fn step_parts(step: &LessonStep) -> impl Iterator<Item = Part<'_>> {
+    step.setup
+        .iter()
+        .map(Part::Line)
+        .chain([Part::NotYet(&step.until)])
+        .chain(step.solution.iter().map(Part::Line))
+        .chain([Part::Until(&step.until), Part::Expect(&step.expect)])
 }
 
 impl Part<'_> {
     fn execute(self, place: Section, run: &mut Run) -> Result<(), CheckError> {
-        let to_check_error = |error| CheckError::Run { place, error };
-        match self {
-            Part::Line(line) => run.execute(line).map_err(to_check_error),
-            Part::Until(conditions) => run.wait(conditions).map_err(to_check_error),
+        let result = match self {
+            Part::Line(line) => run.execute(line),
+            Part::Until(conditions) => run.wait(conditions),
             Part::Expect(lines) => {
                 let mut copy = run.clone();
-                let mut lines = lines.iter();
-                lines.try_for_each(|line| copy.execute(line)).map_err(to_check_error)
+                lines.iter().try_for_each(|line| copy.execute(line))
             }
             Part::NotYet(conditions) => {
                 let frame = run.frame();
-                match conditions.iter().find(|condition| condition.holds(&frame)) {
-                    Some(condition) => {
-                        Err(CheckError::Early { place, condition: condition.text.clone() })
-                    }
-                    None => Ok(()),
+                if let Some(early) = conditions.iter().find(|condition| condition.holds(&frame)) {
+                    return Err(CheckError::Early { place, condition: early.text.clone() });
                 }
+                Ok(())
             }
-        }
+        };
+        result.map_err(|error| CheckError::Run { place, error })
     }
 
     fn expects_violation(&self) -> bool {
@@ -187,13 +203,30 @@ impl Part<'_> {
     }
 }
 
-impl Segment<'_> {
+impl<'a> Segment<'a> {
+    /// Creates a segment that starts with the scenario's `before` script.
+    fn new(scenario: &'a Scenario, changes: &Changes) -> Self {
+        let settings = scenario.settings(changes).expect("settings were validated during parsing");
+        let mut segment = Self { settings, parts: Vec::new() };
+        segment.extend(Section::Before, scenario.before.iter().map(Part::Line));
+        segment
+    }
+
+    fn extend(&mut self, section: Section, parts: impl Iterator<Item = Part<'a>>) {
+        self.parts.extend(parts.map(|part| SectionPart { section, part }));
+    }
+
+    /// Whether a condition expects an invariant violation.
+    fn expects_violation(&self) -> bool {
+        self.parts.iter().map(|placed| placed.part).any(|part| part.expects_violation())
+    }
+
     /// Checks the invariants and linearizability, unless a condition expects a violation.
     fn check_invariants(&self, frame: &Frame) -> Result<(), CheckError> {
-        if self.parts.iter().any(|(_, part)| part.expects_violation()) {
+        if self.expects_violation() {
             return Ok(());
         }
-        let place = self.parts.last().map_or(Section::Before, |(place, _)| *place);
+        let place = self.parts.last().map_or(Section::Before, |last| last.section);
         let violation = match (&frame.checks.broken, &frame.checks.history.verdict) {
             (Some(broken), _) => format!("{} at {}", broken.invariant, broken.store),
             (None, HistoryVerdict::Linearizable) => return Ok(()),

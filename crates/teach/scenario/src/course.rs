@@ -4,15 +4,16 @@
 //! `docs/reference/course-tests.md` for the script syntax.
 
 mod clients;
+mod failure;
+mod faults;
 mod file;
 mod lines;
 mod runner;
 
 use cluster::{Recording, RuleRegistries};
-use protocol::course::{CourseRun, CourseTest};
+use teach_types::course::{CourseRun, CourseTest};
 use types::{
     settings::{SettingError, SettingSpec, Settings},
-    time::VirtualTime,
     verdict::Violation,
 };
 
@@ -45,8 +46,7 @@ pub fn run_test(
     rule_registries: RuleRegistries,
 ) -> Result<TestRun, RunError> {
     let seed = test.bug.as_ref().map_or(1, |bug| bug.seed);
-    let bug = test.bug.as_ref().filter(|_| has_bug);
-    let bug = bug.map(|bug| bug.name.as_str());
+    let bug = test.bug.as_ref().filter(|_| has_bug).map(|bug| bug.name.as_str());
     run_test_with_bug_and_seed(test, bug, seed, rule_registries)
 }
 
@@ -63,23 +63,17 @@ pub fn run_test_with_bug_and_seed(
 ) -> Result<TestRun, RunError> {
     let settings = settings_for_test(test, seed)?;
     let mut runner = Runner::new(settings, rule_registries, bug);
-    let (mut begins, mut failure) = (Vec::<VirtualTime>::new(), None);
+    let mut run = CourseRun::default();
     for step in &test.steps {
-        begins.push(runner.begin_step());
-        let mut lines = step.lines.iter();
-        let result = lines.try_for_each(|line| runner.execute(line));
-        if let Err(reason) = result.and_then(|()| runner.end_step()) {
-            failure = Some(reason);
+        run.step_starts.push(runner.begin_step());
+        let result = step.lines.iter().try_for_each(|line| runner.execute(line));
+        if let Err(failure) = result.and_then(|()| runner.end_step()) {
+            run.failure = Some(failure.to_string());
             break;
         }
     }
     let violation = runner.run.sim_mut().conductor().violation().cloned();
-    Ok(TestRun {
-        recording: runner.run.recording()?,
-        run: CourseRun { step_starts: begins, failure },
-        violation,
-        cluster: runner.run,
-    })
+    Ok(TestRun { recording: runner.run.recording()?, run, violation, cluster: runner.run })
 }
 
 fn settings_for_test(test: &CourseTest, seed: u64) -> Result<Settings, SettingError> {

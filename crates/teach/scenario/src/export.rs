@@ -3,7 +3,8 @@
 //! The run is replayed while the lines are generated. A line is emitted only if parsing it yields
 //! exactly the recorded actions.
 
-use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster};
+use cluster::{ExternalInput, Recording, RuleRegistries, SavedCluster, Segment};
+use toml_writer::{ToTomlValue, TomlStringBuilder};
 use types::{
     action::{Action, MessageAction},
     frame::Frame,
@@ -12,12 +13,12 @@ use types::{
     scheduler::{OperatorRequest, OperatorStep},
     settings::{Settings, TABLE},
     store::{AdminCommand, AdminRequest, Command, Region},
-    time::{US_PER_MS, VirtualTime},
+    time::VirtualTime,
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
 
 use crate::{
-    Instruction, Line, Run,
+    Line, Run,
     instruction::{LINK_SETTINGS, STORE_VERBS},
 };
 
@@ -29,6 +30,12 @@ const HEADER: &str = r#"# For the format, see docs/reference/scenarios.md.
 # goal = "leads(S2) or leads(S3)"
 # allow = "crash restart partition"
 "#;
+
+/// A recorded action, and its time relative to the start of the segment.
+struct TimedAction<'a> {
+    at: VirtualTime,
+    action: &'a Action,
+}
 
 /// Exports the recording's last segment as a scenario. Actions that the scenario language cannot
 /// express are written as comments.
@@ -42,45 +49,16 @@ pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) 
     let Some(segment) = recording.segments.last() else {
         return text;
     };
-    let begin = segment.saved.settings;
-    if segment.saved != SavedCluster::fresh(begin, None) {
+    let settings = segment.saved.settings;
+    if segment.saved != SavedCluster::fresh(settings, None) {
         text.push_str(
             "# A scenario starts with a new cluster, but this run resumed a saved one.\n\
              # To get the same run, start a new cluster in the page and record again.\n",
         );
     }
-    write_settings(&mut text, begin);
-    text.push_str("before = [\n");
-    let since_start = |now: VirtualTime| VirtualTime::new(now.since(segment.saved.now));
-    let actions = segment.inputs.iter();
-    let actions = actions.filter_map(|event| match &event.input {
-        ExternalInput::Act(action) => Some((since_start(event.at.now), action)),
-        _ => None,
-    });
-    let actions: Vec<(VirtualTime, &Action)> = actions.collect();
-    let mut run = Run::new(begin, rule_registries);
-    let mut remaining = &actions[..];
-    while let Some((at, action)) = remaining.first() {
-        emit_run_until(&mut text, &mut run, *at);
-        let count = match find_reproducing_line(remaining, &run.frame()) {
-            Some((line, count)) => {
-                push_line(&mut text, &line);
-                count
-            }
-            None => {
-                let what = describe_unsupported(action);
-                text.push_str(&format!("  # Not supported in scenarios: {what}\n"));
-                1
-            }
-        };
-        for (_, action) in &remaining[..count] {
-            // The action may be rejected if this run has diverged from the recording.
-            drop(run.sim_mut().act((*action).clone()));
-        }
-        remaining = &remaining[count..];
-    }
-    emit_run_until(&mut text, &mut run, since_start(segment.end.now));
-    text.push_str("]\n");
+    write_settings(&mut text, settings);
+    let mut run = Run::new(settings, rule_registries);
+    write_script(&mut text, segment, &mut run);
     if run.sim_mut().conductor().run_hash() != segment.end.run_hash {
         text.push_str(
             "# This run differs from the recorded one, for example because a store was late.\n\
@@ -88,6 +66,42 @@ pub fn export_recording(recording: &Recording, rule_registries: RuleRegistries) 
         );
     }
     text
+}
+
+/// Writes the `before` script, and performs the recorded actions on `run`.
+fn write_script(text: &mut String, segment: &Segment, run: &mut Run) {
+    let since_start = |now: VirtualTime| VirtualTime::new(now.since(segment.saved.now));
+    let actions: Vec<TimedAction<'_>> = segment
+        .inputs
+        .iter()
+        .filter_map(|recorded| match &recorded.input {
+            ExternalInput::Act(action) => {
+                Some(TimedAction { at: since_start(recorded.at.now), action })
+            }
+            _ => None,
+        })
+        .collect();
+    text.push_str("before = [\n");
+    let mut remaining = &actions[..];
+    while let Some(first) = remaining.first() {
+        emit_run_until(text, run, first.at);
+        let count = if let Some((line, count)) = find_reproducing_line(remaining, &run.frame()) {
+            push_line(text, &line);
+            count
+        } else {
+            let description = describe_unsupported(first.action);
+            text.push_str(&format!("  # Not supported in scenarios: {description}\n"));
+            1
+        };
+        let (written, rest) = remaining.split_at(count);
+        for timed in written {
+            // The action may be rejected if this run has diverged from the recording.
+            drop(run.sim_mut().act(timed.action.clone()));
+        }
+        remaining = rest;
+    }
+    emit_run_until(text, run, since_start(segment.end.now));
+    text.push_str("]\n");
 }
 
 /// Writes the settings that differ from the defaults.
@@ -110,10 +124,7 @@ fn emit_run_until(text: &mut String, run: &mut Run, until: VirtualTime) {
     if us == 0 {
         return;
     }
-    let (ms, part) = (us / US_PER_MS, us % US_PER_MS);
-    let part = format!(".{part:03}");
-    let part = part.trim_end_matches('0').trim_end_matches('.');
-    push_line(text, &format!("run {ms}{part} ms"));
+    push_line(text, &Line::Run(us).text());
     run.sim_mut().run_until(until);
 }
 
@@ -123,36 +134,23 @@ fn push_line(text: &mut String, line: &str) {
 
 /// Formats `line` as a TOML string.
 fn toml_string(line: &str) -> String {
-    let mut text = String::from("\"");
-    for ch in line.chars() {
-        match ch {
-            '"' | '\\' => text.extend(['\\', ch]),
-            ch if ch.is_control() => {
-                text.push_str(&format!("\\u{:04x}", u32::from(ch)));
-            }
-            ch => text.push(ch),
-        }
-    }
-    text.push('"');
-    text
+    TomlStringBuilder::new(line).as_basic().to_toml_value()
 }
 
 /// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
-fn find_reproducing_line(
-    actions: &[(VirtualTime, &Action)],
-    frame: &Frame,
-) -> Option<(String, usize)> {
-    let (at, first) = *actions.first()?;
-    let line = format_action(first, frame)?;
-    let Ok(Line::Do(instruction)) = Line::try_from(line) else {
+fn find_reproducing_line(actions: &[TimedAction<'_>], frame: &Frame) -> Option<(String, usize)> {
+    let first = actions.first()?;
+    let Ok(Line::Do(instruction)) = Line::try_from(format_action(first.action, frame)?) else {
         return None;
     };
     let resolved = instruction.actions(frame);
-    let recorded = actions.iter().take(resolved.len());
-    let recorded = recorded.map(|(when, action)| (*when == at).then_some(*action));
-    let is_same = !resolved.is_empty() && recorded.eq(resolved.iter().map(Some));
-    let Instruction { text, .. } = instruction;
-    is_same.then_some((text, resolved.len()))
+    let recorded = actions
+        .iter()
+        .take_while(|timed| timed.at == first.at)
+        .take(resolved.len())
+        .map(|timed| timed.action);
+    let is_reproduced = !resolved.is_empty() && recorded.eq(&resolved);
+    is_reproduced.then_some((instruction.text, resolved.len()))
 }
 
 /// Formats an action as a scenario line. If the scenario language cannot express the action,
@@ -175,11 +173,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
     }
     Some(match action {
         Action::Partition { groups } => {
-            let group = |group: &Vec<StoreId>| {
-                let names = group.iter().copied().map(store_name);
-                names.collect::<Vec<String>>().join(" ")
-            };
-            let groups: Vec<String> = groups.iter().map(group).collect();
+            let groups: Vec<String> = groups.iter().map(|group| format_stores(group)).collect();
             format!("partition {}", groups.join(" | "))
         }
         Action::Heal => "heal".to_owned(),
@@ -190,34 +184,19 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
         Action::Set { name, value } => format!("set {name} = {value}"),
         Action::Block { ways } if ways.is_empty() => "unblock".to_owned(),
         Action::Block { ways } => {
-            let ways: Vec<String> = ways.iter().map(|way| format_link(*way)).collect();
+            let ways: Vec<String> = ways.iter().map(|&(from, to)| format_link(from, to)).collect();
             format!("block {}", ways.join(", "))
         }
         Action::Admin { store, request } => format_admin(request, *store, &frame.region)?,
-        Action::Operator { request } => match request {
-            OperatorRequest::AddPeer { store, .. } => {
-                format!("add {} via scheduler", store_name(*store))
+        Action::Operator { request } => format_operator(request)?,
+        Action::Link { from, to, plan } => {
+            let link = format_link(*from, *to);
+            match plan {
+                Some(plan) if plan.clogged => format!("clog {link}"),
+                Some(plan) => format!("link {link}: {}", format_link_overrides(*plan, frame)),
+                None => format!("link {link}"),
             }
-            OperatorRequest::RemovePeer { store, .. } => {
-                format!("remove {} via scheduler", store_name(*store))
-            }
-            OperatorRequest::TransferLeader { to, .. } => {
-                format!("transfer {} via scheduler", store_name(*to))
-            }
-            OperatorRequest::Merge { region, target } => format!("merge {region} into {target}"),
-            OperatorRequest::Split { key: None, .. } => "split".to_owned(),
-            OperatorRequest::Split { key: Some(key), .. } => format!("split {}", as_utf8(key)?),
-            _ => return None,
-        },
-        Action::Link { from, to, plan } => match plan {
-            Some(plan) if plan.clogged => format!("clog {}", format_link((*from, *to))),
-            Some(plan) => format!(
-                "link {}: {}",
-                format_link((*from, *to)),
-                format_link_overrides(*plan, frame)
-            ),
-            None => format!("link {}", format_link((*from, *to))),
-        },
+        }
         Action::Message { id, action, .. } => {
             let verb = match action {
                 MessageAction::Hold => "hold",
@@ -226,7 +205,7 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
                 MessageAction::Delay { .. } | MessageAction::Double => return None,
             };
             let message = frame.messages.iter().find(|message| message.id == *id)?;
-            format!("{verb} {}", format_link((message.from, message.to)))
+            format!("{verb} {}", format_link(message.from, message.to))
         }
         Action::Rule { store, name: None } => format!("correct {}", store_name(*store)),
         Action::Rule { store, name: Some(bug) } => {
@@ -246,26 +225,52 @@ fn store_name(store: StoreId) -> String {
     }
 }
 
-fn format_link((from, to): (StoreId, StoreId)) -> String {
+fn format_operator(request: &OperatorRequest) -> Option<String> {
+    Some(match request {
+        OperatorRequest::AddPeer { store, .. } => {
+            format!("add {} via scheduler", store_name(*store))
+        }
+        OperatorRequest::RemovePeer { store, .. } => {
+            format!("remove {} via scheduler", store_name(*store))
+        }
+        OperatorRequest::TransferLeader { to, .. } => {
+            format!("transfer {} via scheduler", store_name(*to))
+        }
+        OperatorRequest::Merge { region, target } => format!("merge {region} into {target}"),
+        OperatorRequest::Split { key: None, .. } => "split".to_owned(),
+        OperatorRequest::Split { key: Some(key), .. } => format!("split {}", as_utf8(key)?),
+        _ => return None,
+    })
+}
+
+fn format_stores(stores: &[StoreId]) -> String {
+    stores.iter().copied().map(store_name).collect::<Vec<_>>().join(" ")
+}
+
+fn format_link(from: StoreId, to: StoreId) -> String {
     format!("{} -> {}", store_name(from), store_name(to))
 }
 
 /// Formats the link settings that differ from the cluster's.
 fn format_link_overrides(mut plan: LinkPlan, frame: &Frame) -> String {
     let mut default = LinkPlan::from_settings(&frame.settings);
-    let settings = LINK_SETTINGS.iter().filter_map(|(name, place)| {
-        let (own, default) = (*place(&mut plan), *place(&mut default));
-        (own != default).then(|| format!("{name} = {own}"))
-    });
-    settings.collect::<Vec<_>>().join(", ")
+    let mut overrides = Vec::new();
+    for setting in &LINK_SETTINGS {
+        let value = *(setting.field)(&mut plan);
+        if value != *(setting.field)(&mut default) {
+            overrides.push(format!("{} = {value}", setting.name));
+        }
+    }
+    overrides.join(", ")
 }
 
 fn format_workload(workload: Option<Workload>) -> String {
     let Some(workload) = workload else {
         return "off".to_owned();
     };
-    let all = WORKLOAD_PARAMETERS.map(|param| format!("{} = {}", param.name, param.get(workload)));
-    all.join(", ")
+    WORKLOAD_PARAMETERS
+        .map(|parameter| format!("{} = {}", parameter.name, parameter.get(workload)))
+        .join(", ")
 }
 
 fn as_utf8(bytes: &[u8]) -> Option<&str> {
@@ -289,8 +294,7 @@ fn format_command(command: &Command) -> Option<String> {
 fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<String> {
     Some(match &request.command {
         AdminCommand::ChangeVoters { voters } => {
-            let voters: Vec<String> = voters.iter().copied().map(store_name).collect();
-            format!("change {} to {} via {store}", request.region, voters.join(" "))
+            format!("change {} to {} via {store}", request.region, format_stores(voters))
         }
         AdminCommand::Campaign => format!("campaign {store}"),
         AdminCommand::CompactLog { .. } => format!("compact {store}"),

@@ -2,18 +2,22 @@
 
 use std::{collections::BTreeMap, fmt};
 
-use protocol::lesson::{Answer, Lesson, Text};
 use serde::{
     Deserialize, Deserializer,
     de::{DeserializeSeed, Error, MapAccess, Visitor},
 };
+use teach_types::{
+    lesson::{Answer, Lesson, Text},
+    scenario::BUILT_IN_SCENARIOS,
+};
 use toml::Spanned;
 use types::{
+    id::StoreId,
     permission::{self, Permission},
     settings::{SettingError, SettingSpec, Settings},
 };
 
-use crate::{Condition, Goal, Line};
+use crate::{Condition, Goal, GoalError, Line};
 
 /// A scripted run. With a goal it is an exercise, and with steps it is a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -59,8 +63,7 @@ struct SpannedScripts {
 
 /// Returns the 1-based line number of byte offset `at`.
 fn line_number_at(text: &str, at: usize) -> u32 {
-    let before = text.bytes().take(at);
-    before.fold(1, |line, byte| line + u32::from(byte == b'\n'))
+    text.bytes().take(at).fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
 
 /// Setting overrides, keyed by setting name. As in URL parameters, a value is either a number or
@@ -146,8 +149,7 @@ struct Value(&'static SettingSpec);
 impl Value {
     fn parse_and_validate<E: Error>(self, text: &str) -> Result<String, E> {
         let value = self.0.parse(text).map_err(E::custom)?;
-        let set = self.0.set(&mut Settings::default(), value);
-        set.map_err(E::custom)?;
+        self.0.set(&mut Settings::default(), value).map_err(E::custom)?;
         Ok(text.to_owned())
     }
 }
@@ -198,25 +200,67 @@ pub enum ReadError {
         file: String,
         /// The 1-based line number of the error.
         line: u32,
-        /// A description of the error.
-        problem: String,
+        problem: Box<FileProblem>,
     },
+}
+
+/// What is wrong with a scenario, playlist or course test file.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FileProblem {
+    #[error("{}", .0.message())]
+    Toml(toml::de::Error),
+    #[error("a file can be at most {max_kb} KB")]
+    TooLarge { max_kb: usize },
+    #[error(transparent)]
+    Settings(#[from] SettingError),
+    #[error(transparent)]
+    Goal(#[from] GoalError),
+    #[error("valid values are {}", permission::VALID_NAMES)]
+    UnknownPermission,
+    #[error("there is no {0}; increase `stores` in the settings")]
+    UnknownStoreInGoal(StoreId),
+    #[error("{line:?}: there is no {store}; increase `stores` in the settings")]
+    UnknownStore { line: String, store: StoreId },
+    #[error("this is not a lesson; add `lesson` and `steps`")]
+    NotALesson,
+    #[error("a lesson needs both `lesson` and `steps`")]
+    IncompleteLesson,
+    #[error("a lesson cannot have `after`; use `steps` instead")]
+    LessonWithAfter,
+    #[error("a lesson cannot have `goal`; use `until` instead")]
+    LessonWithGoal,
+    #[error("exactly one answer must be correct")]
+    CorrectAnswerCount,
+    #[error("a question cannot have `solution`; move it to the next step")]
+    QuestionWithSolution,
+    #[error("`solution` needs `until`")]
+    SolutionWithoutUntil,
+    #[error("a playlist must have 1 to {max} chapters")]
+    ChapterCount { max: usize },
+    #[error("{0:?} is neither a .toml file nor one of {ids}", ids = BUILT_IN_SCENARIOS.join(", "))]
+    UnknownChapter(String),
+    #[error("use the full URL of {0:?}: https://…")]
+    RelativeChapter(String),
+    #[error("{test}: unknown fault {fault:?}; define it in `rounds.faults`")]
+    UnknownFault { test: String, fault: String },
+    #[error("{test}: specify either `clients`, or `checks` and `steps`")]
+    AmbiguousTest { test: String },
 }
 
 impl ReadError {
     /// Creates an error at byte offset `at` of the file.
-    pub(crate) fn at(file: &str, text: &str, at: usize, problem: impl fmt::Display) -> Self {
+    pub(crate) fn at(file: &str, text: &str, at: usize, problem: FileProblem) -> Self {
         Self::Invalid {
             file: file.to_owned(),
             line: line_number_at(text, at),
-            problem: problem.to_string(),
+            problem: Box::new(problem),
         }
     }
 
     /// Converts a TOML parse error.
-    pub(crate) fn from_toml_error(file: &str, text: &str, error: &toml::de::Error) -> Self {
+    pub(crate) fn from_toml_error(file: &str, text: &str, error: toml::de::Error) -> Self {
         let at = error.span().map_or(0, |span| span.start);
-        Self::at(file, text, at, error.message())
+        Self::at(file, text, at, FileProblem::Toml(error))
     }
 }
 
@@ -229,38 +273,63 @@ enum Location {
     Step(usize),
     /// The `restart` table of a step.
     Restart(usize),
-    /// A script line, given by its step index and its text. The index is `None` for a line in a
-    /// top-level script.
-    Line(Option<usize>, String),
+    /// A script line. `step` is `None` for a line in a top-level script.
+    Line {
+        step: Option<usize>,
+        text: String,
+    },
+}
+
+/// A problem in a file that is valid TOML.
+struct ValidationError {
+    location: Location,
+    problem: Box<FileProblem>,
 }
 
 impl Location {
-    /// Returns the byte offset of this location in `text`.
-    fn byte_offset_in(&self, text: &str) -> usize {
-        let after = |from: usize, wanted: &str| from + text[from..].find(wanted).unwrap_or(0);
-        let step = |index: usize| {
-            let mut steps = text.match_indices("[[steps]]");
-            steps.nth(index).map_or(0, |(at, _)| at)
-        };
+    fn error(self, problem: impl Into<FileProblem>) -> ValidationError {
+        ValidationError { location: self, problem: Box::new(problem.into()) }
+    }
+
+    /// Returns the byte offset of this location in `file`.
+    fn byte_offset_in(&self, file: &str) -> usize {
         match self {
-            Self::Key(key) => {
-                let lines = text.split_inclusive('\n');
-                let before = lines.take_while(|line| !line.trim_start().starts_with(key));
-                let at = before.map(str::len).sum();
-                if at < text.len() { at } else { after(0, key) }
+            Self::Key(key) => key_offset(file, key),
+            Self::Lesson => file.find("[lesson]").unwrap_or_else(|| step_offset(file, 0)),
+            Self::Step(index) => step_offset(file, *index),
+            Self::Restart(index) => find_from(file, step_offset(file, *index), "restart"),
+            Self::Line { step, text } => {
+                let start = step.map_or(0, |index| step_offset(file, index));
+                find_from(file, start, text)
             }
-            Self::Lesson => text.find("[lesson]").unwrap_or_else(|| step(0)),
-            Self::Step(index) => step(*index),
-            Self::Restart(index) => after(step(*index), "restart"),
-            Self::Line(index, line) => after(index.map_or(0, step), line),
         }
     }
+}
+
+/// Returns the offset of the first `needle` at or after `start`, or `start` if there is none.
+fn find_from(file: &str, start: usize, needle: &str) -> usize {
+    start + file[start..].find(needle).unwrap_or(0)
+}
+
+fn step_offset(file: &str, index: usize) -> usize {
+    file.match_indices("[[steps]]").nth(index).map_or(0, |(offset, _)| offset)
+}
+
+/// Returns the offset of the first line that starts with `key`, or else of its first occurrence.
+fn key_offset(file: &str, key: &str) -> usize {
+    let offset = file
+        .split_inclusive('\n')
+        .take_while(|line| !line.trim_start().starts_with(key))
+        .map(str::len)
+        .sum();
+    if offset < file.len() { offset } else { find_from(file, 0, key) }
 }
 
 /// Returns the line number in the file `text` at which the script line `line` of step `step`
 /// appears. If the line is not found, returns the line number at which the step starts.
 pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
-    line_number_at(text, Location::Line(Some(step), line.to_owned()).byte_offset_in(text))
+    let location = Location::Line { step: Some(step), text: line.to_owned() };
+    line_number_at(text, location.byte_offset_in(text))
 }
 
 impl Scenario {
@@ -270,68 +339,68 @@ impl Scenario {
     ///
     /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
-        let to_read_error = |error| ReadError::from_toml_error(file, text, &error);
+        let to_read_error = |error| ReadError::from_toml_error(file, text, error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
         let SpannedScripts { before, after } = toml::from_str(text).map_err(to_read_error)?;
-        let lines = before.iter().chain(&after);
-        scenario.line_numbers = lines.map(|line| line_number_at(text, line.span().start)).collect();
-        scenario.validate().map_err(|(part, problem)| {
-            ReadError::at(file, text, part.byte_offset_in(text), problem)
+        scenario.line_numbers = before
+            .iter()
+            .chain(&after)
+            .map(|line| line_number_at(text, line.span().start))
+            .collect();
+        scenario.validate().map_err(|error| {
+            ReadError::at(file, text, error.location.byte_offset_in(text), *error.problem)
         })?;
         Ok(scenario)
     }
 
     /// Checks the constraints that span multiple fields.
-    fn validate(&self) -> Result<(), (Location, String)> {
+    fn validate(&self) -> Result<(), ValidationError> {
         if self.lesson.is_some() == self.steps.is_empty() {
-            let problem = "a lesson needs both `lesson` and `steps`";
-            return Err((Location::Lesson, problem.to_owned()));
+            return Err(Location::Lesson.error(FileProblem::IncompleteLesson));
         }
         if self.lesson.is_some() && !self.after.is_empty() {
-            let problem = "a lesson cannot have `after`; use `steps` instead";
-            return Err((Location::Lesson, problem.to_owned()));
+            return Err(Location::Lesson.error(FileProblem::LessonWithAfter));
         }
-        let stores = |changes: &Changes, part| match self.settings(changes) {
-            Ok(settings) => Ok(settings.stores),
-            Err(error) => Err((part, error.to_string())),
-        };
-        let mut count = stores(&Changes::new(), Location::Key("settings"))?;
-        self.check_goal_and_permissions(count)?;
-        check_stores_exist(None, self.before.iter().chain(&self.after), count)?;
+        let mut settings = self
+            .settings(&Changes::new())
+            .map_err(|error| Location::Key("settings").error(error))?;
+        let may_add_stores =
+            self.may_add_stores().map_err(|problem| Location::Key("allow").error(problem))?;
+        self.validate_goal(settings.stores, may_add_stores)
+            .map_err(|problem| Location::Key("goal").error(problem))?;
+        check_stores_exist(None, self.before.iter().chain(&self.after), settings.stores)?;
         for (index, step) in self.steps.iter().enumerate() {
-            if let Some(problem) = step.validation_error() {
-                return Err((Location::Step(index), problem.to_owned()));
-            }
+            step.validate().map_err(|problem| Location::Step(index).error(problem))?;
             if let Some(changes) = &step.restart {
-                count = stores(changes, Location::Restart(index))?;
-                check_stores_exist(None, &self.before, count)?;
+                settings = self
+                    .settings(changes)
+                    .map_err(|error| Location::Restart(index).error(error))?;
+                check_stores_exist(None, &self.before, settings.stores)?;
             }
-            let until = step.until.iter().cloned();
-            let until: Vec<Line> = until.map(|condition| Line::Wait(vec![condition])).collect();
-            let lines = step.setup.iter().chain(&step.solution).chain(&until);
-            check_stores_exist(Some(index), lines.chain(&step.expect), count)?;
+            check_stores_exist(Some(index), &step.all_lines(), settings.stores)?;
         }
         Ok(())
     }
 
-    fn check_goal_and_permissions(&self, stores: u64) -> Result<(), (Location, String)> {
-        let invalid = |key, problem| Err((Location::Key(key), problem));
-        let allowed = self.allow.as_deref().map(Permission::parse_list);
-        if allowed == Some(None) {
-            return invalid("allow", format!("valid values are {}", permission::VALID_NAMES));
-        }
-        let goal = match self.goal.as_deref().map(Goal::read) {
-            None => return Ok(()),
-            Some(Err(problem)) => return invalid("goal", problem),
-            Some(Ok(goal)) => goal,
+    /// Parses `allow`, and returns whether it lets the reader add stores.
+    fn may_add_stores(&self) -> Result<bool, FileProblem> {
+        let Some(allow) = &self.allow else {
+            return Ok(true);
         };
+        let permissions = Permission::parse_list(allow).ok_or(FileProblem::UnknownPermission)?;
+        Ok(permissions.contains(&Permission::Stores))
+    }
+
+    fn validate_goal(&self, store_count: u64, may_add_stores: bool) -> Result<(), FileProblem> {
+        let Some(text) = &self.goal else {
+            return Ok(());
+        };
+        let goal = Goal::read(text)?;
         if self.lesson.is_some() {
-            return invalid("goal", "a lesson cannot have `goal`; use `until` instead".to_owned());
+            return Err(FileProblem::LessonWithGoal);
         }
-        let may_add = allowed.flatten();
-        let may_add = may_add.is_none_or(|all| all.contains(&Permission::Stores));
-        match goal.stores().iter().find(|store| store.get() > stores) {
-            Some(store) if !may_add => invalid("goal", format!("there is no {store}")),
+        match goal.stores().into_iter().find(|store| store.get() > store_count) {
+            Some(store) if !may_add_stores => Err(FileProblem::UnknownStoreInGoal(store)),
             _ => Ok(()),
         }
     }
@@ -355,17 +424,26 @@ impl Scenario {
 }
 
 impl LessonStep {
-    fn validation_error(&self) -> Option<&'static str> {
-        let correct = self.answers.iter().filter(|answer| answer.correct).count();
-        if !self.answers.is_empty() && correct != 1 {
-            Some("exactly one answer must be correct")
-        } else if !self.answers.is_empty() && !self.solution.is_empty() {
-            Some("a question cannot have `solution`; move it to the next step")
-        } else if !self.solution.is_empty() && self.until.is_empty() {
-            Some("`solution` needs `until`")
+    fn validate(&self) -> Result<(), FileProblem> {
+        let is_question = !self.answers.is_empty();
+        let has_solution = !self.solution.is_empty();
+        let correct_answers = self.answers.iter().filter(|answer| answer.correct).count();
+        if is_question && correct_answers != 1 {
+            Err(FileProblem::CorrectAnswerCount)
+        } else if is_question && has_solution {
+            Err(FileProblem::QuestionWithSolution)
+        } else if has_solution && self.until.is_empty() {
+            Err(FileProblem::SolutionWithoutUntil)
         } else {
-            None
+            Ok(())
         }
+    }
+
+    /// Returns the lines of all scripts, and one line for each end condition.
+    fn all_lines(&self) -> Vec<Line> {
+        let until: Vec<Line> =
+            self.until.iter().map(|condition| Line::Wait(vec![condition.clone()])).collect();
+        [&self.setup[..], &self.solution, &until, &self.expect].concat()
     }
 }
 
@@ -374,11 +452,11 @@ fn check_stores_exist<'a>(
     step: Option<usize>,
     lines: impl IntoIterator<Item = &'a Line>,
     count: u64,
-) -> Result<(), (Location, String)> {
+) -> Result<(), ValidationError> {
     for line in lines {
-        if let Some(store) = line.stores().iter().find(|store| store.get() > count) {
-            let problem = format!("{:?}: there is no {store}", line.text());
-            return Err((Location::Line(step, line.text()), problem));
+        if let Some(store) = line.stores().into_iter().find(|store| store.get() > count) {
+            let location = Location::Line { step, text: line.text() };
+            return Err(location.error(FileProblem::UnknownStore { line: line.text(), store }));
         }
     }
     Ok(())

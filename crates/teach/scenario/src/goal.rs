@@ -1,21 +1,32 @@
 //! Exercise goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
-use protocol::lesson::GoalResult;
+use teach_types::lesson::GoalResult;
 use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
-use crate::{Condition, Progress};
+use crate::{Condition, ConditionTracker, SyntaxError};
 
 /// Maximum number of conditions in a goal.
 const MAX_CONDITIONS: usize = 20;
 /// Prefix for a condition that must always hold.
 const ALWAYS_PREFIX: &str = "always ";
 
+/// Why a goal is invalid.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum GoalError {
+    #[error(transparent)]
+    Syntax(#[from] SyntaxError),
+    #[error("a goal can have at most {MAX_CONDITIONS} conditions")]
+    TooManyConditions,
+    #[error("a goal needs a condition without `always`")]
+    OnlyAlways,
+}
+
 /// A goal and one run's progress toward it.
 #[derive(Debug, Clone, Default)]
 pub struct Goal {
     /// Conditions that must hold simultaneously for the goal to be reached.
     reached: Vec<Condition>,
-    progress: Progress,
+    tracker: ConditionTracker,
     /// Conditions that must keep holding once they have become true.
     always: Vec<Always>,
 }
@@ -34,27 +45,23 @@ impl Goal {
     ///
     /// # Errors
     ///
-    /// Returns a message if a condition is invalid, there are too many conditions, or all of them
-    /// start with `always`.
-    pub fn read(text: &str) -> Result<Self, String> {
-        let mut goal = Self::default();
-        let parts: Vec<&str> = text.split(';').collect();
-        if parts.len() > MAX_CONDITIONS {
-            return Err(format!("a goal can have at most {MAX_CONDITIONS} conditions"));
+    /// Returns [`GoalError`] if a condition is invalid, there are too many conditions, or all of
+    /// them start with `always`.
+    pub fn read(text: &str) -> Result<Self, GoalError> {
+        if text.split(';').count() > MAX_CONDITIONS {
+            return Err(GoalError::TooManyConditions);
         }
-        for part in parts {
-            let part = part.trim();
-            let read = |text: &str| {
-                let condition = Condition::try_from(text.trim().to_owned());
-                condition.map_err(|error| error.to_string())
-            };
-            match part.strip_prefix(ALWAYS_PREFIX) {
-                Some(rest) => goal.always.push(Always { condition: read(rest)?, has_held: false }),
-                None => goal.reached.push(read(part)?),
+        let mut goal = Self::default();
+        for part in text.split(';').map(str::trim) {
+            if let Some(rest) = part.strip_prefix(ALWAYS_PREFIX) {
+                let condition = Condition::try_from(rest.trim().to_owned())?;
+                goal.always.push(Always { condition, has_held: false });
+            } else {
+                goal.reached.push(Condition::try_from(part.to_owned())?);
             }
         }
         if goal.reached.is_empty() {
-            return Err("a goal needs a condition without `always`".to_owned());
+            return Err(GoalError::OnlyAlways);
         }
         Ok(goal)
     }
@@ -63,21 +70,20 @@ impl Goal {
     #[must_use]
     pub fn stores(&self) -> Vec<StoreId> {
         let always = self.always.iter().map(|always| &always.condition);
-        let all = self.reached.iter().chain(always);
-        all.flat_map(Condition::stores).collect()
+        self.reached.iter().chain(always).flat_map(Condition::stores).collect()
     }
 
     /// Updates the progress toward the goal with `frame`. Returns `None` while the goal is neither
     /// reached nor failed.
     pub fn evaluate(&mut self, frame: &Frame) -> Option<GoalResult> {
-        for item in &mut self.always {
-            let holds = item.condition.holds(frame);
-            if item.has_held && !holds {
+        for always in &mut self.always {
+            let holds = always.condition.holds(frame);
+            if always.has_held && !holds {
                 return Some(GoalResult::Missed);
             }
-            item.has_held |= holds;
+            always.has_held |= holds;
         }
-        let is_reached = self.progress.all_satisfied(&self.reached, frame);
+        let is_reached = self.tracker.all_satisfied(&self.reached, frame);
         let is_kept = self.always.iter().all(|always| always.has_held);
         (is_reached && is_kept).then_some(GoalResult::Reached)
     }
@@ -86,24 +92,26 @@ impl Goal {
     /// `for 2 s: leads(S1)`, will have held for its required duration.
     #[must_use]
     pub fn next_deadline(&self, now: VirtualTime) -> Option<VirtualTime> {
-        self.progress.next_deadline(&self.reached, now)
+        self.tracker.next_deadline(&self.reached, now)
     }
 
     /// Returns the `always` conditions that held earlier but do not hold in `frame`.
     #[must_use]
     pub fn violated_conditions(&self, frame: &Frame) -> Vec<String> {
-        let always = self.always.iter();
-        let broken = always.filter(|item| item.has_held && !item.condition.holds(frame));
-        broken.map(|item| item.condition.text.clone()).collect()
+        self.always
+            .iter()
+            .filter(|always| always.has_held && !always.condition.holds(frame))
+            .map(|always| always.condition.text.clone())
+            .collect()
     }
 
     /// Returns the conditions that are not yet satisfied. `frame` must be the latest frame.
     pub fn unmet_conditions(&mut self, frame: &Frame) -> Vec<String> {
-        let holds = self.progress.observe(&self.reached, frame);
-        let reached = self.reached.iter().zip(holds);
-        let always = self.always.iter().map(|item| (&item.condition, item.has_held));
-        let missing = reached.chain(always).filter(|(_, holds)| !holds);
-        missing.map(|(item, _)| item.text.clone()).collect()
+        let mut unmet = self.tracker.unsatisfied(&self.reached, frame);
+        unmet.extend(
+            self.always.iter().filter(|always| !always.has_held).map(|always| &always.condition),
+        );
+        unmet.iter().map(|condition| condition.text.clone()).collect()
     }
 }
 

@@ -5,7 +5,7 @@
 //!
 //! * A script consists of [`Instruction`]s and [`Condition`]s, which depend only on a frame.
 //! * [`Run`] executes a script in the simulator, and [`Script`] on the page's cluster.
-//! * [`LessonPlayer`] guides a reader through the steps of a lesson.
+//! * [`LessonFile`] provides the scripts that take a reader through the steps of a lesson.
 //! * [`check()`] verifies that a scenario reaches its goals.
 //! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
 
@@ -16,26 +16,24 @@ pub mod course;
 mod export;
 mod file;
 mod goal;
+mod hosted;
 mod instruction;
-mod lecture;
+mod lesson;
 mod parse;
-mod player;
-mod requests;
 mod run;
 mod script;
 
 pub use check::{CheckError, Section, check};
-pub use condition::{Condition, DEFAULT_TIMEOUT_MS, Progress};
+pub use condition::{Condition, ConditionTracker, DEFAULT_TIMEOUT_MS, max_timeout_us};
 pub use export::{action_to_line, export_recording};
-pub use file::{Changes, LessonStep, ReadError, Scenario};
-pub use goal::Goal;
+pub use file::{Changes, FileProblem, LessonStep, ReadError, Scenario};
+pub use goal::{Goal, GoalError};
+pub use hosted::{HostedFile, parse_scenario_or_playlist};
 pub use instruction::{Instruction, Line};
-pub use lecture::parse_scenario_or_playlist;
-pub use parse::SyntaxError;
-pub use player::{LessonPlayer, Reaction};
-pub use requests::Requests;
+pub use lesson::LessonFile;
+pub use parse::{ParseError, SyntaxError};
 pub use run::{Run, RunError, run};
-pub use script::{Script, ScriptStep};
+pub use script::{Script, ScriptError, ScriptStep};
 
 /// The built-in scenarios as pairs of ID and file contents, in menu order.
 pub const BUILT_IN_SCENARIOS: [(&str, &str); 10] = [

@@ -17,14 +17,50 @@ use types::{
 pub struct SyntaxError {
     /// The source text of the line.
     pub line: String,
-    /// A description of the error.
-    pub problem: String,
+    pub problem: ParseError,
+}
+
+/// What is wrong with a line.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ParseError {
+    /// The line does not have the described form.
+    #[error("expected {0}")]
+    Expected(&'static str),
+    #[error("expected =, >= or <= after {0}")]
+    MissingComparison(String),
+    #[error("unexpected {0:?}")]
+    Unexpected(String),
+    #[error("{0:?} is not a number")]
+    Number(String),
+    #[error("{0:?} is not a store; use the form S1")]
+    Store(String),
+    #[error("{0:?} is not a region; use the form R1")]
+    Region(String),
+    #[error("{0:?} is not a term; use the form term >= 2")]
+    Term(String),
+    #[error("{0:?} is not a duration; use the form 2 s or 300 ms")]
+    Duration(String),
+    #[error("{0:?} is not a whole number of milliseconds")]
+    FractionalMilliseconds(String),
+    #[error("{0:?} is longer than an hour")]
+    DurationTooLong(String),
+    #[error("{0:?} is not one of open, done, unknown, stale, refused")]
+    OperationState(String),
+    #[error("{0:?} is neither an instruction nor a condition")]
+    UnknownKeyword(String),
+    #[error("unknown invariant {0:?}; use the form R7")]
+    UnknownInvariant(String),
+    #[error("unknown link setting {0:?}; see docs/reference/scenarios.md")]
+    UnknownLinkSetting(String),
+    #[error("unknown workload setting {0:?}; see docs/reference/scenarios.md")]
+    UnknownWorkloadSetting(String),
+    #[error("{name} must be {min} to {max}")]
+    OutOfRange { name: &'static str, min: u32, max: u32 },
 }
 
 impl SyntaxError {
-    pub(crate) fn new(line: &str, problem: String) -> Self {
-        let line = line.to_owned();
-        Self { line, problem }
+    pub(crate) fn new(line: &str, problem: ParseError) -> Self {
+        Self { line: line.to_owned(), problem }
     }
 }
 
@@ -90,87 +126,89 @@ impl Bound {
 pub(crate) fn split_comparison(text: &str) -> Option<(&str, Comparison, &str)> {
     let at = text.find(['>', '<', '='])?;
     let (head, tail) = text.split_at(at);
-    let mut all = Comparison::ALL.iter();
-    let (sign, comparison) = all.find(|(sign, _)| tail.starts_with(sign))?;
+    let (sign, comparison) = Comparison::ALL.iter().find(|(sign, _)| tail.starts_with(sign))?;
     Some((head.trim(), *comparison, tail[sign.len()..].trim()))
 }
 
-pub(crate) fn parse_number(text: &str) -> Result<u64, String> {
-    let number = text.trim().parse::<u64>().ok();
-    let number = number.filter(|number| *number <= types::id::MAX_SAFE);
-    number.ok_or_else(|| format!("{text:?} is not a number"))
+pub(crate) fn parse_number(text: &str) -> Result<u64, ParseError> {
+    text.trim()
+        .parse::<u64>()
+        .ok()
+        .filter(|number| *number <= types::id::MAX_SAFE)
+        .ok_or_else(|| ParseError::Number(text.to_owned()))
+}
+
+/// Parses a letter followed by a number, such as `S1`.
+fn parse_id(text: &str, letter: char) -> Option<u64> {
+    parse_number(text.trim().strip_prefix(letter)?).ok()
 }
 
 /// Parses `S1` or `scheduler`.
-pub(crate) fn parse_store(text: &str) -> Result<StoreId, String> {
+pub(crate) fn parse_store(text: &str) -> Result<StoreId, ParseError> {
     if text.trim() == "scheduler" {
         return Ok(StoreId::SCHEDULER);
     }
-    let digits = text.trim().strip_prefix('S');
-    let id = digits.and_then(|digits| parse_number(digits).ok());
-    id.map(StoreId::new).ok_or_else(|| format!("{text:?} is not a store; use the form S1"))
+    parse_id(text, 'S').map(StoreId::new).ok_or_else(|| ParseError::Store(text.to_owned()))
 }
 
 /// Parses `R1`.
-pub(crate) fn parse_region(text: &str) -> Result<RegionId, String> {
-    let digits = text.trim().strip_prefix('R');
-    let id = digits.and_then(|digits| parse_number(digits).ok());
-    id.map(RegionId::new).ok_or_else(|| format!("{text:?} is not a region; use the form R1"))
+pub(crate) fn parse_region(text: &str) -> Result<RegionId, ParseError> {
+    parse_id(text, 'R').map(RegionId::new).ok_or_else(|| ParseError::Region(text.to_owned()))
 }
 
 /// Parses a nonempty list of stores: `S1 S2`.
-pub(crate) fn parse_stores(text: &str) -> Result<Vec<StoreId>, String> {
+pub(crate) fn parse_stores(text: &str) -> Result<Vec<StoreId>, ParseError> {
     let stores: Vec<StoreId> =
         text.split_whitespace().map(parse_store).collect::<Result<_, _>>()?;
     if stores.is_empty() {
-        return Err("a store is missing".to_owned());
+        return Err(ParseError::Expected("at least one store, such as S1"));
     }
     Ok(stores)
 }
 
 /// Parses a list of alternative stores: `S3|S4|S5`.
-pub(crate) fn parse_any_of(text: &str) -> Result<Vec<StoreId>, String> {
+pub(crate) fn parse_any_of(text: &str) -> Result<Vec<StoreId>, ParseError> {
     text.split('|').map(parse_store).collect()
 }
 
 /// Parses `S1 S2 | S3 S4 S5`.
-pub(crate) fn parse_groups(text: &str) -> Result<Vec<Vec<StoreId>>, String> {
+pub(crate) fn parse_groups(text: &str) -> Result<Vec<Vec<StoreId>>, ParseError> {
     text.split('|').map(parse_stores).collect()
 }
 
 /// Parses `S1 -> S2`.
-pub(crate) fn parse_link(text: &str) -> Result<(StoreId, StoreId), String> {
-    let (from, to) = text.split_once("->").ok_or("expected S1 -> S2")?;
+pub(crate) fn parse_link(text: &str) -> Result<(StoreId, StoreId), ParseError> {
+    let (from, to) = text.split_once("->").ok_or(ParseError::Expected("S1 -> S2"))?;
     Ok((parse_store(from)?, parse_store(to)?))
 }
 
 /// Parses directed links: `S1 -> S2, S1 -> S3`, or `S1 S2` for both directions.
-pub(crate) fn parse_links(text: &str) -> Result<Vec<(StoreId, StoreId)>, String> {
+pub(crate) fn parse_links(text: &str) -> Result<Vec<(StoreId, StoreId)>, ParseError> {
     if text.contains("->") {
         return text.split(',').map(parse_link).collect();
     }
     match parse_stores(text)?[..] {
         [one, other] => Ok(vec![(one, other), (other, one)]),
-        _ => Err("expected S1 S2 or S1 -> S2".to_owned()),
+        _ => Err(ParseError::Expected("S1 S2 or S1 -> S2")),
     }
 }
 
 /// Parses `2 s` or `300 ms` into milliseconds.
-pub(crate) fn parse_duration_ms(text: &str) -> Result<u64, String> {
+pub(crate) fn parse_duration_ms(text: &str) -> Result<u64, ParseError> {
     let us = parse_duration_us(text)?;
-    let is_whole = us.is_multiple_of(US_PER_MS);
-    is_whole
-        .then_some(us / US_PER_MS)
-        .ok_or_else(|| format!("{text:?} is not a whole number of milliseconds"))
+    if !us.is_multiple_of(US_PER_MS) {
+        return Err(ParseError::FractionalMilliseconds(text.to_owned()));
+    }
+    Ok(us / US_PER_MS)
 }
 
 /// Maximum duration that a script line may specify (one hour), in microseconds.
 const MAX_DURATION_US: u64 = 3_600_000 * US_PER_MS;
 
 /// Parses `2 s`, `300 ms` or `300.25 ms` into microseconds.
-pub(crate) fn parse_duration_us(text: &str) -> Result<u64, String> {
-    let invalid = || format!("{text:?} is not a duration; use the form 2 s or 300 ms");
-    let (count, unit) = match text.trim().split_once(' ') {
+pub(crate) fn parse_duration_us(text: &str) -> Result<u64, ParseError> {
+    let invalid = || ParseError::Duration(text.to_owned());
+    let (count, unit_us) = match text.trim().split_once(' ') {
         Some((count, "s")) => (count, 1_000 * US_PER_MS),
         Some((count, "ms")) => (count, US_PER_MS),
         _ => return Err(invalid()),
@@ -180,10 +218,10 @@ pub(crate) fn parse_duration_us(text: &str) -> Result<u64, String> {
         return Err(invalid());
     }
     let thousandths = parse_number(&format!("{fraction:0<3}"))?;
-    let whole = parse_number(whole)?.checked_mul(unit).ok_or_else(invalid)?;
-    let us = whole.saturating_add(thousandths * unit / 1_000);
-    match us <= MAX_DURATION_US {
-        true => Ok(us),
-        false => Err(format!("{text:?} is longer than an hour")),
+    let whole_us = parse_number(whole)?.checked_mul(unit_us).ok_or_else(invalid)?;
+    let us = whole_us.saturating_add(thousandths * unit_us / 1_000);
+    if us > MAX_DURATION_US {
+        return Err(ParseError::DurationTooLong(text.to_owned()));
     }
+    Ok(us)
 }

@@ -1,8 +1,8 @@
 //! Runs scenarios in the simulator.
 
 use cluster::{
-    HistoryChecker, Recording, RuleRegistries, Server,
-    replay::Goal,
+    HistoryChecker, Recording, RecordingError, RuleRegistries, Server,
+    replay::{Goal, SeekError},
     sim::{Simulation, SimulationConfig},
 };
 use types::{
@@ -12,10 +12,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{
-    Changes, Condition, Instruction, Line, Scenario,
-    condition::{Progress, max_timeout_us},
-};
+use crate::{Changes, Condition, ConditionTracker, Instruction, Line, Scenario, max_timeout_us};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
@@ -54,11 +51,11 @@ pub enum RunError {
         error: Box<Self>,
     },
     /// The run cannot be recorded.
-    #[error("cannot record: {reason}")]
-    Recording {
-        /// The underlying error message.
-        reason: String,
-    },
+    #[error("cannot record: {0}")]
+    Recording(#[from] RecordingError),
+    /// The run cannot be replayed.
+    #[error("cannot replay: {0}")]
+    Replay(#[from] SeekError),
 }
 
 /// Runs a scenario, or the `before` script of a lesson. Returns the full recording and the position
@@ -76,15 +73,8 @@ pub fn run(
     let settings = scenario.settings(&Changes::new())?;
     let mut run = Run::new(settings, rule_registries);
     run.report = report;
-    let mut numbers = scenario.line_numbers.iter();
-    let mut execute = |run: &mut Run, line| {
-        let number = numbers.next().copied().unwrap_or_default();
-        let error = |error| RunError::Line { number, error: Box::new(error) };
-        run.execute(line).map_err(error)
-    };
-    for line in &scenario.before {
-        execute(&mut run, line)?;
-    }
+    let mut line_numbers = scenario.line_numbers.iter().copied();
+    run.execute_numbered(&scenario.before, &mut line_numbers)?;
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
         // Advance the clock by one microsecond. Seeking replays all actions recorded at the target
@@ -92,11 +82,8 @@ pub fn run(
         // `after`.
         run.sim.run_until(now.plus(1));
     }
-    for line in &scenario.after {
-        execute(&mut run, line)?;
-    }
-    let now = Some(now);
-    Ok((run.recording()?, Goal::Event { event, now }))
+    run.execute_numbered(&scenario.after, &mut line_numbers)?;
+    Ok((run.recording()?, Goal::Event { event, now: Some(now) }))
 }
 
 /// A running scenario.
@@ -153,15 +140,29 @@ impl Run {
         }
     }
 
+    /// Executes `lines`, and takes one item from `line_numbers` for each of them.
+    fn execute_numbered(
+        &mut self,
+        lines: &[Line],
+        line_numbers: &mut impl Iterator<Item = u32>,
+    ) -> Result<(), RunError> {
+        for line in lines {
+            let number = line_numbers.next().unwrap_or_default();
+            self.execute(line)
+                .map_err(|error| RunError::Line { number, error: Box::new(error) })?;
+        }
+        Ok(())
+    }
+
     fn execute_instruction(&mut self, instruction: &Instruction) -> Result<(), RunError> {
-        let line = || instruction.text.clone();
         let actions = instruction.actions(&self.frame());
         if actions.is_empty() {
-            return Err(RunError::NoTarget { line: line() });
+            return Err(RunError::NoTarget { line: instruction.text.clone() });
         }
         for action in actions {
-            let acted = self.sim.act(action);
-            acted.map_err(|why| RunError::Misuse { line: line(), why })?;
+            self.sim
+                .act(action)
+                .map_err(|why| RunError::Misuse { line: instruction.text.clone(), why })?;
         }
         Ok(())
     }
@@ -173,18 +174,17 @@ impl Run {
     /// Returns [`RunError::Timeout`] once the longest of their timeouts has elapsed.
     pub fn wait(&mut self, conditions: &[Condition]) -> Result<(), RunError> {
         let end = self.sim.conductor().now().plus(max_timeout_us(conditions));
-        let mut progress = Progress::default();
+        let mut tracker = ConditionTracker::default();
         loop {
-            let holds = progress.observe(conditions, &self.frame());
-            if holds.iter().all(|holds| *holds) {
+            let unsatisfied = tracker.unsatisfied(conditions, &self.frame());
+            if unsatisfied.is_empty() {
                 return Ok(());
             }
             let now = self.sim.conductor().now();
             (self.report)(now);
             if now >= end {
-                let missing = conditions.iter().zip(holds).filter(|(_, holds)| !holds);
-                let missing = missing.map(|(condition, _)| condition.text.clone());
-                return Err(RunError::Timeout { missing: missing.collect() });
+                let missing = unsatisfied.iter().map(|condition| condition.text.clone()).collect();
+                return Err(RunError::Timeout { missing });
             }
             self.sim.advance(now.plus(POLL_INTERVAL_US).min(end));
         }
@@ -201,7 +201,6 @@ impl Run {
     ///
     /// Returns [`RunError::Recording`] if the recording cannot be decoded.
     pub fn recording(&mut self) -> Result<Recording, RunError> {
-        let recording = Recording::decode(self.sim.recording());
-        recording.map_err(|error| RunError::Recording { reason: error.to_string() })
+        Ok(Recording::decode(self.sim.recording())?)
     }
 }

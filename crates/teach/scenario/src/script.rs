@@ -9,7 +9,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{Line, Progress, condition::max_timeout_us};
+use crate::{ConditionTracker, Line, SyntaxError, max_timeout_us};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
@@ -25,7 +25,7 @@ pub struct Script {
     following: usize,
     /// The virtual time at which the current line started waiting.
     since: Option<VirtualTime>,
-    progress: Progress,
+    tracker: ConditionTracker,
 }
 
 /// What the caller should do next.
@@ -39,56 +39,70 @@ pub enum ScriptStep {
     End,
 }
 
+/// Why a script cannot continue. Each variant has the source text of the line.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ScriptError {
+    #[error("{0:?} has no target")]
+    NoTarget(String),
+    #[error("timed out waiting for {0:?}")]
+    Timeout(String),
+}
+
 impl Script {
-    pub(crate) fn new(lines: VecDeque<Line>) -> Self {
-        Self { lines, ..Self::default() }
+    /// Creates a script from parsed lines.
+    pub fn new(lines: impl IntoIterator<Item = Line>) -> Self {
+        Self { lines: lines.into_iter().collect(), ..Self::default() }
+    }
+
+    /// Creates a script that continues from a recorded position. The script starts by waiting one
+    /// microsecond, so that seeking to that position does not also replay the script's first
+    /// actions.
+    pub fn continuation(lines: impl IntoIterator<Item = Line>) -> Self {
+        Self::new(std::iter::once(Line::Run(1)).chain(lines))
     }
 
     /// Parses a script.
     ///
     /// # Errors
     ///
-    /// Returns the error message for the first invalid line.
-    pub fn read(lines: Vec<String>) -> Result<Self, String> {
-        let lines = lines.into_iter().map(Line::try_from);
-        let lines: Result<_, _> = lines.collect();
-        lines.map(Self::new).map_err(|error| error.to_string())
+    /// Returns the error in the first invalid line.
+    pub fn read(lines: Vec<String>) -> Result<Self, SyntaxError> {
+        let lines: Vec<Line> = lines.into_iter().map(Line::try_from).collect::<Result<_, _>>()?;
+        Ok(Self::new(lines))
     }
 
-    /// Parses a script that continues from a recorded position. The script starts by waiting one
-    /// microsecond, so that seeking to that position does not also replay the script's first
-    /// actions.
+    /// Parses a [continuation](Self::continuation).
     ///
     /// # Errors
     ///
-    /// Returns the error message for the first invalid line.
-    pub fn read_continuation(lines: Vec<String>) -> Result<Self, String> {
-        let mut script = Self::read(lines)?;
-        script.lines.push_front(Line::Run(1));
-        Ok(script)
+    /// Returns the error in the first invalid line.
+    pub fn read_continuation(lines: Vec<String>) -> Result<Self, SyntaxError> {
+        Ok(Self::continuation(Self::read(lines)?.lines))
     }
 
     /// Attaches source line numbers for error messages.
     #[must_use]
     pub fn with_line_numbers(self, line_numbers: &[u32]) -> Self {
-        let line_numbers = line_numbers.to_vec();
-        Self { line_numbers, ..self }
+        Self { line_numbers: line_numbers.to_vec(), ..self }
     }
 
     /// Returns an error prefix such as `line 7: ` for the line that [`Script::next`] last
     /// processed, or an empty string if there are no line numbers.
     #[must_use]
     pub fn error_prefix(&self) -> String {
-        let number = self.line_numbers.iter().rev().nth(self.following);
-        number.map_or_else(String::new, |number| format!("line {number}: "))
+        self.line_numbers
+            .iter()
+            .rev()
+            .nth(self.following)
+            .map_or_else(String::new, |number| format!("line {number}: "))
     }
 
     /// Advances the script based on `frame` and returns what to do next.
     ///
     /// # Errors
     ///
-    /// Returns a message if an instruction has no target or a wait times out.
-    pub fn next(&mut self, frame: &Frame) -> Result<ScriptStep, String> {
+    /// Returns [`ScriptError`] if an instruction has no target or a wait times out.
+    pub fn next(&mut self, frame: &Frame) -> Result<ScriptStep, ScriptError> {
         loop {
             let since = *self.since.get_or_insert(frame.now);
             self.following = self.lines.len().saturating_sub(1);
@@ -97,7 +111,7 @@ impl Script {
                 Some(Line::Do(instruction)) => {
                     let actions = instruction.actions(frame);
                     if actions.is_empty() {
-                        return Err(format!("{:?} has no target", instruction.text));
+                        return Err(ScriptError::NoTarget(instruction.text.clone()));
                     }
                     self.finish_line();
                     return Ok(ScriptStep::Act(actions));
@@ -105,9 +119,9 @@ impl Script {
                 Some(Line::Run(us)) => Some(since.plus(*us)),
                 Some(line @ Line::Wait(conditions)) => {
                     let end = since.plus(max_timeout_us(conditions));
-                    let holds = self.progress.all_satisfied(conditions, frame);
+                    let holds = self.tracker.all_satisfied(conditions, frame);
                     if !holds && frame.now >= end {
-                        return Err(format!("timed out waiting for {:?}", line.text()));
+                        return Err(ScriptError::Timeout(line.text()));
                     }
                     (!holds).then(|| frame.now.plus(POLL_INTERVAL_US).min(end))
                 }
@@ -122,7 +136,9 @@ impl Script {
     /// Appends the lines of `other`, if any.
     #[must_use]
     pub fn followed_by(mut self, other: Option<Self>) -> Self {
-        self.lines.extend(other.into_iter().flat_map(|it| it.lines));
+        if let Some(other) = other {
+            self.lines.extend(other.lines);
+        }
         self
     }
 
@@ -147,8 +163,8 @@ impl Script {
             match self.lines.front()? {
                 Line::Do(_) => return None,
                 Line::Run(us) if frame.now < since.plus(*us) => return Some(since.plus(*us)),
-                Line::Wait(all) if !self.progress.all_satisfied(all, frame) => {
-                    return self.progress.next_deadline(all, frame.now);
+                Line::Wait(conditions) if !self.tracker.all_satisfied(conditions, frame) => {
+                    return self.tracker.next_deadline(conditions, frame.now);
                 }
                 Line::Run(_) | Line::Wait(_) => self.finish_line(),
             }
@@ -157,6 +173,7 @@ impl Script {
 
     fn finish_line(&mut self) {
         self.lines.pop_front();
-        (self.since, self.progress) = (None, Progress::default());
+        self.since = None;
+        self.tracker = ConditionTracker::default();
     }
 }

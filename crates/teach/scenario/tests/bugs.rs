@@ -1,7 +1,7 @@
 //! Tests the symptom finder's demos: on a cluster with the same configuration as in the web UI,
 //! each demo's steps show an effect with the injected bug and none without it.
 //!
-//! To run a single demo: `DEMO=commit_quorum_too_small cargo test -p scenario --test bugs --
+//! To run a single demo: `DEMO=log_not_compacted cargo test -p scenario --test bugs --
 //! --nocapture`.
 
 // Unlike the library, tests may access the environment and print.
@@ -169,10 +169,7 @@ fn missing_effects(demo: &Demo) -> Vec<String> {
         let has_store = frame.stores.iter().any(|store| store.id == violation.store);
         let mut logs = frame.stores.iter().map(|store| store.last.index);
         let is_marked = logs.any(|last| last >= violation.index);
-        return match has_store && is_marked {
-            true => Vec::new(),
-            false => vec![violation.to_string()],
-        };
+        return if has_store && is_marked { Vec::new() } else { vec![violation.to_string()] };
     }
     let sees = demo.sees.iter().cloned().map(Condition::try_from);
     let sees: Vec<Condition> = sees.collect::<Result<_, _>>().expect("invalid condition");

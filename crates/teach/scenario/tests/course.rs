@@ -17,14 +17,15 @@ mod support;
 
 use std::collections::BTreeSet;
 
+use anyhow::bail;
 use cluster::{Server, replay::replay};
 use mutants::RULE_REGISTRIES;
-use protocol::course::CourseTest;
 use raftstore::audit;
 use scenario::{
     Run,
     course::{TestRun, parse_tests, run_test_with_bug_and_seed},
 };
+use teach_types::course::CourseTest;
 use types::{
     action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
     view::PeerView,
@@ -137,9 +138,11 @@ fn every_course_test_passes_with_non_default_seed() {
 
 /// Checks that the steps passed, the replicas converge once all faults are cleared, the disks pass
 /// the audit, no invariant was violated, and the client history is linearizable.
-fn verify_test_run(result: TestRun) -> Result<(), String> {
+fn verify_test_run(result: TestRun) -> anyhow::Result<()> {
     let mut cluster = result.cluster;
-    result.run.failure.map_or(Ok(()), Err)?;
+    if let Some(failure) = result.run.failure {
+        bail!(failure);
+    }
     let sim = cluster.sim_mut();
     let settings = *sim.conductor().settings();
     sim.heal(&Settings {
@@ -156,20 +159,20 @@ fn verify_test_run(result: TestRun) -> Result<(), String> {
     let end = sim.conductor().now().plus(CONVERGENCE_TIMEOUT_MS * types::time::US_PER_MS);
     while !have_replicas_converged(&mut cluster, &stores) {
         if cluster.sim_mut().conductor().now() >= end {
-            return Err("the replicas did not converge".to_owned());
+            bail!("the replicas did not converge");
         }
         cluster.sim_mut().run_ms(100);
     }
     let sim = cluster.sim_mut();
     let disks = stores.iter().filter_map(|id| Some((*id, sim.disk(*id)?.image())));
     if let Some(finding) = audit::check(&disks.collect::<Vec<_>>()).findings.first() {
-        return Err(format!("disk audit failed: {finding}"));
+        bail!("disk audit failed: {finding}");
     }
     if let Some(violation) = sim.conductor().violation() {
-        return Err(violation.to_string());
+        bail!("{violation}");
     }
     match cluster.frame().checks.history.verdict {
-        HistoryVerdict::Broken(unplaced) => Err(format!("not linearizable: {unplaced:?}")),
+        HistoryVerdict::Broken(unplaced) => bail!("not linearizable: {unplaced:?}"),
         // The check is inconclusive for a key with too many concurrent operations.
         _ => Ok(()),
     }

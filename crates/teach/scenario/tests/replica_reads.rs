@@ -77,7 +77,7 @@ fn lost_read_index_request_is_resent() {
 fn response_from_before_restart_does_not_confirm_read() {
     let mut run = cluster(ReadMode::Log);
     let mut frame = execute(&mut run, "follower-get x via S3");
-    while frame.messages.iter().all(|it| it.kind != MessageKind::ReadIndexResponse) {
+    while frame.messages.iter().all(|message| message.kind != MessageKind::ReadIndexResponse) {
         frame = execute(&mut run, "run 1 ms");
     }
     let script = "hold S1 -> S3, crash S3, restart S3, run 1 s, fill S3, put x = new, \

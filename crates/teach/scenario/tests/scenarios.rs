@@ -16,10 +16,10 @@ use cluster::{
     Server,
     replay::{Goal, Playback},
 };
-use protocol::scenario::ScenarioScript;
 use scenario::{
     BUILT_IN_SCENARIOS, Changes, Run, Scenario, Script, ScriptStep, Section, check, run,
 };
+use teach_types::scenario::ScenarioScript;
 use types::{
     frame::{Frame, StoreFrame},
     raft::LogIndex,
@@ -205,8 +205,8 @@ fn batching_scenario_grows_batches_not_disk_writes() {
 }
 
 #[test]
-fn scenario_ids_match_list_in_protocol_crate() {
-    assert_eq!(BUILT_IN_SCENARIOS.map(|(id, _)| id), protocol::BUILT_IN_SCENARIOS);
+fn scenario_ids_match_list_shown_by_page() {
+    assert_eq!(BUILT_IN_SCENARIOS.map(|(id, _)| id), teach_types::scenario::BUILT_IN_SCENARIOS);
 }
 
 /// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.

@@ -6,11 +6,11 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use protocol::lesson::{Answer, Entry, Index, Lesson, Text};
 use scenario::{Condition, LessonStep, Line, Scenario};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use symptoms::Library;
+use teach_types::lesson::{Answer, Entry, Index, Lesson, Text};
 
 /// Words that lesson texts must not use, because they praise the reader or judge how difficult
 /// something is.

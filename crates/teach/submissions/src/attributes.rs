@@ -16,15 +16,17 @@ pub(crate) fn parse_attributes(text: &str) -> Vec<(String, String)> {
             return attributes;
         }
         let (name, after) = split_word(rest, "=>");
-        let value;
-        (value, rest) = match after.trim_start().strip_prefix('=') {
+        let (value, after) = match after.trim_start().strip_prefix('=') {
             Some(after) => split_value(after.trim_start()),
             None => ("", after),
         };
-        let unescape = |text: String, (entity, ch): &(&str, &str)| text.replace(entity, ch);
-        let value = HTML_ENTITIES.iter().fold(value.to_owned(), unescape);
-        attributes.push((name.to_lowercase().replace('-', "_"), value));
+        rest = after;
+        attributes.push((name.to_lowercase().replace('-', "_"), unescape(value)));
     }
+}
+
+fn unescape(value: &str) -> String {
+    HTML_ENTITIES.iter().fold(value.to_owned(), |text, (entity, ch)| text.replace(entity, ch))
 }
 
 /// Splits `text` before the first whitespace or character in `ends`.
@@ -35,10 +37,10 @@ fn split_word<'a>(text: &'a str, ends: &str) -> (&'a str, &'a str) {
 
 /// Splits `text` into its leading, possibly quoted, value and the rest.
 fn split_value(text: &str) -> (&str, &str) {
-    let inside = |quote| {
-        let rest = text.strip_prefix(quote)?;
-        Some(rest.split_once(quote).unwrap_or((rest, "")))
-    };
-    let found = inside('"').or_else(|| inside('\''));
-    found.unwrap_or_else(|| split_word(text, ">"))
+    for quote in ['"', '\''] {
+        if let Some(rest) = text.strip_prefix(quote) {
+            return rest.split_once(quote).unwrap_or((rest, ""));
+        }
+    }
+    split_word(text, ">")
 }

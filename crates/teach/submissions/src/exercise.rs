@@ -2,16 +2,19 @@
 //! may perform.
 
 use cluster::{
-    ClusterConfig, Conductor, ExternalInput, MAX_INSTANT, RecordedInput, Recording, SavedCluster,
-    replay::Continuation,
+    ExternalInput, MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
+    replay::{Continuation, Divergence},
 };
 use mutants::RULE_REGISTRIES;
-use protocol::{
+use scenario::{
+    Changes, Goal, GoalError, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
+};
+use teach_types::{
     link::decode_fragment,
     submissions::{File, Task},
 };
-use scenario::{Changes, Goal, Line, ReadError, Scenario, Script, ScriptStep};
 use types::{
+    action::Misuse,
     id::RegionId,
     permission::{self, Permission},
     settings::{SettingError, SettingSpec, Settings},
@@ -34,7 +37,7 @@ pub enum ExerciseError {
     #[error("the exercise has no goal; add one, such as leads(S3)")]
     NoGoal,
     #[error("invalid goal: {0}")]
-    Goal(String),
+    Goal(#[from] GoalError),
     #[error("invalid allow = {0:?}; use {words}", words = permission::VALID_NAMES)]
     Allow(String),
     #[error("the exercise requires the file {0}; provide it as well")]
@@ -49,8 +52,16 @@ pub enum ExerciseError {
     Setting(#[from] SettingError),
     #[error(transparent)]
     File(#[from] ReadError),
-    #[error("failed to start the exercise: {0}")]
-    Start(String),
+    #[error("cannot read the exercise's recording: {0}")]
+    Recording(#[from] RecordingError),
+    #[error("cannot replay the exercise's recording: {0}")]
+    Replay(#[from] Divergence),
+    /// A line of the setup script failed. `location` is a prefix such as `line 7: `.
+    #[error("failed to start the exercise: {location}{error}")]
+    Script { location: String, error: ScriptError },
+    /// The cluster rejected an action of the setup script.
+    #[error("failed to start the exercise: {location}{error}")]
+    Action { location: String, error: Misuse },
 }
 
 /// An exercise whose setup has already run. It can be reused to check any number of submissions.
@@ -102,25 +113,19 @@ impl Exercise {
     pub fn open(task: &Task) -> Result<Self, ExerciseError> {
         let embed = Embed::read(&task.embed)?;
         let start = embed.resolve_start(task.file.as_ref())?;
-        let (file_goal, file_allow) = match &start {
-            Start::Scenario(file) => (file.goal.clone(), file.allow.clone()),
-            Start::New(_) | Start::Recorded(_) => (None, None),
-        };
-        let non_empty = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
-        let goal_text = non_empty(&task.goal).or(embed.goal).or(file_goal);
-        let goal_text = goal_text.ok_or(ExerciseError::NoGoal)?;
-        let goal = Goal::read(&goal_text).map_err(ExerciseError::Goal)?;
-        let allow_text = non_empty(&task.allow).or(embed.allow).or(file_allow);
-        let read = |text: &String| {
-            Permission::parse_list(text).ok_or_else(|| ExerciseError::Allow(text.clone()))
-        };
-        let allowed = allow_text.as_ref().map(read).transpose()?;
+        let scenario = start.scenario();
+        let goal_text = non_empty(&task.goal)
+            .or(embed.goal)
+            .or_else(|| scenario?.goal.clone())
+            .ok_or(ExerciseError::NoGoal)?;
+        let goal = Goal::read(&goal_text)?;
+        let allow_text = non_empty(&task.allow).or(embed.allow).or_else(|| scenario?.allow.clone());
+        let allowed = allow_text.as_deref().map(parse_permissions).transpose()?;
         let (mut host, sequel) = start.run_setup(embed.at)?;
         if let Some(region) = embed.region {
             host.conductor.select_region(region);
         }
-        let mut recording =
-            Recording::decode(&host.conductor.take_chunk()).map_err(to_start_error)?;
+        let mut recording = Recording::decode(&host.conductor.take_chunk())?;
         let segment = recording.segments.remove(0);
         host.conductor.stop_recording();
         Ok(Self {
@@ -142,8 +147,19 @@ pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
     matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
 }
 
-fn to_start_error(reason: impl std::fmt::Display) -> ExerciseError {
-    ExerciseError::Start(reason.to_string())
+fn non_empty(text: &str) -> Option<String> {
+    let text = text.trim();
+    (!text.is_empty()).then(|| text.to_owned())
+}
+
+fn parse_permissions(text: &str) -> Result<Vec<Permission>, ExerciseError> {
+    Permission::parse_list(text).ok_or_else(|| ExerciseError::Allow(text.to_owned()))
+}
+
+fn is_display_attribute(name: &str) -> bool {
+    let has_prefix = DISPLAY_ATTRIBUTE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+    let is_setting = SettingSpec::by_name(name).is_ok();
+    DISPLAY_ATTRIBUTES.contains(&name) || (has_prefix && !is_setting)
 }
 
 impl Embed {
@@ -173,11 +189,7 @@ impl Embed {
                 "lesson" | "step" => return Err(ExerciseError::Lesson),
                 "disks" if value == "real" => return Err(ExerciseError::RealDisks),
                 "disks" => {}
-                name if DISPLAY_ATTRIBUTES.contains(&name) => {}
-                name if DISPLAY_ATTRIBUTE_PREFIXES
-                    .iter()
-                    .any(|prefix| name.starts_with(prefix))
-                    && SettingSpec::by_name(name).is_err() => {}
+                name if is_display_attribute(name) => {}
                 _ => embed.settings.push((name, value)),
             }
         }
@@ -185,7 +197,7 @@ impl Embed {
     }
 
     fn resolve_start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
-        let mut settings = protocol::scenario::default_settings();
+        let mut settings = teach_types::scenario::default_settings();
         for (name, value) in &self.settings {
             let spec = SettingSpec::by_name(name)?;
             spec.set(&mut settings, spec.parse(value)?)?;
@@ -194,8 +206,7 @@ impl Embed {
             return Start::from_file(file);
         }
         if let Some(run) = &self.link {
-            let recording = Recording::decode_any(run).map_err(to_start_error)?;
-            return Ok(Start::Recorded(recording));
+            return Ok(Start::Recorded(Recording::decode_any(run)?));
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
             None => Ok(Start::New(Box::new(settings.validate()?))),
@@ -207,37 +218,37 @@ impl Embed {
 }
 
 impl Start {
+    fn scenario(&self) -> Option<&Scenario> {
+        match self {
+            Self::Scenario(scenario) => Some(scenario),
+            Self::New(_) | Self::Recorded(_) => None,
+        }
+    }
+
     fn from_file(file: &File) -> Result<Self, ExerciseError> {
         // Detect the file type: a recording is binary and always contains a NUL byte, whereas a
         // scenario is text and never does.
         if file.bytes.contains(&0) {
-            let recording = Recording::decode_any(&file.bytes).map_err(to_start_error)?;
-            return Ok(Self::Recorded(recording));
+            return Ok(Self::Recorded(Recording::decode_any(&file.bytes)?));
         }
         let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
-        match scenario.lesson {
-            Some(_) => Err(ExerciseError::Lesson),
-            None => Ok(Self::Scenario(Box::new(scenario))),
+        if scenario.lesson.is_some() {
+            return Err(ExerciseError::Lesson);
         }
+        Ok(Self::Scenario(Box::new(scenario)))
     }
 
     /// Returns the cluster in the student's starting state, and the remaining script.
     fn run_setup(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
-        let new = |settings| {
-            let workload = None;
-            Host::start(Conductor::create(ClusterConfig { settings, workload }))
-        };
         match self {
-            Self::New(settings) => Ok((new(*settings), None)),
+            Self::New(settings) => Ok((Host::start(*settings), None)),
             Self::Recorded(recording) => {
-                let run = Continuation::new(recording, RULE_REGISTRIES);
-                let run = run.and_then(|run| run.advance(MAX_INSTANT));
-                Ok((Host::from_continued_run(run.map_err(to_start_error)?.finish()), None))
+                let run = Continuation::new(recording, RULE_REGISTRIES)?.advance(MAX_INSTANT)?;
+                Ok((Host::from_continued_run(run.finish()), None))
             }
             Self::Scenario(scenario) => {
-                let mut host = new(scenario.settings(&Changes::new())?);
-                let sequel =
-                    run_scenario(&mut host, &scenario, at).map_err(ExerciseError::Start)?;
+                let mut host = Host::start(scenario.settings(&Changes::new())?);
+                let sequel = run_scenario(&mut host, &scenario, at)?;
                 Ok((host, Some(sequel)))
             }
         }
@@ -250,23 +261,27 @@ fn run_scenario(
     host: &mut Host,
     scenario: &Scenario,
     at: Option<VirtualTime>,
-) -> Result<Script, String> {
-    let texts = |lines: &[Line]| lines.iter().map(Line::text).collect();
-    let (first, later) = scenario.line_numbers.split_at(scenario.before.len());
-    let mut script = Script::read(texts(&scenario.before))?.with_line_numbers(first);
+) -> Result<Script, ExerciseError> {
+    let (before_numbers, after_numbers) = scenario.line_numbers.split_at(scenario.before.len());
+    let mut script = Script::new(scenario.before.clone()).with_line_numbers(before_numbers);
     let mut after =
-        Some(Script::read_continuation(texts(&scenario.after))?.with_line_numbers(later));
+        Some(Script::continuation(scenario.after.clone()).with_line_numbers(after_numbers));
     loop {
         let frame = host.frame();
         let next_at = host.conductor.next_event_time();
         let reached_target =
             at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
-        let todo = script.next(&frame);
-        let until = match (todo.map_err(|reason| script.error_prefix() + &reason)?, at) {
+        let step = script
+            .next(&frame)
+            .map_err(|error| ExerciseError::Script { location: script.error_prefix(), error })?;
+        let until = match (step, at) {
             (ScriptStep::Act(actions), _) => {
-                let mut actions = actions.into_iter();
-                let acted = actions.try_for_each(|action| host.act(action));
-                acted.map_err(|misuse| format!("{}{misuse}", script.error_prefix()))?;
+                for action in actions {
+                    host.act(action).map_err(|error| ExerciseError::Action {
+                        location: script.error_prefix(),
+                        error,
+                    })?;
+                }
                 continue;
             }
             (ScriptStep::End, None) => break,

@@ -2,13 +2,14 @@
 //! the same actions give the same run.
 
 use cluster::{
-    Conductor, HistoryChecker, MemoryHost, Server, check_injected_bug_supported, replay::Continued,
+    ClusterConfig, Conductor, HistoryChecker, MemoryHost, Server, check_injected_bug_supported,
+    replay::Continued,
 };
 use mutants::RULE_REGISTRIES;
 use types::{
     action::{Action, Misuse},
     frame::Frame,
-    id::{Cycle, StoreId},
+    settings::Settings,
     time::VirtualTime,
 };
 
@@ -21,8 +22,9 @@ pub(crate) struct Host {
 }
 
 impl Host {
-    /// Creates a host for a newly created `conductor` and starts its stores.
-    pub(crate) fn start(mut conductor: Conductor) -> Self {
+    /// Creates a new cluster and starts its stores.
+    pub(crate) fn start(settings: Settings) -> Self {
+        let mut conductor = Conductor::create(ClusterConfig { settings, workload: None });
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
         Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
@@ -58,8 +60,7 @@ impl Host {
     /// Starts the next round of events that is due by `until`. If no event is due, advances the
     /// clock to `until` and returns `false`.
     pub(crate) fn open_round(&mut self, until: VirtualTime) -> bool {
-        let next = |conductor: &mut Conductor| conductor.next(until);
-        self.stores.open_round(&mut self.conductor, next)
+        self.stores.open_round(&mut self.conductor, |conductor| conductor.next(until))
     }
 
     /// Starts a round that contains only the next event. Returns `false` if no event is pending.
@@ -67,19 +68,8 @@ impl Host {
         self.stores.open_round(&mut self.conductor, Conductor::step_one)
     }
 
-    /// Returns the cycle number of the last write persisted on a store's disk.
-    pub(crate) fn last_persisted_cycle(&mut self, store: StoreId) -> Cycle {
-        self.stores.open_disk(store).cycle()
-    }
-
     /// Ends the current round of events by delivering all pending store responses to the conductor.
     pub(crate) fn close_round(&mut self) {
         self.stores.close_round(&mut self.conductor);
-    }
-
-    /// Delivers the pending response of `store` to the conductor. Does nothing unless the current
-    /// round of events is waiting for that response.
-    pub(crate) fn deliver_response(&mut self, store: StoreId) {
-        self.stores.deliver_report_from(&mut self.conductor, store);
     }
 }

@@ -5,7 +5,7 @@
 //! reach the goal.
 //!
 //! * [`parse_submission_list`] finds names and links in a pasted table.
-//! * [`Exercise::check`] gives the [`Outcome`] of one link.
+//! * [`Exercise::check`] gives the [`LinkVerdict`] of one link.
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
 //! This crate does not read the clock or spawn threads. Its callers, the web UI and
@@ -15,13 +15,13 @@ mod attributes;
 mod exercise;
 mod host;
 mod list;
-mod outcome;
 mod play;
 pub mod report;
+mod verdict;
 
 pub use exercise::{Exercise, ExerciseError};
 pub use list::{Submission, parse_submission_list};
-pub use outcome::{Ending, Outcome, Played, Refusal, Unchecked};
+pub use verdict::{Ending, Leader, LinkVerdict, Played, Refusal, Unchecked};
 
 /// Timeout for checking one link, in real seconds.
 pub const TIMEOUT_SECS: u64 = 60;

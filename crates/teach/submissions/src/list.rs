@@ -1,7 +1,7 @@
 //! Finds names and links in a list: lines of text, a CSV file, or cells copied from a spreadsheet.
 
-use protocol::link::PREFIX as RUN;
 use serde::{Deserialize, Serialize};
+use teach_types::link::PREFIX as RUN;
 
 /// Maximum length of a student's name, in characters. Longer names are truncated.
 const MAX_NAME_CHARS: usize = 80;
@@ -24,14 +24,14 @@ pub struct Submission {
 /// with the spreadsheet that the list came from.
 #[must_use]
 pub fn parse_submission_list(text: &str) -> Vec<Submission> {
-    let text = text.trim_start_matches('\u{feff}').trim_end();
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let text =
+        text.trim_start_matches('\u{feff}').trim_end().replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = text.as_str();
     let mut list = Vec::new();
     while !rest.is_empty() {
-        let cells;
-        (cells, rest) = split_row(rest);
+        let (cells, remaining) = split_row(rest);
         list.push(parse_submission(&cells));
+        rest = remaining;
     }
     if list.first().is_some_and(is_header) {
         list.remove(0);
@@ -74,37 +74,52 @@ fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
     loop {
         let (part, after) = rest.split_once('"')?;
         cell.push_str(part);
-        match after.strip_prefix('"') {
-            Some(after) => rest = after,
-            None => {
-                return after.chars().next().is_none_or(is_cell_delimiter).then_some((cell, after));
-            }
-        }
+        // Two consecutive quotes stand for one. A single quote ends the cell.
+        let Some(after_escape) = after.strip_prefix('"') else {
+            let is_cell_end = after.chars().next().is_none_or(is_cell_delimiter);
+            return is_cell_end.then_some((cell, after));
+        };
         cell.push('"');
+        rest = after_escape;
     }
 }
 
 fn parse_submission(cells: &[String]) -> Submission {
-    let cells = cells.iter().map(|cell| cell.trim());
-    let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+    let cells: Vec<&str> =
+        cells.iter().map(|cell| cell.trim()).filter(|cell| !cell.is_empty()).collect();
     let text = cells.join(", ");
+    Submission { name: extract_name(&text), runs: extract_runs(&text) }
+}
+
+/// Returns the words before the first link or, if the text starts with a link, after the last one.
+fn extract_name(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let is_link = |word: &&str| word.contains("://") || word.contains(RUN);
-    let name = match words.iter().position(is_link) {
+    let name_words = match words.iter().position(is_link) {
         Some(0) => words.rsplit(is_link).next().unwrap_or_default(),
         Some(first) => &words[..first],
         None => &words,
     };
-    let name = name.join(" ");
-    let name = name.trim_end_matches([',', ':']).chars().take(MAX_NAME_CHARS);
-    let is_base64 = |ch: char| ch.is_ascii_alphanumeric() || ch == '-' || ch == '_';
-    let mut runs = Vec::new();
-    for rest in text.split(RUN).skip(1) {
-        let run = rest.split(|ch| !is_base64(ch)).next();
-        runs.push(format!("{RUN}{}", run.unwrap_or_default()));
-    }
+    let name: String =
+        name_words.join(" ").trim_end_matches([',', ':']).chars().take(MAX_NAME_CHARS).collect();
+    sanitize(&name)
+}
+
+fn extract_runs(text: &str) -> Vec<String> {
+    let mut runs: Vec<String> = text
+        .split(RUN)
+        .skip(1)
+        .map(|rest| {
+            let payload: String = rest.chars().take_while(|&ch| is_base64_url(ch)).collect();
+            format!("{RUN}{payload}")
+        })
+        .collect();
     runs.dedup();
-    Submission { name: sanitize(&name.collect::<String>()), runs }
+    runs
+}
+
+const fn is_base64_url(ch: char) -> bool {
+    ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_')
 }
 
 /// Replaces control characters and bidirectional overrides with spaces.

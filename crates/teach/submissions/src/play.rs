@@ -4,25 +4,24 @@
 //! replay. Its recorded disk images, late responses and process failures are ignored.
 
 use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Segment};
-use protocol::{
+use scenario::{Goal, Script, ScriptStep};
+use teach_types::{
     lesson::GoalResult,
     link::{MAX_LENGTH, PREFIX, decode_fragment},
 };
-use scenario::{Goal, Script, ScriptStep};
 use types::{
     action::Action,
     codec,
-    frame::{Frame, ProcessStatus, StoreFrame},
-    id::StoreId,
+    frame::{Frame, ProcessStatus},
     permission::Permission,
     raft::Role,
-    settings::TABLE,
+    settings::{Settings, TABLE},
     time::VirtualTime,
 };
 
 use crate::{
-    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, exercise::is_manual_input,
-    host::Host,
+    Ending, Exercise, Leader, LinkVerdict, Played, Refusal, Submission, Unchecked,
+    exercise::is_manual_input, host::Host,
 };
 
 /// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
@@ -35,8 +34,8 @@ const MAX_UNPACKED_BYTES: usize = 1 << 20;
 /// Number of loop iterations between timeout checks.
 const TIMEOUT_CHECK_INTERVAL: u32 = 256;
 
-const REPLAY_MISMATCH: Outcome = Outcome::Refused(Refusal::OtherRun);
-const RUN_TOO_LONG: Outcome = Outcome::Unchecked(Unchecked::TooLong);
+const REPLAY_MISMATCH: LinkVerdict = LinkVerdict::Refused(Refusal::OtherRun);
+const RUN_TOO_LONG: LinkVerdict = LinkVerdict::Unchecked(Unchecked::TooLong);
 
 impl Exercise {
     /// Checks one submission. The check stops as soon as `is_overdue` returns true.
@@ -45,19 +44,22 @@ impl Exercise {
     ///
     /// Panics if a store panics, which some injected bugs cause.
     #[must_use]
-    pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> Outcome {
-        let played = decode_segment(submission)
-            .and_then(|segment| self.replay_segment(&segment, is_overdue));
-        played.map_or_else(|outcome| outcome, Outcome::Played)
+    pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> LinkVerdict {
+        match decode_segment(submission)
+            .and_then(|segment| self.replay_segment(&segment, is_overdue))
+        {
+            Ok(played) => LinkVerdict::Played(played),
+            Err(outcome) => outcome,
+        }
     }
 
     fn replay_segment(
         &self,
         segment: &Segment,
         is_overdue: &dyn Fn() -> bool,
-    ) -> Result<Played, Outcome> {
+    ) -> Result<Played, LinkVerdict> {
         let end = Position { seq: segment.end.seq, closed: true, now: segment.end.now };
-        let mut inputs = self.student_inputs(segment, end).map_err(Outcome::Refused)?;
+        let mut inputs = self.student_inputs(segment, end).map_err(LinkVerdict::Refused)?;
         let mut player = Player {
             allowed: self.allowed.as_deref(),
             host: self.host.clone(),
@@ -90,60 +92,87 @@ impl Exercise {
         segment: &'a Segment,
         end: Position,
     ) -> Result<&'a [RecordedInput], Refusal> {
-        let (found, wanted) = (&segment.saved.settings, &self.saved.settings);
-        if let Some(spec) = TABLE.iter().find(|item| item.get(found) != item.get(wanted)) {
-            return Err(Refusal::Setting {
-                name: spec.name,
-                found: spec.format(spec.get(found)),
-                wanted: spec.format(spec.get(wanted)),
-            });
+        check_settings(&segment.saved.settings, &self.saved.settings)?;
+        if segment.saved != self.saved {
+            return Err(Refusal::OtherStart);
         }
-        let conductor = &self.host.conductor;
-        let is_early = |at: Position| {
-            (at.seq, at.closed) < (conductor.event().seq, true) || at.now < conductor.now()
-        };
         let mut inputs = &segment.inputs[..];
-        let mut prepared = self.prepared.iter();
-        let mut is_same = segment.saved == self.saved;
-        while let (Some(nth), true) = (inputs.iter().position(is_manual_input), is_same) {
-            let Some(wanted) = prepared.next() else {
-                is_same = !is_early(inputs[nth].at);
-                break;
+        for expected in &self.prepared {
+            let Some(index) = inputs.iter().position(is_manual_input) else {
+                let ends_early = self.is_during_setup(end);
+                return Err(if ends_early { Refusal::EndsEarly } else { Refusal::OtherStart });
             };
-            is_same = inputs[nth] == *wanted;
-            inputs = &inputs[nth + 1..];
+            if inputs[index] != *expected {
+                return Err(Refusal::OtherStart);
+            }
+            inputs = &inputs[index + 1..];
         }
-        match (is_same, is_early(end), prepared.next()) {
-            (true, true, _) => Err(Refusal::EndsEarly),
-            (true, false, None) => Ok(inputs),
-            _ => Err(Refusal::OtherStart),
+        let first_own_input = inputs.iter().find(|input| is_manual_input(input));
+        if first_own_input.is_some_and(|input| self.is_during_setup(input.at)) {
+            return Err(Refusal::OtherStart);
         }
+        if self.is_during_setup(end) {
+            return Err(Refusal::EndsEarly);
+        }
+        Ok(inputs)
+    }
+
+    /// Whether `at` precedes the state that students start from.
+    fn is_during_setup(&self, at: Position) -> bool {
+        let conductor = &self.host.conductor;
+        (at.seq, at.closed) < (conductor.event().seq, true) || at.now < conductor.now()
+    }
+}
+
+fn check_settings(found: &Settings, wanted: &Settings) -> Result<(), Refusal> {
+    match TABLE.iter().find(|spec| spec.get(found) != spec.get(wanted)) {
+        None => Ok(()),
+        Some(spec) => Err(Refusal::Setting {
+            name: spec.name,
+            found: spec.format(spec.get(found)),
+            wanted: spec.format(spec.get(wanted)),
+        }),
     }
 }
 
 /// Decodes the recorded run in a submission's link. The recording must have exactly one segment.
-fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
+fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
     let fragment = match &submission.runs[..] {
-        [] => return Err(Outcome::Unchecked(Unchecked::NoLink)),
+        [] => return Err(LinkVerdict::Unchecked(Unchecked::NoLink)),
         [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
         [only] => only,
-        _ => return Err(Outcome::Unchecked(Unchecked::SeveralLinks)),
+        _ => return Err(LinkVerdict::Unchecked(Unchecked::SeveralLinks)),
     };
-    let damaged = |_| Outcome::Unchecked(Unchecked::Damaged(fragment.len() - PREFIX.len()));
+    let damaged = |_| LinkVerdict::Unchecked(Unchecked::Damaged(fragment.len() - PREFIX.len()));
     let bytes = decode_fragment(fragment).unwrap_or_default();
     let chunks = Recording::decompress_link(&bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
-    if let Some(engine) = Recording::engine_version(&chunks).filter(|only| *only != ENGINE_VERSION)
+    if let Some(engine) = Recording::engine_version(&chunks)
+        && engine != ENGINE_VERSION
     {
-        return Err(Outcome::Unchecked(Unchecked::OtherEngine(engine)));
+        return Err(LinkVerdict::Unchecked(Unchecked::OtherEngine(engine)));
     }
     let recording = Recording::decode(&chunks).map_err(damaged)?;
-    match <[Segment; 1]>::try_from(recording.segments) {
-        Ok([only]) if only.end.seq > MAX_EVENTS || only.inputs.len() > MAX_INPUTS => {
-            Err(RUN_TOO_LONG)
-        }
-        Ok([only]) => Ok(only),
-        Err(_) => Err(Outcome::Refused(Refusal::OtherStart)),
+    let Ok([segment]) = <[Segment; 1]>::try_from(recording.segments) else {
+        return Err(LinkVerdict::Refused(Refusal::OtherStart));
+    };
+    if segment.end.seq > MAX_EVENTS || segment.inputs.len() > MAX_INPUTS {
+        return Err(RUN_TOO_LONG);
     }
+    Ok(segment)
+}
+
+/// An action that the student performed.
+struct StudentAction {
+    input: RecordedInput,
+    /// The action as a scenario line.
+    line: String,
+}
+
+/// The actions of one instruction of the exercise's script, as found in a recording.
+struct ScriptedActions {
+    actions: Vec<Action>,
+    /// The number of recorded inputs up to and including the last action.
+    input_count: usize,
 }
 
 /// The state of a submitted run while it is being replayed.
@@ -153,9 +182,8 @@ struct Player<'a> {
     goal: Goal,
     /// The rest of the exercise's script, or `None` once the student has acted.
     sequel: Option<Script>,
-    /// The actions that the student performed before the goal was reached or violated, each with
-    /// its scenario line.
-    actions: Vec<(RecordedInput, String)>,
+    /// The actions that the student performed before the goal was reached or violated.
+    actions: Vec<StudentAction>,
     decided: Option<Played>,
     /// The next time at which a duration in the goal or the remaining script elapses. Both must be
     /// evaluated at that time, even if no event occurs.
@@ -171,20 +199,18 @@ impl Player<'_> {
         &mut self,
         first: &RecordedInput,
         inputs: &[RecordedInput],
-    ) -> Result<usize, Outcome> {
+    ) -> Result<usize, LinkVerdict> {
         let mut count = 1;
         match &first.input {
             ExternalInput::Act(action) => {
                 self.run_to(first.at)?;
-                if let Action::FillDisk { store, full: true } = *action {
-                    self.deliver_response_before_disk_fill(store, inputs);
-                }
-                match self.match_scripted_actions(inputs) {
-                    Some((actions, used)) => {
-                        count = used;
-                        actions.into_iter().try_for_each(|item| self.apply_action(item))?;
+                if let Some(scripted) = self.match_scripted_actions(inputs) {
+                    count = scripted.input_count;
+                    for action in scripted.actions {
+                        self.apply_action(action)?;
                     }
-                    None => self.apply_student_action(first, action)?,
+                } else {
+                    self.apply_student_action(first, action)?;
                 }
             }
             ExternalInput::Step => {
@@ -193,67 +219,46 @@ impl Player<'_> {
                     return Err(REPLAY_MISMATCH);
                 }
             }
-            // Older versions of the embed could crash a store in the middle of a round, so preserve
-            // the recorded order of this response and the crash.
-            ExternalInput::OutputReceived(store) if !self.has_advanced_past(first.at) => {
-                self.run_to(first.at)?;
-                self.host.deliver_response(*store);
-            }
             _ => return Ok(1),
         }
         self.evaluate_goal_and_script();
         Ok(count)
     }
 
-    /// Delivers the store's pending response before its disk is filled, if the recording requires
-    /// that order. Older versions of the embed could fill a disk in the middle of a round without
-    /// recording whether the store's write in that round was already persisted. Both orders are
-    /// valid, and they differ only in what the store loads at its next start, so the order is
-    /// inferred from the recorded load.
-    fn deliver_response_before_disk_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
-        // If this is the only pending response, it cannot have preceded the disk fill, because
-        // delivering it would have ended the round.
-        if self.host.conductor.pending_outputs().len() < 2 {
-            return;
-        }
-        let loaded = inputs.iter().find_map(|recorded| match recorded.input {
-            ExternalInput::Loaded { store: id, cycle, .. } if id == store => Some(cycle),
-            _ => None,
-        });
-        if loaded > Some(self.host.last_persisted_cycle(store)) {
-            self.host.deliver_response(store);
-        }
-    }
-
     /// Checks whether `inputs` starts with the actions that the remaining script is due to perform
-    /// next. If so, returns those actions and the number of inputs consumed. The actions may have
+    /// next. If so, returns those actions. The actions may have
     /// been recorded later than they were due, because the script pauses while the student
     /// single-steps.
-    fn match_scripted_actions(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
+    fn match_scripted_actions(&mut self, inputs: &[RecordedInput]) -> Option<ScriptedActions> {
         let mut sequel = self.sequel.take().filter(Script::is_at_instruction)?;
         let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
             return None;
         };
         let at = inputs.first()?.at;
-        let mut manual = inputs.iter().enumerate().filter(|(_, item)| is_manual_input(item));
-        let mut used = 0;
+        let mut manual = inputs.iter().enumerate().filter(|(_, input)| is_manual_input(input));
+        let mut input_count = 0;
         for action in &actions {
-            let (nth, found) = manual.next()?;
-            let is_same = matches!(&found.input, ExternalInput::Act(found) if found == action);
-            used = (is_same && at.closed && found.at == at).then_some(nth + 1)?;
+            let (index, recorded) = manual.next()?;
+            let is_same_action =
+                matches!(&recorded.input, ExternalInput::Act(found) if found == action);
+            let is_same_position = at.closed && recorded.at == at;
+            if !is_same_action || !is_same_position {
+                return None;
+            }
+            input_count = index + 1;
         }
         self.sequel = Some(sequel);
-        Some((actions, used))
+        Some(ScriptedActions { actions, input_count })
     }
 
     fn apply_student_action(
         &mut self,
         input: &RecordedInput,
         action: &Action,
-    ) -> Result<(), Outcome> {
+    ) -> Result<(), LinkVerdict> {
         let permission = action.permission();
-        if self.allowed.is_some_and(|all| !all.contains(&permission)) {
-            return Err(Outcome::Refused(Refusal::Forbidden {
+        if self.allowed.is_some_and(|allowed| !allowed.contains(&permission)) {
+            return Err(LinkVerdict::Refused(Refusal::Forbidden {
                 at: input.at.now,
                 action: scenario::action_to_line(action, &self.host.frame()),
                 permission,
@@ -261,12 +266,12 @@ impl Player<'_> {
         }
         if self.decided.is_none() {
             let line = scenario::action_to_line(action, &self.host.frame());
-            self.actions.push((input.clone(), line));
+            self.actions.push(StudentAction { input: input.clone(), line });
         }
         self.apply_action(action.clone())
     }
 
-    fn apply_action(&mut self, action: Action) -> Result<(), Outcome> {
+    fn apply_action(&mut self, action: Action) -> Result<(), LinkVerdict> {
         self.host.act(action).map_err(|_| REPLAY_MISMATCH)
     }
 
@@ -276,18 +281,20 @@ impl Player<'_> {
     }
 
     /// Runs the cluster up to position `at`, without skipping any event that is due.
-    fn run_to(&mut self, at: Position) -> Result<(), Outcome> {
+    fn run_to(&mut self, at: Position) -> Result<(), LinkVerdict> {
         loop {
             self.iterations = self.iterations.wrapping_add(1);
             if self.iterations.is_multiple_of(TIMEOUT_CHECK_INTERVAL) && (self.is_overdue)() {
                 return Err(RUN_TOO_LONG);
             }
             let conductor = &self.host.conductor;
-            let (now, is_open) = (conductor.now(), conductor.is_round_open());
+            let now = conductor.now();
+            let is_open = conductor.is_round_open();
             if self.has_advanced_past(at) || now > at.now {
                 return Err(REPLAY_MISMATCH);
             }
-            if (conductor.event().seq, !is_open, now) == (at.seq, at.closed, at.now) {
+            let current = Position { seq: conductor.event().seq, closed: !is_open, now };
+            if current == at {
                 return Ok(());
             }
             let until = self.next_wakeup.map_or(at.now, |next_wakeup| next_wakeup.min(at.now));
@@ -337,20 +344,23 @@ impl Player<'_> {
     }
 
     fn summarize_run(&self, ending: Ending, frame: &Frame) -> Played {
-        let is_leader =
-            |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
-        let leaders = frame.stores.iter().filter(is_leader);
-        let (inputs, actions): (Vec<RecordedInput>, _) = self.actions.iter().cloned().unzip();
-        let injects = |item: &RecordedInput| {
-            matches!(item.input, ExternalInput::Act(Action::Rule { name: Some(_), .. }))
-        };
+        let leaders = frame
+            .stores
+            .iter()
+            .filter(|store| store.role == Role::Leader && store.life == ProcessStatus::Up)
+            .map(|store| Leader { store: store.id, term: store.term })
+            .collect();
+        let inputs: Vec<&RecordedInput> = self.actions.iter().map(|action| &action.input).collect();
+        let injects_bug = inputs.iter().any(|recorded| {
+            matches!(recorded.input, ExternalInput::Act(Action::Rule { name: Some(_), .. }))
+        });
         Played {
             ending,
             at: frame.now,
-            actions,
+            actions: self.actions.iter().map(|action| action.line.clone()).collect(),
             fingerprint: codec::hash_of(&inputs),
-            injects_bug: inputs.iter().any(injects),
-            leaders: leaders.map(|store| (store.id, store.term)).collect(),
+            injects_bug,
+            leaders,
         }
     }
 }

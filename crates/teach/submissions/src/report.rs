@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 
 use cluster::ENGINE_VERSION;
 use i18n::{Arg, Lang, Locale, Message};
-use protocol::submissions::{Report, Row, Status};
+use teach_types::submissions::{Report, Row, Status};
 use types::{permission::PERMISSIONS, time::VirtualTime};
 
 use crate::{
-    Ending, Exercise, ExerciseError, Outcome, Played, Refusal, Submission, Unchecked,
+    Ending, Exercise, ExerciseError, LinkVerdict, Played, Refusal, Submission, Unchecked,
     list::sanitize,
 };
 
@@ -39,40 +39,44 @@ pub fn build_pending_row(submission: &Submission, locale: &Locale) -> Row {
 }
 
 #[must_use]
-pub fn build_result_row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
-    let (status, verdict, details) = match outcome {
-        Outcome::Played(played) if played.ending == Ending::Reached => {
+pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: &Locale) -> Row {
+    let (status, verdict, messages) = match outcome {
+        LinkVerdict::Played(played) if played.ending == Ending::Reached => {
             (Status::Reached, "submissions-reached", played.messages())
         }
-        Outcome::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
-        Outcome::Refused(reason) => {
+        LinkVerdict::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
+        LinkVerdict::Refused(reason) => {
             (Status::Refused, "submissions-refused", vec![reason.message()])
         }
-        Outcome::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
-            let status = Status::Empty;
-            return Row { status, ..Row::default() };
+        LinkVerdict::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
+            return Row { status: Status::Empty, ..Row::default() };
         }
-        Outcome::Unchecked(reason) => {
+        LinkVerdict::Unchecked(reason) => {
             (Status::Unchecked, "submissions-unchecked", vec![reason.message()])
         }
     };
-    let details = details.iter().map(|message| locale.translate(message));
-    let details = details.reduce(|head, tail| join_sentences(head, tail, locale));
+    let details = messages
+        .iter()
+        .map(|message| locale.translate(message))
+        .reduce(|head, tail| join_sentences(head, tail, locale))
+        .unwrap_or_default();
     let mut row = Row {
         name: submission.name.clone(),
         status,
         verdict: locale.t(verdict),
-        details: sanitize(&details.unwrap_or_default()),
+        details: sanitize(&details),
         run: submission.runs.first().cloned(),
         ..Row::default()
     };
     match outcome {
-        Outcome::Played(played) => {
-            row.at.extend((status == Status::Reached).then(|| format_seconds(played.at)));
+        LinkVerdict::Played(played) => {
+            if status == Status::Reached {
+                row.at = format_seconds(played.at);
+            }
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
-        Outcome::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
-        Outcome::Unchecked(_) | Outcome::Refused(_) => {}
+        LinkVerdict::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
+        LinkVerdict::Unchecked(_) | LinkVerdict::Refused(_) => {}
     }
     row
 }
@@ -81,62 +85,83 @@ pub fn build_result_row(submission: &Submission, outcome: &Outcome, locale: &Loc
 /// includes the totals, duplicate markers and the spreadsheet table.
 #[must_use]
 pub fn build_report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Report {
+    let mut table = String::new();
+    if rows.iter().all(|row| row.status != Status::Waiting) {
+        mark_duplicates(&mut rows, locale);
+        table = format_tsv(&rows, locale);
+    }
+    Report {
+        summary: locale.translate(&summarize(&rows)),
+        goal: exercise.goal_text.clone(),
+        allow: exercise.allow_text.clone().unwrap_or_else(|| locale.t("submissions-everything")),
+        rows,
+        table,
+    }
+}
+
+fn summarize(rows: &[Row]) -> Message {
     let count = |status| rows.iter().filter(|row| row.status == status).count();
-    let (waiting, unchecked) = (count(Status::Waiting), count(Status::Unchecked));
-    let summary = match (waiting, unchecked) {
-        (0, 0) => Message::new("submissions-summary"),
-        (0, _) => Message::new("submissions-summary-unchecked").with("unchecked", unchecked),
-        _ => Message::new("submissions-progress").with("done", rows.len() - waiting),
+    let waiting = count(Status::Waiting);
+    let unchecked = count(Status::Unchecked);
+    let message = if waiting > 0 {
+        Message::new("submissions-progress").with("done", rows.len() - waiting)
+    } else if unchecked > 0 {
+        Message::new("submissions-summary-unchecked").with("unchecked", unchecked)
+    } else {
+        Message::new("submissions-summary")
     };
-    let summary = summary
+    message
         .with("reached", count(Status::Reached))
         .with("total", rows.len() - count(Status::Empty))
-        .with("lines", rows.len());
-    let table = (waiting == 0).then(|| {
-        mark_duplicates(&mut rows, locale);
-        format_tsv(&rows, locale)
-    });
-    let allow = exercise.allow_text.clone();
-    Report {
-        summary: locale.translate(&summary),
-        goal: exercise.goal_text.clone(),
-        allow: allow.unwrap_or_else(|| locale.t("submissions-everything")),
-        rows,
-        table: table.unwrap_or_default(),
-    }
+        .with("lines", rows.len())
 }
 
 impl Played {
     fn messages(&self) -> Vec<Message> {
-        let unmet = |key: &'static str, conditions: &[String]| {
-            let message = Message::new(key).with("at", format_seconds(self.at));
-            vec![message.with("conditions", join_items(conditions.to_vec()))]
-        };
-        let mut messages = match &self.ending {
-            Ending::Reached => Vec::new(),
-            Ending::Violated(conditions) => unmet("submissions-broke", conditions),
-            Ending::Unmet(conditions) => unmet("submissions-lacks", conditions),
-        };
-        messages.extend(self.leaders.iter().map(|(store, term)| {
-            let message = Message::new("submissions-leader").with("store", store.to_string());
-            message.with("term", term.get())
+        let mut messages = Vec::from_iter(self.failure_message());
+        messages.extend(self.leaders.iter().map(|leader| {
+            Message::new("submissions-leader")
+                .with("store", leader.store.to_string())
+                .with("term", leader.term.get())
         }));
         if self.leaders.is_empty() {
             messages.push(Message::new("submissions-no-leader"));
         }
-        let count = self.actions.len();
-        let last = &self.actions[count.saturating_sub(MAX_ACTIONS_SHOWN)..];
-        let last: Vec<String> = last.iter().map(|action| truncate_action(action)).collect();
-        let actions = Message::new(match count {
-            0 => "submissions-no-actions",
-            1..=MAX_ACTIONS_SHOWN => "submissions-actions",
-            _ => "submissions-last-actions",
-        });
-        messages.push(actions.with("actions", join_items(last)).with("count", count));
+        messages.push(self.actions_message());
         if self.injects_bug {
             messages.push(Message::new("submissions-bug"));
         }
         messages
+    }
+
+    /// Explains why the goal was not reached, or returns `None` if it was.
+    fn failure_message(&self) -> Option<Message> {
+        let (key, conditions) = match &self.ending {
+            Ending::Reached => return None,
+            Ending::Violated(conditions) => ("submissions-broke", conditions),
+            Ending::Unmet(conditions) => ("submissions-lacks", conditions),
+        };
+        Some(
+            Message::new(key)
+                .with("at", format_seconds(self.at))
+                .with("conditions", join_items(conditions.clone())),
+        )
+    }
+
+    fn actions_message(&self) -> Message {
+        let count = self.actions.len();
+        let key = match count {
+            0 => "submissions-no-actions",
+            1..=MAX_ACTIONS_SHOWN => "submissions-actions",
+            _ => "submissions-last-actions",
+        };
+        let shown = self
+            .actions
+            .iter()
+            .skip(count.saturating_sub(MAX_ACTIONS_SHOWN))
+            .map(|action| truncate_action(action))
+            .collect();
+        Message::new(key).with("actions", join_items(shown)).with("count", count)
     }
 }
 
@@ -223,7 +248,7 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
     }
     for group in groups.values().filter(|group| group.len() > 1) {
         for &index in group {
-            let other = group[usize::from(index == group[0])];
+            let other = if index == group[0] { group[1] } else { group[0] };
             let name = match rows[other].name.as_str() {
                 "" => locale.translate(&Message::new("submissions-row").with("number", other + 1)),
                 name => name.to_owned(),
@@ -254,8 +279,9 @@ fn format_tsv(rows: &[Row], locale: &Locale) -> String {
 fn escape_cell(text: &str) -> String {
     let text = sanitize(text);
     let text = text.trim();
-    match text.starts_with(['=', '+', '-', '@', '"', '＝', '＋', '－', '＠']) {
-        true => format!("'{text}"),
-        false => text.to_owned(),
+    if text.starts_with(['=', '+', '-', '@', '"', '＝', '＋', '－', '＠']) {
+        format!("'{text}")
+    } else {
+        text.to_owned()
     }
 }

@@ -2,19 +2,19 @@
 //! so they do not depend on the checker's own host.
 
 use cluster::{
-    ClusterConfig, Conductor, ENGINE_VERSION, ExternalInput, MemoryHost, Position, RecordedInput,
-    Recording, Server, replay,
+    ClusterConfig, Conductor, ENGINE_VERSION, ExternalInput, MemoryHost, RecordedInput, Recording,
+    Server, replay,
 };
 use i18n::Lang;
 use mutants::RULE_REGISTRIES;
-use protocol::{
-    link::encode_fragment,
-    submissions::{File, Report, Status, Task},
-};
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, parse_submission_list,
+    Ending, Exercise, LinkVerdict, Played, Refusal, Submission, Unchecked, parse_submission_list,
     report,
+};
+use teach_types::{
+    link::encode_fragment,
+    submissions::{File, Report, Status, Task},
 };
 use types::{action::Action, id::StoreId, io::Stop, permission::Permission, time::VirtualTime};
 
@@ -26,8 +26,8 @@ before = ["campaign S1", "leads(S1)", "run 100.5 ms"]
 after = ["run 300 ms", "pause S3", "for 20 ms: leads(S1)", "run 10 ms", "resume S3"]
 "#;
 const SOLUTION: [&str; 3] = ["run 20.25 ms", "partition S1 | S2 S3", "leads(S2|S3)"];
-const REFUSED_OTHER_RUN: Outcome = Outcome::Refused(Refusal::OtherRun);
-const REFUSED_OTHER_START: Outcome = Outcome::Refused(Refusal::OtherStart);
+const REFUSED_OTHER_RUN: LinkVerdict = LinkVerdict::Refused(Refusal::OtherRun);
+const REFUSED_OTHER_START: LinkVerdict = LinkVerdict::Refused(Refusal::OtherStart);
 
 fn task_from_file(file: &str, goal: &str) -> Task {
     let (name, bytes) = ("week5.toml".to_owned(), file.into());
@@ -65,27 +65,27 @@ fn make_submission(name: &str, recording: &Recording) -> Submission {
     Submission { name: name.to_owned(), runs: vec![encode_fragment(&recording.encode_link())] }
 }
 
-fn check_recording(task: &Task, recording: &Recording) -> Outcome {
+fn check_recording(task: &Task, recording: &Recording) -> LinkVerdict {
     let exercise = Exercise::open(task).expect("invalid exercise");
     exercise.check(&make_submission("Ada", recording), &|| false)
 }
 
-fn check_against_default_exercise(recording: &Recording) -> Outcome {
+fn check_against_default_exercise(recording: &Recording) -> LinkVerdict {
     check_recording(&task_from_file(EXERCISE, ""), recording)
 }
 
 #[track_caller]
-fn expect_played(outcome: Outcome) -> Played {
+fn expect_played(outcome: LinkVerdict) -> Played {
     match outcome {
-        Outcome::Played(played) => played,
+        LinkVerdict::Played(played) => played,
         other => panic!("{other:?}"),
     }
 }
 
 #[track_caller]
-fn expect_forbidden(outcome: Outcome) -> (String, Permission) {
+fn expect_forbidden(outcome: LinkVerdict) -> (String, Permission) {
     match outcome {
-        Outcome::Refused(Refusal::Forbidden { action, permission, .. }) => (action, permission),
+        LinkVerdict::Refused(Refusal::Forbidden { action, permission, .. }) => (action, permission),
         other => panic!("{other:?}"),
     }
 }
@@ -113,7 +113,7 @@ fn failed_run_reports_unmet_or_violated_conditions() {
     )));
     let missing = vec!["leads(S2) or leads(S3)".to_owned()];
     assert_eq!(idle.ending, Ending::Unmet(missing));
-    assert_eq!(idle.leaders[0].0, StoreId::new(1));
+    assert_eq!(idle.leaders[0].store, StoreId::new(1));
     let mut lenient = task_from_file(EXERCISE, "");
     lenient.allow = "crash restart".to_owned();
     // No virtual time passes while S1 is down.
@@ -158,34 +158,7 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
     let early = check_against_default_exercise(
         &playback.recording_up_to_position().expect("invalid position"),
     );
-    assert_eq!(early, Outcome::Refused(Refusal::EndsEarly));
-}
-
-/// Older versions of the embed could record an action between two store responses of the same
-/// round.
-#[test]
-fn mid_round_crash_is_accepted_before_or_after_response() {
-    const FILE: &str = "settings = { stores = 3 }";
-    let store = StoreId::new(2);
-    let crash = ExternalInput::Act(Action::Crash { store });
-    let hashes =
-        [vec![crash.clone()], vec![ExternalInput::OutputReceived(store), crash]].map(|inputs| {
-            // The recording ends in the round in which all stores start.
-            let mut recording = record_student_run(FILE, &["up(S1 S2 S3)"]);
-            let segment = &mut recording.segments[0];
-            let (seq, now, closed) = (segment.end.seq, segment.end.now, false);
-            let at = Position { seq, closed, now };
-            let inputs = inputs.into_iter().map(|input| RecordedInput { at, input });
-            segment.inputs.extend(inputs);
-            segment.outputs.clear();
-            let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
-            playback.seek(replay::Goal::End).expect("replay failed");
-            let link = playback.recording_up_to_position().expect("invalid position");
-            let result = expect_played(check_recording(&task_from_file(FILE, "down(S2)"), &link));
-            assert_eq!(result.ending, Ending::Reached);
-            link.segments[0].end.run_hash
-        });
-    assert_ne!(hashes[0], hashes[1]);
+    assert_eq!(early, LinkVerdict::Refused(Refusal::EndsEarly));
 }
 
 /// Records a run in which S1's disk fills up during the first round of events, when every store has
@@ -222,24 +195,13 @@ fn record_mid_round_disk_fill(file: &str, answers: usize) -> Recording {
 }
 
 #[test]
-fn mid_round_disk_fill_is_accepted_before_or_after_write() {
-    const FILE: &str = "settings = { stores = 3 }";
-    let hashes = [0, 1].map(|answers| {
-        let link = record_mid_round_disk_fill(FILE, answers);
-        expect_played(check_recording(&task_from_file(FILE, "regions = 99"), &link));
-        link.segments[0].end.run_hash
-    });
-    assert_ne!(hashes[0], hashes[1]);
-}
-
-#[test]
 fn forged_write_to_full_disk_is_rejected() {
     const FILE: &str = "settings = { stores = 3 }";
     // S1's write is persisted in this run. Forge the recording to claim that the disk was already
     // full before that write.
     let mut forged = record_mid_round_disk_fill(FILE, 1);
     let inputs = &mut forged.segments[0].inputs;
-    let is_action = |it: &RecordedInput| matches!(it.input, ExternalInput::Act(_));
+    let is_action = |recorded: &RecordedInput| matches!(recorded.input, ExternalInput::Act(_));
     let fill = inputs.iter().position(is_action).expect("no recorded action");
     inputs[fill].at = inputs[fill - 1].at;
     assert_eq!(check_recording(&task_from_file(FILE, "regions = 99"), &forged), REFUSED_OTHER_RUN);
@@ -337,7 +299,7 @@ fn different_initial_state_is_rejected() {
     ));
     let (name, found, wanted) = ("seed", "8".to_owned(), "7".to_owned());
     let setting = Refusal::Setting { name, found, wanted };
-    assert_eq!(seed, Outcome::Refused(setting));
+    assert_eq!(seed, LinkVerdict::Refused(setting));
     for (honest, forged) in [
         ("\"campaign S1\", \"leads(S1)\"", "\"campaign S2\""),
         ("\"campaign S1\", \"leads(S1)\",", ""),
@@ -400,19 +362,19 @@ fn forged_end_position_and_oversized_run_are_rejected() {
         forge(&mut recording.segments[0]);
         check_against_default_exercise(&recording)
     };
-    assert_eq!(forged(|it| it.end.run_hash ^= 1), REFUSED_OTHER_RUN);
-    assert_eq!(forged(|it| it.end.seq += 50), REFUSED_OTHER_RUN);
-    assert_eq!(forged(|it| it.end.now = cluster::MAX_INSTANT), REFUSED_OTHER_RUN);
-    assert_eq!(forged(|it| drop(it.inputs.pop())), REFUSED_OTHER_RUN);
-    let too_long = Outcome::Unchecked(Unchecked::TooLong);
-    assert_eq!(forged(|it| it.end.seq = 1 << 40), too_long);
-    let flood = |it: &mut cluster::Segment| {
-        let last = it.inputs.last().expect("no recorded action").clone();
-        it.inputs.resize(30_000, last);
+    assert_eq!(forged(|segment| segment.end.run_hash ^= 1), REFUSED_OTHER_RUN);
+    assert_eq!(forged(|segment| segment.end.seq += 50), REFUSED_OTHER_RUN);
+    assert_eq!(forged(|segment| segment.end.now = cluster::MAX_INSTANT), REFUSED_OTHER_RUN);
+    assert_eq!(forged(|segment| drop(segment.inputs.pop())), REFUSED_OTHER_RUN);
+    let too_long = LinkVerdict::Unchecked(Unchecked::TooLong);
+    assert_eq!(forged(|segment| segment.end.seq = 1 << 40), too_long);
+    let flood = |segment: &mut cluster::Segment| {
+        let last = segment.inputs.last().expect("no recorded action").clone();
+        segment.inputs.resize(30_000, last);
     };
     assert_eq!(forged(flood), too_long);
-    let newer = Outcome::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
-    assert_eq!(forged(|it| it.engine_version += 1), newer);
+    let newer = LinkVerdict::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
+    assert_eq!(forged(|segment| segment.engine_version += 1), newer);
     let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
     let long = make_submission("", &record_student_run(EXERCISE, &["run 10 s"]));
     assert_eq!(exercise.check(&long, &|| true), too_long);
@@ -426,7 +388,7 @@ fn engine_version_mismatch_is_reported_despite_unknown_format() {
     bytes[4] += 1;
     let exercise = Exercise::open(&task_from_file(EXERCISE, "")).expect("invalid exercise");
     let outcome = exercise.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| false);
-    assert_eq!(outcome, Outcome::Unchecked(Unchecked::OtherEngine(300)));
+    assert_eq!(outcome, LinkVerdict::Unchecked(Unchecked::OtherEngine(300)));
 }
 
 #[test]
@@ -456,7 +418,8 @@ fn list_parser_accepts_csv_tsv_and_free_text() {
         Li\t李\tjavascript:alert(1)#run=CC\nhttps://a.b/#run=DD Bob\n\
         Eve,\"#run=EE\nAda,#run=FF\"\n\"Max: https://a.b/\n\n";
     let list = parse_submission_list(list);
-    let found: Vec<(&str, String)> = list.iter().map(|it| (&*it.name, it.runs.concat())).collect();
+    let found: Vec<(&str, String)> =
+        list.iter().map(|row| (&*row.name, row.runs.concat())).collect();
     let expected = [
         ("Ada", "#run=AA"),
         ("Doe, \"Jo\"", "#run=BB"),

@@ -4,21 +4,24 @@
 //! messages. The page holds no cluster state: it sends actions and queries, and displays the
 //! responses.
 
-pub mod course;
 pub mod lab;
 pub mod lesson;
-pub mod link;
-pub mod scenario;
 pub mod submissions;
 
 use course::{CourseRun, CourseTest};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
+pub use teach_types::{
+    course,
+    demo::Difference,
+    link,
+    scenario::{self, BUILT_IN_SCENARIOS},
+};
 use types::{
     action::{Action, ActionOutcome, Misuse},
     disk::DiskImage,
     event::EventId,
-    frame::{FactFrame, Frame, TimelineItem, WhyTopic},
+    frame::{Frame, TimelineItem, WhyTopic},
     id::{Incarnation, RegionId, StoreId},
     io::Stop,
     settings::{SettingError, Settings},
@@ -181,20 +184,6 @@ pub enum ToConductor {
         at: Option<VirtualTime>,
     },
 }
-
-/// IDs of the built-in scenarios, in display order.
-pub const BUILT_IN_SCENARIOS: [&str; 10] = [
-    "election",
-    "split-vote",
-    "minority",
-    "longest-log",
-    "figure-7",
-    "figure-8",
-    "joint",
-    "snapshot",
-    "region-split",
-    "batching",
-];
 
 /// A run to show instead of the live cluster, such as a recording, a scenario or a bug demo.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -367,15 +356,6 @@ pub struct Compared {
     pub runs: [Vec<Frame>; 2],
     /// Where the runs first diverge, or `None` if they do not.
     pub difference: Option<Difference>,
-}
-
-/// The first difference between two runs.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Difference {
-    /// When the runs diverge.
-    pub at: VirtualTime,
-    /// What happened in each run at that time, if anything.
-    pub facts: [Option<FactFrame>; 2],
 }
 
 /// Why a replay job failed. The live run is not affected.

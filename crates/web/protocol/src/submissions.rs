@@ -3,6 +3,7 @@
 
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
+pub use teach_types::submissions::{File, Report, Row, Status, Task};
 
 /// A request to check a list of submissions. It is the only message that the worker receives.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -16,67 +17,3 @@ pub struct Job {
 /// A message from the worker: an updated report, sent whenever rows change, or an error message to
 /// show to the user.
 pub type Response = Result<Report, String>;
-
-/// An exercise as the instructor specifies it. Empty strings mean "not set".
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Task {
-    /// The HTML of the `<raft-playground>` element on the course page, or only its attributes. The
-    /// attributes take precedence over the values in `file`.
-    pub embed: String,
-    /// The scenario or recording that the exercise starts from.
-    pub file: Option<File>,
-    /// The goal that students must reach. If set, it overrides the goal in `embed` and `file`.
-    pub goal: String,
-    /// The actions that students may use. If set, it overrides the list in `embed` and `file`.
-    pub allow: String,
-}
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct File {
-    pub name: String,
-    pub bytes: Vec<u8>,
-}
-
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Report {
-    /// A summary line that shows the progress, or the totals once all rows are checked.
-    pub summary: String,
-    pub goal: String,
-    pub allow: String,
-    /// One row per submission, in the order of the input list.
-    pub rows: Vec<Row>,
-    /// All rows as tab-separated values. Empty until all rows are checked.
-    pub table: String,
-}
-
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Status {
-    #[default]
-    Waiting,
-    Reached,
-    Missed,
-    /// The submitted link does not contain a run of this exercise.
-    Refused,
-    /// The link could not be checked.
-    Unchecked,
-    /// This line of the submission list is blank.
-    Empty,
-}
-
-/// The translated result for one line of the list.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
-    pub name: String,
-    pub status: Status,
-    /// The translated label for `status`.
-    pub verdict: String,
-    /// When the goal was reached, in virtual seconds; otherwise empty.
-    pub at: String,
-    pub details: String,
-    /// A note that lists the other submissions with the same fingerprint. Empty if there are none.
-    pub duplicate: String,
-    /// The URL fragment that opens the run, or `None` if it cannot be opened.
-    pub run: Option<String>,
-    /// A hash of the student's actions and their times, or `None` if the run has no actions.
-    pub fingerprint: Option<u64>,
-}

@@ -9,7 +9,7 @@ use i18n::{Lang, Locale};
 use port::{Client, Server};
 use protocol::submissions::{Job, Response, Row, Task};
 use serde::{Deserialize, Serialize};
-use submissions::{Exercise, Outcome, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{Exercise, LinkVerdict, Submission, TIMEOUT_SECS, Unchecked, report};
 
 const MAX_CHECKERS: usize = 8;
 /// Delay before a report is sent, in milliseconds. Results that arrive meanwhile are batched.
@@ -154,7 +154,7 @@ fn on_checker_response(
             }
         }
         (Err(_), Some(index)) => {
-            let failed = Outcome::Unchecked(Unchecked::Failed);
+            let failed = LinkVerdict::Unchecked(Unchecked::Failed);
             this.rows[index] = report::build_result_row(&this.list[index], &failed, &this.locale);
             drop(this);
             start_checker(shared);

@@ -6,6 +6,16 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
+/// The store bugs that `mutants/tests/stores.rs` tests.
+pub(crate) const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
+    "leader_hint_missing",
+    "proposals_dropped_on_destroy",
+    "split_at_start_key",
+    "split_without_sessions",
+    "unlimited_log_compacted",
+    "log_size_not_checked",
+];
+
 /// Maps `work` over `items` on two threads, preserving the order of results.
 pub(crate) fn map_on_two_threads<T: Send, R: Send>(
     items: Vec<T>,

@@ -1,20 +1,21 @@
-//! Concurrent clients that verify their own reads, and the faults injected while they run.
+//! Concurrent clients that verify their own reads.
 
 use std::ops::Range;
 
 use bytes::Bytes;
 use cluster::UI_CLIENT;
 use types::{
-    action::{Action, OperationId},
-    frame::{OperationState, ProcessStatus},
-    id::{ClientId, RegionId, StoreId},
-    raft::Preset,
-    scheduler::OperatorRequest,
+    action::OperationId,
+    frame::OperationState,
+    id::ClientId,
     store::{Command, CommandResult},
     time::VirtualTime,
 };
 
-use super::runner::{ELECTION_TIMEOUT_MS, Outcome, Runner, TIMEOUT_MS};
+use super::{
+    failure::{Failure, LineResult},
+    runner::{ELECTION_TIMEOUT_MS, Runner, TIMEOUT_MS},
+};
 
 /// Duration of the workload and its faults, in virtual milliseconds.
 const WORKLOAD_MS: u64 = 5_000;
@@ -25,13 +26,6 @@ const MAX_PAUSE_MS: u64 = 20;
 const SCAN_LIMIT: u32 = 100_000;
 /// Number of appends per client when all clients share one key.
 const APPENDS_PER_CLIENT: u64 = 10;
-/// Message loss rates of TinyKV's drop filter and of the MIT 6.824 network, in permille.
-const LOSS_PERMILLE: (u64, u64) = (101, 100);
-/// Maximum extra message delay on the unreliable MIT 6.824 network, in virtual milliseconds.
-const MAX_DELAY_MS: u64 = 26;
-/// Timeout after which a membership change is canceled, in virtual milliseconds.
-const CONF_CHANGE_TIMEOUT_MS: u64 = 5_000;
-
 /// The operations that clients perform.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mix {
@@ -54,12 +48,22 @@ pub(super) struct Client {
     written: u64,
     /// The concatenation of the written values.
     expected: Vec<u8>,
-    in_flight: Option<(Command, OperationId)>,
+    in_flight: Option<Request>,
     /// Earliest time of the next request.
     next_at: VirtualTime,
 }
 
+#[derive(Debug, Clone)]
+struct Request {
+    command: Command,
+    operation: OperationId,
+}
+
 impl Client {
+    const fn new(index: u64, mix: Mix, now: VirtualTime) -> Self {
+        Self { index, mix, written: 0, expected: Vec::new(), in_flight: None, next_at: now }
+    }
+
     /// Returns the client's ID. The first client reuses the ID of the UI's client, so its
     /// operations appear in the UI.
     const fn id(&self) -> ClientId {
@@ -91,7 +95,7 @@ impl Client {
     }
 
     /// Records a completed write, or checks a read against the expected data.
-    fn on_response(&mut self, command: &Command, result: CommandResult) -> Outcome {
+    fn on_response(&mut self, command: &Command, result: CommandResult) -> LineResult {
         let found = match (command, result) {
             (Command::Put { value, .. } | Command::Append { value, .. }, _) => {
                 self.expected.extend_from_slice(value);
@@ -99,8 +103,7 @@ impl Client {
                 return Ok(());
             }
             (_, CommandResult::Scan { pairs }) => {
-                let values = pairs.into_iter().map(|(_, value)| value);
-                values.collect::<Vec<_>>().concat()
+                pairs.into_iter().flat_map(|(_, value)| value).collect()
             }
             (_, CommandResult::Get { value }) if self.mix == Mix::Append => {
                 value.unwrap_or_default().to_vec()
@@ -110,29 +113,28 @@ impl Client {
         if found == self.expected {
             return Ok(());
         }
-        let (found, expected) =
-            (String::from_utf8_lossy(&found), String::from_utf8_lossy(&self.expected));
-        let same = found.bytes().zip(expected.bytes());
-        let same = same.take_while(|(first, second)| first == second).count();
-        let (found, expected) =
-            (excerpt_around(&found, same..same), excerpt_around(&expected, same..same));
-        let index = self.index;
-        Err(format!("client {index} read {found:?}, expected {expected:?}"))
+        let found = String::from_utf8_lossy(&found);
+        let expected = String::from_utf8_lossy(&self.expected);
+        let common =
+            found.bytes().zip(expected.bytes()).take_while(|(left, right)| left == right).count();
+        Err(Failure::WrongRead {
+            client: self.index,
+            found: excerpt_around(&found, common..common),
+            expected: excerpt_around(&expected, common..common),
+        })
     }
 }
 
 /// Returns the byte range `part` of `value`, with enough surrounding text to show a duplicated
 /// append in an error message.
 fn excerpt_around(value: &str, part: Range<usize>) -> String {
-    let (from, to) = (part.start.saturating_sub(24), part.end + 12);
+    let from = part.start.saturating_sub(24);
+    let to = part.end + 12;
     let shown = value.get(from..to.min(value.len())).unwrap_or(value);
     let before = if from > 0 { "…" } else { "" };
     let after = if to < value.len() { "…" } else { "" };
     format!("{before}{shown}{after}")
 }
-
-/// A pending membership change: the region, its previous `conf_ver`, and the deadline.
-type Change = (RegionId, u64, VirtualTime);
 
 impl Runner {
     fn choose_workload_mix(&mut self, faults: &[&str]) -> Mix {
@@ -148,54 +150,57 @@ impl Runner {
     }
 
     /// Runs `count` clients for `WORKLOAD_MS` while injecting `faults`.
-    pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> Outcome {
-        let (mix, now) = (self.choose_workload_mix(faults), self.now());
-        let has = |name: &'static str| faults.contains(&name);
-        let is_new = self.clients.is_empty();
-        let client = |index| Client {
-            index,
-            mix,
-            written: 0,
-            expected: Vec::new(),
-            in_flight: None,
-            next_at: now,
-        };
-        if is_new {
-            self.clients = (0..count).map(client).collect();
-        }
-        if has("unreliable") {
+    pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> LineResult {
+        if faults.contains(&"unreliable") {
             self.make_network_unreliable()?;
         }
         // Membership changes and partitions already trigger snapshots. Without them, disconnect a
         // store so that it falls behind.
-        if has("snapshots") && !has("members") && !has("partitions") {
+        let changes_members = faults.contains(&"members");
+        let has_lagging_peers = changes_members || faults.contains(&"partitions");
+        if faults.contains(&"snapshots") && !has_lagging_peers {
             let store = self.random_store();
             self.set_disconnected_stores(vec![store])?;
         }
-        if mix == Mix::Append && is_new {
-            for index in 0..self.clients.len() {
-                let command = Command::put(self.clients[index].append_workload_key(), "");
-                self.send_request(index, command)?;
-            }
+        if self.clients.is_empty() {
+            let mix = self.choose_workload_mix(faults);
+            self.start_clients(count, mix)?;
         }
         let end = self.deadline_in_ms(WORKLOAD_MS);
-        let (mut network_at, mut members_at) = (self.deadline_in_ms(300), self.deadline_in_ms(400));
-        let mut change = None;
+        let mut next_network_fault = self.deadline_in_ms(300);
+        let mut next_membership_step = self.deadline_in_ms(400);
+        let mut pending_change = None;
         while self.now() < end {
-            if self.now() >= network_at {
-                network_at = self.inject_network_faults(faults)?;
+            if self.now() >= next_network_fault {
+                next_network_fault = self.inject_network_faults(faults)?;
             }
-            if has("members") && self.now() >= members_at {
-                members_at = self.step_membership_change(&mut change)?;
+            if changes_members && self.now() >= next_membership_step {
+                next_membership_step = self.step_membership_change(&mut pending_change)?;
             }
-            self.poll_clients(true)?;
+            for index in 0..self.clients.len() {
+                self.poll_client(index)?;
+                self.send_next_request_if_due(index)?;
+            }
             self.sleep_ms(5)?;
         }
         Ok(())
     }
 
+    fn start_clients(&mut self, count: u64, mix: Mix) -> LineResult {
+        let now = self.now();
+        self.clients = (0..count).map(|index| Client::new(index, mix, now)).collect();
+        if mix == Mix::Append {
+            // Clear the values of the previous round.
+            for index in 0..self.clients.len() {
+                let command = Command::put(self.clients[index].append_workload_key(), "");
+                self.send_request(index, command)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Clears all faults and waits for the pending requests to complete.
-    pub(super) fn clear_faults(&mut self) -> Outcome {
+    pub(super) fn clear_faults(&mut self) -> LineResult {
         self.heal_and_restart_all()?;
         let settings = self.settings();
         self.change_setting("loss_permille", 0)?;
@@ -206,7 +211,7 @@ impl Runner {
     }
 
     /// Verifies each client's writes and deletes the keys written by the scan workload.
-    pub(super) fn check_clients(&mut self) -> Outcome {
+    pub(super) fn check_clients(&mut self) -> LineResult {
         if self.clients.iter().any(|client| client.mix == Mix::OneKey) {
             return self.check_single_key_appends();
         }
@@ -215,12 +220,16 @@ impl Runner {
             self.send_request(index, command)?;
         }
         self.wait_for_clients()?;
-        if self.clients.iter().any(|client| client.mix != Mix::Scan) {
-            self.clients.clear();
-            return Ok(());
+        if self.clients.iter().all(|client| client.mix == Mix::Scan) {
+            self.delete_scanned_keys()?;
         }
-        let last = self.clients.iter().map(|client| client.written).max();
-        for value in 0..last.unwrap_or_default() {
+        self.clients.clear();
+        Ok(())
+    }
+
+    fn delete_scanned_keys(&mut self) -> LineResult {
+        let most_written = self.clients.iter().map(|client| client.written).max().unwrap_or(0);
+        for value in 0..most_written {
             for index in 0..self.clients.len() {
                 let client = &self.clients[index];
                 if value < client.written {
@@ -230,11 +239,10 @@ impl Runner {
             }
             self.wait_for_clients()?;
         }
-        self.clients.clear();
         Ok(())
     }
 
-    fn send_request(&mut self, index: usize, command: Command) -> Outcome {
+    fn send_request(&mut self, index: usize, command: Command) -> LineResult {
         let request = command.clone();
         let operation = if index == 0 {
             self.submit(request, None)?
@@ -242,36 +250,37 @@ impl Runner {
             let client = self.clients[index].id();
             self.sim().conductor_mut().submit_as_client(client, request)
         };
-        self.clients[index].in_flight = Some((command, operation));
+        self.clients[index].in_flight = Some(Request { command, operation });
         Ok(())
     }
 
-    /// Polls each client's pending request. Idle clients send a new one if `may_send` is set.
-    fn poll_clients(&mut self, may_send: bool) -> Outcome {
-        let pause = MAX_PAUSE_MS * self.clients.len() as u64;
-        for index in 0..self.clients.len() {
-            if let Some((command, operation)) = self.clients[index].in_flight.clone() {
-                match self.operation_outcome(self.clients[index].id(), operation) {
-                    None => continue,
-                    Some(OperationState::Done { result, .. }) => {
-                        let pause = self.rng.below(pause + 1);
-                        let next_at = self.deadline_in_ms(pause);
-                        let client = &mut self.clients[index];
-                        (client.in_flight, client.next_at) = (None, next_at);
-                        client.on_response(&command, result)?;
-                    }
-                    // Like the TinyKV and MIT 6.824 test clients, retry until the request succeeds.
-                    Some(_) => self.send_request(index, command)?,
-                }
+    /// Handles the response to a client's pending request, if it has arrived.
+    fn poll_client(&mut self, index: usize) -> LineResult {
+        let Some(Request { command, operation }) = self.clients[index].in_flight.clone() else {
+            return Ok(());
+        };
+        match self.operation_outcome(self.clients[index].id(), operation) {
+            None => Ok(()),
+            Some(OperationState::Done { result, .. }) => {
+                let max_pause_ms = MAX_PAUSE_MS * self.clients.len() as u64;
+                let pause_ms = self.rng.below(max_pause_ms + 1);
+                let next_at = self.deadline_in_ms(pause_ms);
+                let client = &mut self.clients[index];
+                client.in_flight = None;
+                client.next_at = next_at;
+                client.on_response(&command, result)
             }
-            let is_idle = self.clients[index].in_flight.is_none()
-                && self.now() >= self.clients[index].next_at;
-            if may_send
-                && is_idle
-                && let Some(command) = self.next_command(index)
-            {
-                self.send_request(index, command)?;
-            }
+            // Like the TinyKV and MIT 6.824 test clients, retry until the request succeeds.
+            Some(_) => self.send_request(index, command),
+        }
+    }
+
+    fn send_next_request_if_due(&mut self, index: usize) -> LineResult {
+        let now = self.now();
+        let client = &self.clients[index];
+        let is_due = client.in_flight.is_none() && now >= client.next_at;
+        if is_due && let Some(command) = self.next_command(index) {
+            self.send_request(index, command)?;
         }
         Ok(())
     }
@@ -294,178 +303,46 @@ impl Runner {
         })
     }
 
-    fn wait_for_clients(&mut self) -> Outcome {
+    fn wait_for_clients(&mut self) -> LineResult {
         let end = self.deadline_in_ms(2 * TIMEOUT_MS);
         while self.clients.iter().any(|client| client.in_flight.is_some()) {
             if self.now() >= end {
-                return Err("request timeout".to_owned());
+                return Err(Failure::RequestTimeout);
             }
             self.sleep_ms(5)?;
-            self.poll_clients(false)?;
+            for index in 0..self.clients.len() {
+                self.poll_client(index)?;
+            }
         }
         Ok(())
     }
 
     /// Checks that each append appears exactly once and that each client's appends are in order.
-    fn check_single_key_appends(&mut self) -> Outcome {
+    fn check_single_key_appends(&mut self) -> LineResult {
         let CommandResult::Get { value } = self.must_execute(&Command::get("k"))? else {
-            return Err("a get returned the wrong type of result".to_owned());
+            return Err(Failure::WrongResultType);
         };
         let value = String::from_utf8_lossy(&value.unwrap_or_default()).into_owned();
-        for client in &self.clients {
-            let index = client.index;
-            let mut last = 0;
-            for piece in (0..APPENDS_PER_CLIENT).map(|piece| format!("x {index} {piece} y")) {
-                let Some(place) = value.find(&piece) else {
-                    return Err(format!("{piece:?} is missing"));
-                };
-                let again = value.rfind(&piece).filter(|again| *again > place);
-                if let Some(again) = again {
-                    let shown = excerpt_around(&value, place..again + piece.len());
-                    return Err(format!("{piece:?} appears twice: {shown}"));
-                }
-                if place < last {
-                    return Err(format!("{piece:?} appears before an earlier append"));
-                }
-                last = place;
-            }
-        }
-        Ok(())
+        self.clients.iter().try_for_each(|client| check_appends(&value, client.index))
     }
+}
 
-    /// Makes the network unreliable, with the message loss and delay of the course (TinyKV or MIT
-    /// 6.824) that the test belongs to.
-    pub(super) fn make_network_unreliable(&mut self) -> Outcome {
-        let settings = self.settings();
-        if settings.preset == Preset::TinyKv {
-            return self.change_setting("loss_permille", LOSS_PERMILLE.0);
-        }
-        self.change_setting("loss_permille", LOSS_PERMILLE.1)?;
-        self.change_setting("latency_ms_max", settings.latency_ms_min + MAX_DELAY_MS)?;
-        self.sim().conductor_mut().set_client_loss(LOSS_PERMILLE.1);
-        Ok(())
-    }
-
-    /// Injects a random partition or churn, if `faults` enables them. Returns the time at which to
-    /// call this again.
-    fn inject_network_faults(&mut self, faults: &[&str]) -> Outcome<VirtualTime> {
-        if faults.contains(&"partitions") {
-            let stores = self.stores().into_iter();
-            let (first, second): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
-            let is_healed = first.is_empty() || second.is_empty();
-            let groups = vec![first, second];
-            self.act(if is_healed { Action::Heal } else { Action::Partition { groups } })?;
-        }
-        if faults.contains(&"churn") {
-            self.inject_churn()?;
-        }
-        let has_sessions = self.settings().has_sessions();
-        let ms = if has_sessions { 1_000 } else { 500 } + self.rng.below(200);
-        Ok(self.deadline_in_ms(ms))
-    }
-
-    /// Randomly disconnects one store, reconnects one and crashes one. Each of the three happens
-    /// with its own probability.
-    fn inject_churn(&mut self) -> Outcome {
-        let (lost, back, dead) = (self.random_store(), self.random_store(), self.random_store());
-        let mut isolated = self.disconnected_stores();
-        if self.rng.chance(200) {
-            isolated.push(lost);
-        }
-        if self.rng.chance(500) {
-            isolated.retain(|id| *id != back);
-            self.start_if_down(back)?;
-        }
-        self.set_disconnected_stores(isolated)?;
-        if self.rng.chance(200) && !self.is_down(dead) {
-            self.act(Action::Crash { store: dead })?;
-        }
-        Ok(())
-    }
-
-    fn is_down(&mut self, store: StoreId) -> bool {
-        let stores = self.frame().stores;
-        stores.iter().any(|item| item.id == store && item.life == ProcessStatus::Crashed)
-    }
-
-    fn start_if_down(&mut self, store: StoreId) -> Outcome {
-        if self.is_down(store) {
-            self.act(Action::Start { store })?;
-        }
-        Ok(())
-    }
-
-    /// Starts adding or removing a random peer, or polls the pending change in `open` if there is
-    /// one. Returns the time at which to call this again.
-    fn step_membership_change(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
-        let frame = self.frame();
-        let version = |id| {
-            let mut regions = frame.regions.iter().map(|item| &item.region);
-            regions.find(|item| item.id == id).map(|item| item.epoch.conf_ver)
+/// Checks that `value` contains the appends of the client `index` exactly once and in order.
+fn check_appends(value: &str, index: u64) -> LineResult {
+    let mut previous = 0;
+    for number in 0..APPENDS_PER_CLIENT {
+        let append = format!("x {index} {number} y");
+        let (Some(first), Some(last)) = (value.find(&append), value.rfind(&append)) else {
+            return Err(Failure::AppendMissing(append));
         };
-        if let Some((region, before, until)) = *open {
-            if version(region) == Some(before) && self.now() < until {
-                return Ok(self.deadline_in_ms(20));
-            }
-            *open = None;
-            // Cancel the operator in case a partition has stalled it.
-            let request = OperatorRequest::Cancel { region };
-            self.act(Action::Operator { request })?;
-            let pause = 1 + self.rng.below(200);
-            return Ok(self.deadline_in_ms(pause));
+        if first != last {
+            let excerpt = excerpt_around(value, first..last + append.len());
+            return Err(Failure::AppendDuplicated { append, excerpt });
         }
-        let index = self.rng.below(frame.regions.len() as u64) as usize;
-        let (known, store) = (&frame.regions[index].region, self.random_store());
-        let region = known.id;
-        let request = match known.peer_on(store) {
-            Some(_) if known.peers.len() == 1 => return Ok(self.deadline_in_ms(100)),
-            Some(_) => OperatorRequest::RemovePeer { region, store },
-            None => OperatorRequest::AddPeer { region, store },
-        };
-        self.act(Action::Operator { request })?;
-        *open = Some((region, known.epoch.conf_ver, self.deadline_in_ms(CONF_CHANGE_TIMEOUT_MS)));
-        Ok(self.deadline_in_ms(20))
-    }
-
-    /// Runs the main loop of the Figure 8 tests. Each round submits a command to the leader and
-    /// waits briefly. In `crash` mode, the leader then crashes. Otherwise it is disconnected with
-    /// 50% probability. If fewer than three stores remain, a random store is restarted or
-    /// reconnected.
-    pub(super) fn run_figure_8(&mut self, rounds: u64, mode: &str) -> Outcome {
-        let crashes = mode == "crash";
-        for round in 0..rounds {
-            if !crashes && round == 200 {
-                self.change_setting("reorder_permille", 600)?;
-            }
-            let leader = self.leaders().last().map(|leader| leader.id);
-            if let Some(leader) = leader {
-                self.submit_commands(1, Some(leader))?;
-            }
-            let is_long = self.rng.chance(100);
-            let ms = self.rng.below(if is_long { ELECTION_TIMEOUT_MS / 2 } else { 13 });
-            self.sleep_ms(ms)?;
-            let mut isolated = self.disconnected_stores();
-            if let Some(store) = leader {
-                if crashes {
-                    self.act(Action::Crash { store })?;
-                } else if self.rng.chance(500) {
-                    isolated.push(store);
-                    self.set_disconnected_stores(isolated.clone())?;
-                }
-            }
-            let stores = self.frame().stores;
-            let is_away = |id: StoreId, life: &ProcessStatus| {
-                *life == ProcessStatus::Crashed || isolated.contains(&id)
-            };
-            let left = stores.iter().filter(|item| !is_away(item.id, &item.life));
-            let (left, random) = (left.count(), self.random_store());
-            if left < 3 && crashes {
-                self.start_if_down(random)?;
-            } else if left < 3 {
-                isolated.retain(|id| *id != random);
-                self.set_disconnected_stores(isolated)?;
-            }
+        if first < previous {
+            return Err(Failure::AppendOutOfOrder(append));
         }
-        self.change_setting("reorder_permille", 0)
+        previous = first;
     }
+    Ok(())
 }

@@ -1,13 +1,13 @@
 //! Parses course test files. Most tests in a course differ only in their faults, so the file
 //! defines the shared steps once.
 
-use protocol::{
+use serde::Deserialize;
+use teach_types::{
     course::{CourseBug, CourseStep, CourseTest},
     lesson::Text,
 };
-use serde::Deserialize;
 
-use crate::{Changes, ReadError, file::deserialize_changes};
+use crate::{Changes, FileProblem, ReadError, file::deserialize_changes};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -88,46 +88,76 @@ const fn default_repeat_count() -> usize {
 /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
 pub fn parse_tests(name: &str, text: &str) -> Result<Vec<CourseTest>, ReadError> {
     let file: File =
-        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, &error))?;
-    let tests = file.tests.iter().map(|test| {
-        test.to_course_test(&file).map_err(|problem| {
-            let at = text.find(&format!("{:?}", test.name)).unwrap_or(0);
-            ReadError::at(name, text, at, format!("{}: {problem}", test.name))
+        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, error))?;
+    file.tests
+        .iter()
+        .map(|test| {
+            test.to_course_test(&file).map_err(|problem| {
+                let at = text.find(&format!("{:?}", test.name)).unwrap_or(0);
+                ReadError::at(name, text, at, problem)
+            })
         })
-    });
-    tests.collect()
+        .collect()
+}
+
+impl File {
+    /// Returns the names of the test `name` in other editions of the course.
+    fn other_names(&self, name: &str) -> Option<Vec<String>> {
+        self.labs.iter().find_map(|labs| {
+            let (own_lab, other_labs) = labs.split_first()?;
+            let stem = name.strip_suffix(own_lab.as_str())?;
+            Some(other_labs.iter().map(|lab| format!("{stem}{lab}")).collect())
+        })
+    }
+}
+
+impl Rounds {
+    /// Describes what a test with this many clients and these faults checks.
+    fn describe(&self, clients: u32, faults: &[&Fault]) -> Text {
+        let clients = clients.to_string();
+        let mut text = fill_text(&self.checks.en, &self.checks.zh, &[("clients", &clients)]);
+        for fault in faults {
+            text.en = format!("{} {}", text.en, fault.text.en);
+            text.zh.push_str(&fault.text.zh);
+        }
+        text
+    }
+
+    fn expand(&self, clients: u32, faults: &[String]) -> Vec<CourseStep> {
+        let clients = clients.to_string();
+        let fault_list = faults.join(" ");
+        let mut steps = Vec::new();
+        for round in 1..=self.count {
+            let round = round.to_string();
+            let values = [("clients", &*clients), ("faults", &*fault_list), ("round", &*round)];
+            for step in &self.steps {
+                if step.only.as_ref().is_none_or(|fault| faults.contains(fault)) {
+                    steps.push(step.to_step(&values));
+                }
+            }
+        }
+        steps
+    }
 }
 
 impl TestTemplate {
-    fn to_course_test(&self, file: &File) -> Result<CourseTest, String> {
+    fn to_course_test(&self, file: &File) -> Result<CourseTest, FileProblem> {
         let mut settings = file.settings.clone();
         let (checks, steps) = match (self.clients, &self.checks) {
             (None, Some(checks)) => {
                 (checks.clone(), self.steps.iter().map(|step| step.to_step(&[])).collect())
             }
             (Some(clients), None) => {
-                let (count, Text { en, zh }) = (clients.to_string(), &file.rounds.checks);
-                let mut checks = fill_text(en, zh, &[("clients", count.as_str())]);
-                for name in &self.faults {
-                    let fault = file.rounds.faults.iter().find(|fault| fault.name == *name);
-                    let fault = fault.ok_or_else(|| format!("unknown fault {name:?}"))?;
-                    settings.extend(fault.settings.clone());
-                    checks.en = format!("{} {}", checks.en, fault.text.en);
-                    checks.zh.push_str(&fault.text.zh);
-                }
-                (checks, self.expand_rounds(clients, &file.rounds))
+                let faults = self.resolve_faults(&file.rounds)?;
+                settings.extend(faults.iter().flat_map(|fault| fault.settings.clone()));
+                (file.rounds.describe(clients, &faults), file.rounds.expand(clients, &self.faults))
             }
-            _ => return Err("specify either `clients`, or `checks` and `steps`".to_owned()),
+            _ => return Err(FileProblem::AmbiguousTest { test: self.name.clone() }),
         };
         settings.extend(self.settings.clone());
-        let other_names = file.labs.iter().find_map(|labs| {
-            let (lab, others) = labs.split_first()?;
-            let name = self.name.strip_suffix(lab.as_str())?;
-            Some(others.iter().map(|lab| format!("{name}{lab}")).collect())
-        });
         Ok(CourseTest {
             name: self.name.clone(),
-            other_names: other_names.unwrap_or_default(),
+            other_names: file.other_names(&self.name).unwrap_or_default(),
             course: file.course.clone(),
             checks,
             settings: settings.into_iter().collect(),
@@ -136,23 +166,15 @@ impl TestTemplate {
         })
     }
 
-    fn expand_rounds(&self, clients: u32, rounds: &Rounds) -> Vec<CourseStep> {
-        let (clients, faults) = (clients.to_string(), self.faults.join(" "));
-        let is_wanted = |step: &&StepTemplate| {
-            let only = step.only.as_ref();
-            only.is_none_or(|only| self.faults.contains(only))
-        };
-        let all = (1..=rounds.count).flat_map(|round| {
-            let round = round.to_string();
-            let steps = rounds.steps.iter().filter(is_wanted);
-            let values = [
-                ("clients", clients.as_str()),
-                ("faults", faults.as_str()),
-                ("round", round.as_str()),
-            ];
-            steps.map(|step| step.to_step(&values)).collect::<Vec<_>>()
-        });
-        all.collect()
+    fn resolve_faults<'a>(&self, rounds: &'a Rounds) -> Result<Vec<&'a Fault>, FileProblem> {
+        self.faults
+            .iter()
+            .map(|name| {
+                rounds.faults.iter().find(|fault| fault.name == *name).ok_or_else(|| {
+                    FileProblem::UnknownFault { test: self.name.clone(), fault: name.clone() }
+                })
+            })
+            .collect()
     }
 }
 
@@ -174,6 +196,5 @@ fn fill(text: &str, values: &[(&str, &str)]) -> String {
 }
 
 fn fill_text(en: &str, zh: &str, values: &[(&str, &str)]) -> Text {
-    let (en, zh) = (fill(en, values), fill(zh, values));
-    Text { en, zh }
+    Text { en: fill(en, values), zh: fill(zh, values) }
 }

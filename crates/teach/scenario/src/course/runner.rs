@@ -1,5 +1,7 @@
 //! Cluster operations and assertions for course tests.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use cluster::{RuleRegistries, Server, rng::Rng, sim::Simulation};
 use types::{
@@ -14,11 +16,11 @@ use types::{
     view::PeerView,
 };
 
-use super::clients::Client;
+use super::{
+    clients::Client,
+    failure::{Failure, LineResult},
+};
 use crate::{Line, Run, condition::is_leading};
-
-/// The result of a script line. The error is the test's failure message.
-pub(super) type Outcome<T = ()> = Result<T, String>;
 
 /// Minimum duration of a step, in virtual milliseconds.
 const MIN_STEP_MS: u64 = 2_000;
@@ -37,20 +39,34 @@ const POLL_INTERVAL_MS: u64 = 250;
 pub(super) struct Runner {
     pub(super) run: Run,
     /// Store aliases defined by the script.
-    pub(super) names: Vec<(String, StoreId)>,
+    pub(super) aliases: BTreeMap<String, StoreId>,
     /// The stores that the script has disconnected from the network.
     isolated: Vec<StoreId>,
     pub(super) rng: Rng,
     /// Number of commands generated so far.
     command_count: u64,
     pub(super) clients: Vec<Client>,
-    /// Pending operations of background clients.
-    pub(super) waiting: Vec<(ClientId, OperationId)>,
+    pub(super) background_requests: Vec<BackgroundRequest>,
     last_poll_at: VirtualTime,
     /// Total number of log entries in delivered messages.
     entries: u64,
     /// The counters at the start of the current step.
     step: Counts,
+}
+
+/// A request that stays pending while the test continues.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct BackgroundRequest {
+    pub(super) client: ClientId,
+    pub(super) operation: OperationId,
+}
+
+/// How the size of a log is measured.
+#[derive(Debug, Clone, Copy, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum LogUnit {
+    Entries,
+    Bytes,
 }
 
 /// Cumulative time and message counters, which the assertions of a test step compare with limits.
@@ -69,12 +85,12 @@ impl Runner {
     pub(super) fn new(settings: Settings, registries: RuleRegistries, bug: Option<&str>) -> Self {
         let mut runner = Self {
             run: Run::new(settings, registries),
-            names: Vec::new(),
+            aliases: BTreeMap::new(),
             isolated: Vec::new(),
             rng: Rng::new(&("course test", settings.seed)),
             command_count: 0,
             clients: Vec::new(),
-            waiting: Vec::new(),
+            background_requests: Vec::new(),
             last_poll_at: VirtualTime::ZERO,
             entries: 0,
             step: Counts::default(),
@@ -110,7 +126,8 @@ impl Runner {
 
     /// Returns how much each counter has increased since the start of the current step.
     pub(super) fn step_counts(&mut self) -> Counts {
-        let (now, before) = (self.total_counts(), self.step);
+        let now = self.total_counts();
+        let before = self.step;
         Counts {
             ms: now.ms - before.ms,
             messages: now.messages - before.messages,
@@ -132,7 +149,7 @@ impl Runner {
 
     /// Ends the current step. Advances time until the step has lasted at least `MIN_STEP_MS`, so
     /// that its effect is visible during playback.
-    pub(super) fn end_step(&mut self) -> Outcome {
+    pub(super) fn end_step(&mut self) -> LineResult {
         let elapsed_ms = self.step_counts().ms;
         self.sleep_ms(MIN_STEP_MS.saturating_sub(elapsed_ms))
     }
@@ -167,7 +184,7 @@ impl Runner {
 
     /// Advances time by `ms`. Fails if a store has stopped unexpectedly, because a panic would also
     /// fail the course's original Go test.
-    pub(super) fn sleep_ms(&mut self, ms: u64) -> Outcome {
+    pub(super) fn sleep_ms(&mut self, ms: u64) -> LineResult {
         self.sim().run_ms(ms);
         let now = self.now();
         if now.since(self.last_poll_at) < POLL_INTERVAL_MS * US_PER_MS {
@@ -175,8 +192,8 @@ impl Runner {
         }
         self.last_poll_at = now;
         for store in self.frame().stores {
-            if let ProcessStatus::Stopped(stop) = &store.life {
-                return Err(format!("{} stopped: {stop}", store.id));
+            if let ProcessStatus::Stopped(stop) = store.life {
+                return Err(Failure::StoreStopped { store: store.id, stop });
             }
         }
         Ok(())
@@ -186,12 +203,12 @@ impl Runner {
     pub(super) fn wait_until(
         &mut self,
         what: &str,
-        mut done: impl FnMut(&mut Self) -> Outcome<bool>,
-    ) -> Outcome {
+        mut done: impl FnMut(&mut Self) -> LineResult<bool>,
+    ) -> LineResult {
         let end = self.deadline_in_ms(TIMEOUT_MS);
         while !done(self)? {
             if self.now() >= end {
-                return Err(format!("{what}: timed out after {TIMEOUT_MS} ms"));
+                return Err(Failure::Timeout(what.to_owned()));
             }
             self.sleep_ms(10)?;
         }
@@ -200,32 +217,32 @@ impl Runner {
 
     // Performing actions and injecting faults.
 
-    pub(super) fn act(&mut self, action: Action) -> Outcome<ActionOutcome> {
-        self.sim().act(action).map_err(|misuse| misuse.to_string())
+    pub(super) fn act(&mut self, action: Action) -> LineResult<ActionOutcome> {
+        Ok(self.sim().act(action)?)
     }
 
     /// Parses and executes a scenario line.
-    pub(super) fn execute_scenario_line(&mut self, line: &str) -> Outcome {
-        let line = Line::try_from(line.to_owned()).map_err(|error| error.to_string())?;
-        self.run.execute(&line).map_err(|error| error.to_string())
+    pub(super) fn execute_scenario_line(&mut self, line: &str) -> LineResult {
+        let line = Line::try_from(line.to_owned())?;
+        Ok(self.run.execute(&line)?)
     }
 
-    pub(super) fn change_setting(&mut self, name: &str, value: u64) -> Outcome {
-        let name = name.to_owned();
-        self.act(Action::Set { name, value }).map(drop)
+    pub(super) fn change_setting(&mut self, name: &str, value: u64) -> LineResult {
+        self.act(Action::Set { name: name.to_owned(), value }).map(drop)
     }
 
     /// Isolates each store in `isolated` and reconnects all others.
-    pub(super) fn set_disconnected_stores(&mut self, isolated: Vec<StoreId>) -> Outcome {
+    pub(super) fn set_disconnected_stores(&mut self, isolated: Vec<StoreId>) -> LineResult {
         self.isolated = isolated;
         let stores = self.stores();
         let (isolated, connected): (Vec<_>, Vec<_>) =
             stores.into_iter().partition(|id| self.isolated.contains(id));
         let mut groups: Vec<Vec<StoreId>> = isolated.into_iter().map(|id| vec![id]).collect();
-        groups.extend(Some(connected).filter(|connected| !connected.is_empty()));
-        let is_healed = groups.len() < 2;
-        let cut = Action::Partition { groups };
-        self.act(if is_healed { Action::Heal } else { cut }).map(drop)
+        if !connected.is_empty() {
+            groups.push(connected);
+        }
+        let action = if groups.len() < 2 { Action::Heal } else { Action::Partition { groups } };
+        self.act(action).map(drop)
     }
 
     pub(super) fn disconnected_stores(&self) -> Vec<StoreId> {
@@ -233,7 +250,7 @@ impl Runner {
     }
 
     /// Heals the network and restarts all crashed stores.
-    pub(super) fn heal_and_restart_all(&mut self) -> Outcome {
+    pub(super) fn heal_and_restart_all(&mut self) -> LineResult {
         self.set_disconnected_stores(Vec::new())?;
         for store in self.frame().stores {
             if store.life == ProcessStatus::Crashed {
@@ -247,36 +264,44 @@ impl Runner {
 
     /// Returns the connected stores that are in the leader role, sorted by term.
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
-        let Frame { stores, .. } = self.frame();
-        let leads = |store: &StoreFrame| is_leading(store) && !self.isolated.contains(&store.id);
-        let mut leaders: Vec<_> = stores.into_iter().filter(leads).collect();
+        let mut leaders = self.frame().stores;
+        leaders.retain(|store| is_leading(store) && !self.isolated.contains(&store.id));
         leaders.sort_by_key(|store| store.term);
         leaders
     }
 
+    /// Returns the connected leader with the highest term.
+    pub(super) fn latest_leader(&mut self) -> Option<StoreId> {
+        self.leaders().last().map(|leader| leader.id)
+    }
+
     /// Waits up to five seconds for a leader, like the course's original Go test. Fails if two
     /// leaders have the same term.
-    pub(super) fn find_leader(&mut self) -> Outcome<StoreId> {
+    pub(super) fn find_leader(&mut self) -> LineResult<StoreId> {
         for _ in 0..10 {
             self.sleep_ms(ELECTION_TIMEOUT_MS / 2)?;
             let leaders = self.leaders();
-            let mut pairs = leaders.windows(2);
-            if let Some(pair) = pairs.find(|pair| pair[0].term == pair[1].term) {
-                let (one, other, term) = (pair[0].id, pair[1].id, pair[0].term);
-                return Err(format!("{one} and {other} are both leaders in term {}", term.get()));
+            if let Some([one, other]) = leaders.windows(2).find(|pair| pair[0].term == pair[1].term)
+            {
+                return Err(Failure::TwoLeaders {
+                    one: one.id,
+                    other: other.id,
+                    term: one.term.get(),
+                });
             }
             if let Some(leader) = leaders.last() {
                 return Ok(leader.id);
             }
         }
-        Err("no leader".to_owned())
+        Err(Failure::NoLeader)
     }
 
     /// Returns a connected store other than `leader`.
-    pub(super) fn follower_of(&mut self, leader: StoreId) -> Outcome<StoreId> {
-        let mut stores = self.stores().into_iter();
-        let follower = stores.find(|id| *id != leader && !self.isolated.contains(id));
-        follower.ok_or_else(|| "no other store is connected".to_owned())
+    pub(super) fn follower_of(&mut self, leader: StoreId) -> LineResult<StoreId> {
+        self.stores()
+            .into_iter()
+            .find(|id| *id != leader && !self.isolated.contains(id))
+            .ok_or(Failure::NoFollower)
     }
 
     // Submitting client commands.
@@ -286,10 +311,10 @@ impl Runner {
         &mut self,
         command: Command,
         via: Option<StoreId>,
-    ) -> Outcome<OperationId> {
+    ) -> LineResult<OperationId> {
         match self.act(Action::Submit { command, via })? {
             ActionOutcome::Submitted(operation) => Ok(operation),
-            other => Err(format!("unexpected result of a command: {other:?}")),
+            other => Err(Failure::NotSubmitted(other)),
         }
     }
 
@@ -299,12 +324,15 @@ impl Runner {
         client: ClientId,
         operation: OperationId,
     ) -> Option<OperationState> {
-        let state = self.sim().conductor().operation_state(client, operation).cloned();
-        state.filter(|state| *state != OperationState::Open)
+        self.sim()
+            .conductor()
+            .operation_state(client, operation)
+            .filter(|state| **state != OperationState::Open)
+            .cloned()
     }
 
     /// Retries a command until it succeeds or times out, like TinyKV's `MustPut`.
-    pub(super) fn must_execute(&mut self, command: &Command) -> Outcome<CommandResult> {
+    pub(super) fn must_execute(&mut self, command: &Command) -> LineResult<CommandResult> {
         let end = self.deadline_in_ms(TIMEOUT_MS);
         loop {
             let operation = self.submit(command.clone(), None)?;
@@ -314,7 +342,7 @@ impl Runner {
                     break state;
                 }
                 if self.now() >= end {
-                    return Err("request timeout".to_owned());
+                    return Err(Failure::RequestTimeout);
                 }
             };
             if let OperationState::Done { result, .. } = state {
@@ -334,8 +362,8 @@ impl Runner {
 
     /// Submits `count` put commands without waiting for responses. They are sent to the store
     /// `via`, or to the leader if `via` is `None`.
-    pub(super) fn submit_commands(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
-        let leader = self.leaders().last().map(|leader| leader.id);
+    pub(super) fn submit_commands(&mut self, count: u64, via: Option<StoreId>) -> LineResult {
+        let leader = self.latest_leader();
         for _ in 0..count {
             let (_, command) = self.generate_put(VALUE_BYTES);
             self.submit(command, via.or(leader))?;
@@ -345,11 +373,11 @@ impl Runner {
 
     /// Submits a new command to the current leader, retrying until `expected` stores have applied
     /// it.
-    pub(super) fn replicate_new_command(&mut self, expected: u64, bytes: usize) -> Outcome {
+    pub(super) fn replicate_new_command(&mut self, expected: u64, bytes: usize) -> LineResult {
         let end = self.deadline_in_ms(TIMEOUT_MS);
         let (key, command) = self.generate_put(bytes);
         while self.now() < end {
-            let Some(leader) = self.leaders().last().map(|leader| leader.id) else {
+            let Some(leader) = self.latest_leader() else {
                 self.sleep_ms(50)?;
                 continue;
             };
@@ -369,7 +397,7 @@ impl Runner {
                 }
             }
         }
-        Err(format!("{expected} stores failed to agree on a command"))
+        Err(Failure::NoAgreement(expected))
     }
 
     // Inspecting the state of stores.
@@ -382,20 +410,21 @@ impl Runner {
 
     /// Returns the store's in-memory value for `key`.
     pub(super) fn value_on_store(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
-        let peers = self.peers(store).into_iter();
-        let mut data = peers.flat_map(|peer| peer.data);
-        data.find(|(_, held, _)| held == key).map(|(_, _, value)| value)
+        self.peers(store)
+            .into_iter()
+            .flat_map(|peer| peer.data)
+            .find(|(_, held, _)| held == key)
+            .map(|(_, _, value)| value)
     }
 
     fn count_replicas_with_key(&mut self, key: &[u8]) -> u64 {
-        let stores = self.stores().into_iter();
-        stores.filter(|id| self.value_on_store(*id, key).is_some()).count() as u64
+        self.stores().into_iter().filter(|id| self.value_on_store(*id, key).is_some()).count()
+            as u64
     }
 
     /// Returns the rows on the store's disk.
     fn disk_rows(&mut self, store: StoreId) -> Vec<Row> {
-        let disk = self.sim().disk(store);
-        disk.map_or_else(Vec::new, |disk| disk.image().rows)
+        self.sim().disk(store).map_or_else(Vec::new, |disk| disk.image().rows)
     }
 
     /// Returns whether the key `expected` is absent from both the store's memory and its disk.
@@ -406,15 +435,17 @@ impl Runner {
     }
 
     /// Checks that no log exceeds `max` entries or bytes, depending on `unit`.
-    pub(super) fn check_log_sizes(&mut self, max: u64, unit: &str) -> Outcome {
+    pub(super) fn check_log_sizes(&mut self, max: u64, unit: LogUnit) -> LineResult {
         for store in self.stores() {
             for peer in self.peers(store) {
-                let length = match unit {
-                    "entries" => peer.applied.since(peer.truncated.index),
-                    _ => peer.log.iter().map(|one| one.entry.data.len() as u64).sum(),
+                let size = match unit {
+                    LogUnit::Entries => peer.applied.since(peer.truncated.index),
+                    LogUnit::Bytes => {
+                        peer.log.iter().map(|stored| stored.entry.data.len() as u64).sum()
+                    }
                 };
-                if length > max {
-                    return Err(format!("the log of {store} has {length} {unit}"));
+                if size > max {
+                    return Err(Failure::LogTooLarge { store, size, unit });
                 }
             }
         }
@@ -422,14 +453,16 @@ impl Runner {
     }
 
     /// Checks that no store uses more than `max` bytes for data and sessions.
-    pub(super) fn check_state_sizes(&mut self, max: u64) -> Outcome {
+    pub(super) fn check_state_sizes(&mut self, max: u64) -> LineResult {
         for store in self.stores() {
-            let rows = self.disk_rows(store).into_iter();
-            let is_state = |table| matches!(table, Table::Data | Table::Sessions);
-            let rows = rows.filter(|row| is_state(row.key.table()));
-            let bytes: u64 = rows.map(|row| row.value.bytes.len() as u64).sum();
+            let bytes: u64 = self
+                .disk_rows(store)
+                .iter()
+                .filter(|row| matches!(row.key.table(), Table::Data | Table::Sessions))
+                .map(|row| row.value.bytes.len() as u64)
+                .sum();
             if bytes > max {
-                return Err(format!("the state of {store} has {bytes} bytes"));
+                return Err(Failure::StateTooLarge { store, bytes });
             }
         }
         Ok(())
@@ -439,15 +472,15 @@ impl Runner {
 
     /// Returns whether the region has a peer on `store`, according to the scheduler.
     fn has_peer_on(&mut self, store: StoreId) -> bool {
-        let node = self.sim().node(StoreId::SCHEDULER);
-        let scheduler = node.and_then(Server::scheduler);
-        let map = scheduler.map(|scheduler| scheduler.cluster().map());
-        let first = map.and_then(|map| map.iter_in_key_order().next());
-        first.is_some_and(|known| known.region.peer_on(store).is_some())
+        self.sim()
+            .node(StoreId::SCHEDULER)
+            .and_then(Server::scheduler)
+            .and_then(|scheduler| scheduler.cluster().map().iter_in_key_order().next())
+            .is_some_and(|known| known.region.peer_on(store).is_some())
     }
 
     /// Adds a peer on `store`, retrying until the scheduler reports it.
-    pub(super) fn add_peer(&mut self, store: StoreId) -> Outcome {
+    pub(super) fn add_peer(&mut self, store: StoreId) -> LineResult {
         let region = self.frame().region.id;
         let mut sent_at = None;
         self.wait_until(&format!("a peer on {store}"), |runner| {
@@ -462,28 +495,46 @@ impl Runner {
         })
     }
 
-    /// Removes the peer on `store` if `what` is `"remove"`, and otherwise transfers leadership to
-    /// it. Retries until the change takes effect or times out.
-    pub(super) fn remove_peer_or_transfer_leader(&mut self, what: &str, store: StoreId) -> Outcome {
+    /// Removes the peer on `store`, retrying until the scheduler no longer reports it.
+    pub(super) fn remove_peer(&mut self, store: StoreId) -> LineResult {
+        self.retry_with_leader(
+            &format!("remove {store}"),
+            |leader| format!("remove {store} via {leader}"),
+            |runner, _| !runner.has_peer_on(store),
+        )
+    }
+
+    /// Transfers leadership to `store`, retrying until it is the leader.
+    pub(super) fn transfer_leader(&mut self, store: StoreId) -> LineResult {
+        self.retry_with_leader(
+            &format!("lead {store}"),
+            |_| format!("transfer {store}"),
+            |_, leader| leader == Some(store),
+        )
+    }
+
+    /// Executes the scenario line `line_for(leader)` periodically until `is_done(self, leader)`
+    /// returns `true`. `what` describes the change if it times out.
+    fn retry_with_leader(
+        &mut self,
+        what: &str,
+        line_for: impl Fn(StoreId) -> String,
+        is_done: impl Fn(&mut Self, Option<StoreId>) -> bool,
+    ) -> LineResult {
         let mut sent_at = None;
-        self.wait_until(&format!("{what} {store}"), |runner| {
-            let leader = runner.leaders().last().map(|leader| leader.id);
-            let is_done = match what {
-                "remove" => !runner.has_peer_on(store),
-                _ => leader == Some(store),
-            };
+        self.wait_until(what, |runner| {
+            let leader = runner.latest_leader();
+            if is_done(runner, leader) {
+                return Ok(true);
+            }
             let now = runner.now();
             let is_due = sent_at.is_none_or(|sent_at| now.since(sent_at) >= 300 * US_PER_MS);
-            if let Some(leader) = leader.filter(|_| is_due && !is_done) {
+            if is_due && let Some(leader) = leader {
                 sent_at = Some(now);
-                let line = match what {
-                    "remove" => format!("remove {store} via {leader}"),
-                    _ => format!("transfer {store}"),
-                };
                 // The peer may already have been removed, so ignore errors.
-                drop(runner.execute_scenario_line(&line));
+                drop(runner.execute_scenario_line(&line_for(leader)));
             }
-            Ok(is_done)
+            Ok(false)
         })
     }
 }

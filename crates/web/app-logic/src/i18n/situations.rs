@@ -134,7 +134,7 @@ mod tests {
     fn reset_prompt_mentions_scenario_in_exercise() {
         let mut state = open_page(frame(1_000));
         assert_eq!(state.reset_prompt_key(), "confirm-reset");
-        state.host.script = protocol::scenario::ScenarioScript::parse("\"campaign S1\"");
+        state.host.script = protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
         assert_eq!(state.reset_prompt_key(), "confirm-reset-scenario");
     }
 }

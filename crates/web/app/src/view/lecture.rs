@@ -22,7 +22,8 @@ pub fn render_heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
     html! {
         <section class="guide is-run" data-testid="file" aria-label={cx.t("run-label")}>
             <p>
-                <b>{ cx.state.text(&file.title) }</b><span>{ run_heading::scenario_caption(cx) }</span>
+                <b>{ cx.state.text(&file.title) }</b>
+                <span>{ run_heading::scenario_caption(cx) }</span>
             </p>
             if cx.state.shows_recording() {
                 { render_chapters(cx) }

@@ -45,7 +45,8 @@ impl Live {
         // Scripts require simulated stores. With store workers, actions would arrive too late.
         let scripts = match self.is_simulated {
             true => Script::read(lines)
-                .and_then(|script| Ok((script, Script::read_continuation(sequel)?))),
+                .and_then(|script| Ok((script, Script::read_continuation(sequel)?)))
+                .map_err(|error| error.to_string()),
             false => Err("scenarios need simulated disks".to_owned()),
         };
         let (before, after, result) = match scripts {
@@ -117,7 +118,7 @@ impl Live {
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
             }
-            Err(reason) => self.end_script(Err(prefix + &reason)),
+            Err(error) => self.end_script(Err(format!("{prefix}{error}"))),
         }
         ScriptProgress::Acted
     }

@@ -151,7 +151,7 @@ fn lesson_step_is_kept_in_the_url() {
 
 fn open_exercise(place: Option<Place>) -> (State, Vec<ToConductor>) {
     let mut state = load_page(&EXERCISE_URL_PARAMS, place);
-    state.host.script = ScenarioScript::parse("\"campaign S1\"");
+    state.host.script = ScenarioScript::parse("before = ['campaign S1']");
     let messages = open_cluster(&mut state, false, paused_frame(5_000));
     (state, messages)
 }

@@ -28,10 +28,9 @@ impl CourseTest {
     /// The name followed by the lab numbers of other years, for example `TestFigure82C / 3C`.
     #[must_use]
     pub fn title(&self) -> String {
-        let lab = |name: &String| name.get(name.len().saturating_sub(2)..).map(str::to_owned);
-        let labs = self.other_names.iter().filter_map(lab);
-        let all: Vec<String> = std::iter::once(self.name.clone()).chain(labs).collect();
-        all.join(" / ")
+        let other_labs =
+            self.other_names.iter().filter_map(|name| name.get(name.len().saturating_sub(2)..));
+        std::iter::once(self.name.as_str()).chain(other_labs).collect::<Vec<_>>().join(" / ")
     }
 }
 

@@ -1,8 +1,12 @@
 //! The web workers for lessons and for the symptom finder (*My test fails*). The entry point is
-//! [`start`]. They do not include the simulation engine, which keeps their download small.
+//! [`start`]. They do not run clusters themselves.
 
 mod finder;
 mod lesson;
+mod player;
+mod requests;
+
+pub use player::{LessonPlayer, Reaction};
 
 /// Starts either the lesson worker or the symptom finder worker, depending on this web worker's
 /// name.

@@ -8,21 +8,51 @@ use protocol::{
     FromConductor, RequestId,
     lesson::{FromLesson, GoalResult},
 };
-use types::{frame::Frame, id::StoreId};
-
-use crate::{Goal, Line, Script, ScriptStep};
+use scenario::{Goal, Line, Script, ScriptError, ScriptStep, SyntaxError};
+use types::{action::Action, frame::Frame, id::StoreId};
 
 /// Maximum number of pending lines.
 const MAX_PENDING_LINES: usize = 20;
 
+/// Why a line from the host page failed.
+#[derive(Debug, thiserror::Error)]
+enum LineError {
+    #[error(transparent)]
+    Syntax(#[from] SyntaxError),
+    #[error(transparent)]
+    Script(#[from] ScriptError),
+    #[error("the cluster is not responding; wait for the ready event")]
+    NoFrame,
+    #[error("the instruction has no target right now")]
+    NoTarget,
+    #[error("too many lines are queued; wait for one of them to finish")]
+    QueueFull,
+    #[error("there is no {0}")]
+    UnknownStore(StoreId),
+    #[error("the cluster was reset")]
+    ClusterReset,
+}
+
+/// A line that arrived before the first frame.
+#[derive(Debug)]
+struct EarlyLine {
+    id: RequestId,
+    text: String,
+}
+
+/// A line that is waiting for a condition or for time to pass.
+#[derive(Debug)]
+struct WaitingLine {
+    id: RequestId,
+    script: Script,
+}
+
 /// Pending requests from the host page.
 #[derive(Debug, Default)]
-pub struct Requests {
+pub(crate) struct Requests {
     frame: Option<Box<Frame>>,
-    /// Lines received before the first frame.
-    early: Vec<(RequestId, String)>,
-    /// Lines that are waiting for a condition or for time to pass, each as a one-line script.
-    waiting: Vec<(RequestId, Script)>,
+    early: Vec<EarlyLine>,
+    waiting: Vec<WaitingLine>,
     goal: Option<Goal>,
     /// Whether the stores that the goal refers to have been checked for existence.
     is_goal_checked: bool,
@@ -30,67 +60,68 @@ pub struct Requests {
 
 impl Requests {
     /// Handles a script line from the host page.
-    pub fn submit_line(&mut self, id: RequestId, line: String) -> Vec<FromLesson> {
+    pub(crate) fn submit_line(&mut self, id: RequestId, text: String) -> Vec<FromLesson> {
         if self.frame.is_none() && self.early.len() < MAX_PENDING_LINES {
-            self.early.push((id, line));
+            self.early.push(EarlyLine { id, text });
             return Vec::new();
         }
-        let result = match (Line::try_from(line), &self.frame) {
-            (Err(error), _) => Err(error.to_string()),
-            (Ok(_), None) => Err("the cluster is not responding".to_owned()),
-            (Ok(Line::Do(instruction)), Some(frame)) => match instruction.actions(frame) {
-                none if none.is_empty() => {
-                    Err("the instruction has no target right now".to_owned())
-                }
-                actions => Ok(actions),
-            },
-            (Ok(_), _) if self.waiting.len() == MAX_PENDING_LINES => {
-                Err("too many lines are queued".to_owned())
+        self.start_line(id, text).unwrap_or_else(|error| vec![line_response(id, Err(error))])
+    }
+
+    fn start_line(&mut self, id: RequestId, text: String) -> Result<Vec<FromLesson>, LineError> {
+        let line = Line::try_from(text)?;
+        let frame = self.frame.as_ref().ok_or(LineError::NoFrame)?;
+        if let Line::Do(instruction) = &line {
+            let actions = instruction.actions(frame);
+            if actions.is_empty() {
+                return Err(LineError::NoTarget);
             }
-            (Ok(line), Some(frame)) => {
-                if let Some(store) = find_unknown_store(&line.stores(), frame) {
-                    let result = Err(format!("there is no {store}"));
-                    return vec![FromLesson::Line { id, result }];
-                }
-                self.waiting.push((id, Script::new([line].into())));
-                // The condition may already hold.
-                return self.evaluate();
-            }
-        };
-        vec![FromLesson::Line { id, result }]
+            return Ok(vec![line_response(id, Ok(actions))]);
+        }
+        if self.waiting.len() == MAX_PENDING_LINES {
+            return Err(LineError::QueueFull);
+        }
+        if let Some(store) = find_unknown_store(&line.stores(), frame) {
+            return Err(LineError::UnknownStore(store));
+        }
+        self.waiting.push(WaitingLine { id, script: Script::new([line]) });
+        // The condition may already hold.
+        Ok(self.evaluate())
     }
 
     /// Sets the goal, replacing any previous one.
-    pub fn set_goal(&mut self, text: &str) -> Vec<FromLesson> {
+    pub(crate) fn set_goal(&mut self, text: &str) -> Vec<FromLesson> {
         match Goal::read(text) {
             Ok(goal) => {
-                (self.goal, self.is_goal_checked) = (Some(goal), false);
+                self.goal = Some(goal);
+                self.is_goal_checked = false;
                 self.evaluate()
             }
-            Err(reason) => vec![FromLesson::Goal(GoalResult::Unreadable(reason))],
+            Err(error) => vec![FromLesson::Goal(GoalResult::Unreadable(error.to_string()))],
         }
     }
 
     /// Handles a message from the conductor to the page.
-    pub fn on_message(&mut self, message: &FromConductor) -> Vec<FromLesson> {
+    pub(crate) fn on_message(&mut self, message: &FromConductor) -> Vec<FromLesson> {
         match message {
             FromConductor::Frame(frame) => {
                 self.frame = Some(frame.clone());
-                let early = std::mem::take(&mut self.early).into_iter();
-                let mut answers: Vec<_> =
-                    early.flat_map(|(id, line)| self.submit_line(id, line)).collect();
-                answers.extend(self.evaluate());
-                answers
+                let mut responses = Vec::new();
+                for line in std::mem::take(&mut self.early) {
+                    responses.extend(self.submit_line(line.id, line.text));
+                }
+                responses.extend(self.evaluate());
+                responses
             }
             FromConductor::Opened { .. } => {
                 // The cluster was reset. Clear the goal so that the old cluster cannot satisfy it.
                 // The page sets it again once the new cluster is prepared.
-                (self.frame, self.goal) = (None, None);
-                let reject = |(id, _)| {
-                    let result = Err("the cluster was reset".to_owned());
-                    FromLesson::Line { id, result }
-                };
-                self.waiting.drain(..).map(reject).collect()
+                self.frame = None;
+                self.goal = None;
+                self.waiting
+                    .drain(..)
+                    .map(|line| line_response(line.id, Err(LineError::ClusterReset)))
+                    .collect()
             }
             _ => Vec::new(),
         }
@@ -101,45 +132,55 @@ impl Requests {
         let Some(frame) = &self.frame else {
             return Vec::new();
         };
-        let mut answers = Vec::new();
-        self.waiting.retain_mut(|(id, script)| {
-            let result = match script.next(frame) {
+        let mut responses = Vec::new();
+        self.waiting.retain_mut(|line| {
+            let result = match line.script.next(frame) {
                 Ok(ScriptStep::Advance(_)) => return true,
-                end => end.map(|_| Vec::new()),
+                Ok(ScriptStep::Act(_) | ScriptStep::End) => Ok(Vec::new()),
+                Err(error) => Err(error.into()),
             };
-            answers.push(FromLesson::Line { id: *id, result });
+            responses.push(line_response(line.id, result));
             false
         });
-        let is_new = !std::mem::replace(&mut self.is_goal_checked, true);
-        let goal = self.goal.as_ref().filter(|_| is_new);
-        if let Some(store) = goal.and_then(|goal| find_unknown_store(&goal.stores(), frame)) {
-            // Keep the goal, because the reader may still add the store.
-            let reason = format!("the goal names {store}, but there is no {store}");
-            answers.push(FromLesson::Goal(GoalResult::Unreadable(reason)));
+        let Some(goal) = &mut self.goal else {
+            return responses;
+        };
+        if !self.is_goal_checked {
+            self.is_goal_checked = true;
+            if let Some(store) = find_unknown_store(&goal.stores(), frame) {
+                // Keep the goal, because the reader may still add the store.
+                let reason = format!("the goal names {store}, but there is no {store}");
+                responses.push(FromLesson::Goal(GoalResult::Unreadable(reason)));
+            }
         }
-        if let Some(result) = self.goal.as_mut().and_then(|goal| goal.evaluate(frame)) {
+        if let Some(result) = goal.evaluate(frame) {
             self.goal = None;
-            answers.push(FromLesson::Goal(result));
+            responses.push(FromLesson::Goal(result));
         }
-        answers
+        responses
     }
+}
+
+fn line_response(id: RequestId, result: Result<Vec<Action>, LineError>) -> FromLesson {
+    FromLesson::Line { id, result: result.map_err(|error| error.to_string()) }
 }
 
 /// Returns the first of `stores` that is not in the cluster.
 fn find_unknown_store(stores: &[StoreId], frame: &Frame) -> Option<StoreId> {
-    let exists = |store: &StoreId| {
-        *store == StoreId::SCHEDULER || frame.stores.iter().any(|known| known.id == *store)
-    };
-    stores.iter().copied().find(|store| !exists(store))
+    stores
+        .iter()
+        .copied()
+        .filter(|store| *store != StoreId::SCHEDULER)
+        .find(|store| frame.stores.iter().all(|known| known.id != *store))
 }
 
 #[cfg(test)]
 mod tests {
     use cluster::RuleRegistries;
-    use types::{action::Action, settings::Settings};
+    use scenario::Run;
+    use types::settings::Settings;
 
     use super::*;
-    use crate::Run;
 
     /// Creates a leaderless three-store cluster and a `Requests` that has seen its first frame.
     fn start_cluster() -> (Run, Requests) {

@@ -4,7 +4,7 @@ use types::{id::StoreId, permission::Permission, raft::Term, time::VirtualTime};
 
 /// The result of checking one submitted link.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Outcome {
+pub enum LinkVerdict {
     /// The link contains a valid run of the exercise.
     Played(Played),
     /// The link is rejected, because an embed of the exercise could not have produced it.
@@ -27,8 +27,15 @@ pub struct Played {
     pub fingerprint: u64,
     /// Whether any of the student's actions injects a bug.
     pub injects_bug: bool,
-    /// The running leaders at time `at`, with their terms.
-    pub leaders: Vec<(StoreId, Term)>,
+    /// The running leaders at time `at`.
+    pub leaders: Vec<Leader>,
+}
+
+/// A store that is the leader of a term.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Leader {
+    pub store: StoreId,
+    pub term: Term,
 }
 
 /// How a run of the exercise ends. Conditions are given as source text.

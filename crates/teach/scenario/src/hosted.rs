@@ -1,14 +1,14 @@
 //! Parses scenarios and playlists that instructors host on their own sites.
 
-use protocol::{
-    lesson::{FromLesson, Text},
-    scenario::{ScenarioFile, ScenarioScript},
-};
 use serde::Deserialize;
+use teach_types::{
+    lesson::Text,
+    scenario::{BUILT_IN_SCENARIOS, ScenarioFile, ScenarioScript},
+};
 use toml::Spanned;
 use types::permission::Permission;
 
-use crate::{Changes, Line, ReadError, Scenario};
+use crate::{Changes, FileProblem, Line, ReadError, Scenario};
 
 /// Maximum file size, in bytes.
 const MAX_FILE_BYTES: usize = 256 * 1_024;
@@ -16,6 +16,14 @@ const MAX_FILE_BYTES: usize = 256 * 1_024;
 const MAX_CHAPTERS: usize = 40;
 /// Display name for a file without a URL.
 const DEFAULT_FILE_NAME: &str = "the file";
+
+/// The content of an instructor's file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum HostedFile {
+    Scenario(Box<ScenarioFile>),
+    /// The chapters of a playlist, as IDs of built-in scenarios and URLs of files.
+    Playlist(Vec<String>),
+}
 
 /// An ordered list of scenarios for a lecture.
 #[derive(Deserialize)]
@@ -26,8 +34,7 @@ struct Playlist {
     chapters: Spanned<Vec<Spanned<String>>>,
 }
 
-/// Parses a file as either a scenario or a playlist, and returns the result as a message for the
-/// UI. `text` is `None` if the file failed to load.
+/// Parses a file as either a scenario or a playlist. `text` is `None` if the file failed to load.
 ///
 /// # Errors
 ///
@@ -35,7 +42,7 @@ struct Playlist {
 pub fn parse_scenario_or_playlist(
     address: Option<&str>,
     text: Option<&str>,
-) -> Result<FromLesson, ReadError> {
+) -> Result<HostedFile, ReadError> {
     let name = address.map_or(DEFAULT_FILE_NAME, |address| split_url(address).1);
     // Some servers respond with an HTML page when the file does not exist.
     let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
@@ -43,18 +50,18 @@ pub fn parse_scenario_or_playlist(
         return Err(ReadError::NotLoaded { address });
     };
     if text.len() > MAX_FILE_BYTES {
-        let problem = format!("a file can be at most {} KB", MAX_FILE_BYTES / 1_024);
+        let problem = FileProblem::TooLarge { max_kb: MAX_FILE_BYTES / 1_024 };
         return Err(ReadError::at(name, text, MAX_FILE_BYTES, problem));
     }
-    let is_playlist = |line: &str| line.split('=').next().map(str::trim) == Some("chapters");
-    if text.lines().any(is_playlist) {
-        return parse_playlist(address, name, text).map(FromLesson::Playlist);
+    if is_playlist(text) {
+        return parse_playlist(address, name, text).map(HostedFile::Playlist);
     }
     let scenario = Scenario::read(name, text)?;
-    let stem = name.trim_end_matches(".toml");
-    let title =
-        scenario.title.clone().unwrap_or_else(|| Text { en: stem.to_owned(), zh: stem.to_owned() });
-    Ok(FromLesson::File(Box::new(ScenarioFile {
+    let title = scenario
+        .title
+        .clone()
+        .unwrap_or_else(|| Text::untranslated(name.trim_end_matches(".toml")));
+    Ok(HostedFile::Scenario(Box::new(ScenarioFile {
         address: address.map(str::to_owned),
         name: name.to_owned(),
         text: text.to_owned(),
@@ -64,6 +71,12 @@ pub fn parse_scenario_or_playlist(
         caption: scenario.caption,
         goal: scenario.goal,
     })))
+}
+
+/// Looks for the `chapters` key without parsing, so that a syntax error is reported for the right
+/// kind of file.
+fn is_playlist(text: &str) -> bool {
+    text.lines().filter_map(|line| line.split('=').next()).any(|key| key.trim() == "chapters")
 }
 
 fn to_script(scenario: &Scenario) -> ScenarioScript {
@@ -84,33 +97,39 @@ fn split_url(address: &str) -> (&str, &str) {
 
 fn parse_playlist(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>, ReadError> {
     let Playlist { chapters } =
-        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, &error))?;
+        toml::from_str(text).map_err(|error| ReadError::from_toml_error(name, text, error))?;
     if !(1..=MAX_CHAPTERS).contains(&chapters.get_ref().len()) {
-        let problem = format!("a playlist must have 1 to {MAX_CHAPTERS} chapters");
+        let problem = FileProblem::ChapterCount { max: MAX_CHAPTERS };
         return Err(ReadError::at(name, text, chapters.span().start, problem));
     }
-    let read = |chapter: &Spanned<String>| {
-        let found = resolve_chapter(chapter.get_ref(), address);
-        found.map_err(|problem| ReadError::at(name, text, chapter.span().start, problem))
-    };
-    chapters.get_ref().iter().map(read).collect()
+    chapters
+        .get_ref()
+        .iter()
+        .map(|chapter| {
+            resolve_chapter(chapter.get_ref(), address)
+                .map_err(|problem| ReadError::at(name, text, chapter.span().start, problem))
+        })
+        .collect()
 }
 
 /// Resolves a chapter to a scenario ID or a URL, given the playlist's URL.
-fn resolve_chapter(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
-    let is_file = split_url(chapter).1.ends_with(".toml");
-    if protocol::BUILT_IN_SCENARIOS.contains(&chapter) || (is_file && chapter.contains("://")) {
+fn resolve_chapter(chapter: &str, playlist: Option<&str>) -> Result<String, FileProblem> {
+    if BUILT_IN_SCENARIOS.contains(&chapter) {
+        return Ok(chapter.to_owned());
+    }
+    let (_, file_name) = split_url(chapter);
+    if !file_name.ends_with(".toml") {
+        return Err(FileProblem::UnknownChapter(chapter.to_owned()));
+    }
+    if chapter.contains("://") {
         return Ok(chapter.to_owned());
     }
     match playlist {
-        _ if !is_file => Err(format!(
-            "{chapter:?} is neither a .toml file nor one of {}",
-            protocol::BUILT_IN_SCENARIOS.join(", ")
-        )),
         Some(playlist) if !chapter.starts_with('/') => {
-            Ok(format!("{}{chapter}", split_url(playlist).0))
+            let (directory, _) = split_url(playlist);
+            Ok(format!("{directory}{chapter}"))
         }
-        _ => Err(format!("use the full URL of {chapter:?}: https://…")),
+        _ => Err(FileProblem::RelativeChapter(chapter.to_owned())),
     }
 }
 
@@ -130,7 +149,7 @@ mod tests {
     fn parses_single_language_exercise_with_line_numbers() {
         let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
             before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
-        let Ok(FromLesson::File(file)) = parse_scenario_or_playlist(Some(FILE_URL), Some(text))
+        let Ok(HostedFile::Scenario(file)) = parse_scenario_or_playlist(Some(FILE_URL), Some(text))
         else {
             panic!("expected a scenario");
         };
@@ -148,7 +167,7 @@ mod tests {
         let text = "chapters = ['figure-8', 'more/a.toml', 'https://other.example/b.toml']";
         let expected =
             ["figure-8", "https://uni.example/ds/more/a.toml", "https://other.example/b.toml"];
-        let expected = FromLesson::Playlist(expected.map(str::to_owned).into());
+        let expected = HostedFile::Playlist(expected.map(str::to_owned).into());
         assert_eq!(parse_scenario_or_playlist(Some(FILE_URL), Some(text)).ok(), Some(expected));
     }
 

@@ -8,17 +8,15 @@ use std::collections::VecDeque;
 
 use protocol::{
     FromConductor, RequestId, Run, ToConductor,
-    lesson::{Lesson, LessonView, Press, StepState, Text},
+    lesson::{LessonView, Press, StepState, Text},
+};
+use scenario::{
+    ConditionTracker, DEFAULT_TIMEOUT_MS, LessonFile, LessonStep, Line, ReadError, max_timeout_us,
 };
 use types::{
     action::Action,
     frame::Frame,
     time::{US_PER_MS, VirtualTime},
-};
-
-use crate::{
-    Changes, DEFAULT_TIMEOUT_MS, LessonStep, Line, Progress, ReadError, Scenario,
-    condition::max_timeout_us, file::line_number_in_step,
 };
 
 /// Default playback speed, in permille of real time. It is slow enough for the reader to follow
@@ -50,23 +48,27 @@ pub enum Reaction {
     Fail(String),
 }
 
+impl Reaction {
+    fn send(message: ToConductor) -> Self {
+        Self::Send(Box::new(message))
+    }
+}
+
 /// The state of a lesson in progress.
 #[derive(Debug)]
 pub struct LessonPlayer {
-    /// The file's name and contents, for error messages.
-    file: (String, String),
+    file: LessonFile,
     /// Whether the running script started on a fresh cluster. If so, the reader's actions cannot
     /// have caused it to fail.
     is_script_from_start: bool,
-    scenario: Scenario,
-    lesson: Lesson,
+
     /// The 0-based index of the current step.
     step: usize,
     mode: Mode,
     /// The remaining script lines to run on the reader's behalf.
-    todo: VecDeque<Line>,
+    pending_lines: VecDeque<Line>,
     /// Tracks how long the conditions of the current line or step have held.
-    progress: Progress,
+    tracker: ConditionTracker,
     /// The virtual time at which the player started waiting for the current line or step.
     since: Option<VirtualTime>,
     /// Whether the current step has timed out, or its script has failed.
@@ -74,10 +76,8 @@ pub struct LessonPlayer {
     /// Whether the step is complete but stays on screen, because the next step would replace the
     /// cluster before the reader sees the result.
     is_finished: bool,
-    /// The reader's answer to a question, as the step index and the answer index.
-    prediction: Option<(usize, usize)>,
-    /// The index of the step last performed on the reader's behalf, and the actions sent for it.
-    done: (usize, Vec<Action>),
+    prediction: Option<Prediction>,
+    performed: PerformedStep,
     /// Number of pending `Reset` requests. While it is nonzero, messages come from an old cluster.
     pending_resets: u32,
     /// IDs of the last action sent and the last one acknowledged. While they differ, frames do not
@@ -86,6 +86,20 @@ pub struct LessonPlayer {
     last_acked_id: RequestId,
     /// The speed last sent to the conductor, or `None` while paused.
     speed: Option<u32>,
+}
+
+/// The reader's answer to a question. Both indexes are 0-based.
+#[derive(Debug, Clone, Copy)]
+struct Prediction {
+    step: usize,
+    answer: usize,
+}
+
+/// The step that was last performed on the reader's behalf, and the actions sent for it.
+#[derive(Debug, Default)]
+struct PerformedStep {
+    step: usize,
+    actions: Vec<Action>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -118,42 +132,25 @@ impl LessonPlayer {
     ///
     /// Returns [`ReadError`] if the file is missing, invalid or not a lesson.
     pub fn open(file: &str, text: &str, step: usize) -> Result<(Self, Vec<Reaction>), ReadError> {
-        // Some servers respond with an HTML page when the file does not exist.
-        if text.is_empty() || text.starts_with('<') {
-            if file.contains("://") {
-                let address = file.to_owned();
-                return Err(ReadError::NotLoaded { address });
-            }
-            let name = file.trim_start_matches("lessons/");
-            let name = name.trim_end_matches(".toml").to_owned();
-            return Err(ReadError::Missing { name });
-        }
-        let scenario = Scenario::read(file, text)?;
-        let lesson = scenario.lesson.clone();
-        let lesson = lesson.ok_or_else(|| {
-            ReadError::at(file, text, 0, "this is not a lesson; add `lesson` and `steps`")
-        })?;
         let mut player = Self {
-            file: (file.to_owned(), text.to_owned()),
+            file: LessonFile::read(file, text)?,
             is_script_from_start: false,
-            scenario,
-            lesson,
             step: 0,
             mode: Mode::Preparing(Then::Read),
-            todo: VecDeque::new(),
-            progress: Progress::default(),
+            pending_lines: VecDeque::new(),
+            tracker: ConditionTracker::default(),
             since: None,
             is_late: false,
             is_finished: false,
             prediction: None,
-            done: (0, Vec::new()),
+            performed: PerformedStep::default(),
             pending_resets: 0,
             last_request_id: FIRST_REQUEST_ID,
             last_acked_id: FIRST_REQUEST_ID,
             speed: None,
         };
-        let begin = player.jump_to(step, Then::Read);
-        Ok((player, begin))
+        let reactions = player.jump_to(step, Then::Read);
+        Ok((player, reactions))
     }
 
     /// Handles a message from the conductor to the page.
@@ -168,8 +165,8 @@ impl LessonPlayer {
             FromConductor::Scripted(result) if self.pending_resets == 0 => {
                 let is_from_start = self.is_script_from_start;
                 self.on_script_finished(result.is_ok(), &mut out);
-                if let (Err(reason), true) = (result, is_from_start) {
-                    out.push(Reaction::Fail(format!("{}, {reason}", self.file.0)));
+                if is_from_start && let Err(reason) = result {
+                    out.push(Reaction::Fail(format!("{}, {reason}", self.file.name)));
                 }
             }
             FromConductor::Acted { id, .. }
@@ -198,18 +195,18 @@ impl LessonPlayer {
                 _ => out,
             };
         };
-        let is_open = self.is_late || !self.is_finished && !self.current_step().until.is_empty();
+        let is_open = self.is_late || self.is_task_open();
         match press {
             Press::Go(step) => return self.jump_to(step, Then::Read),
             Press::Answer(answer) if answer < self.current_step().answers.len() => {
-                self.prediction = Some((self.step, answer));
+                self.prediction = Some(Prediction { step: self.step, answer });
                 self.emit_view(&mut out);
             }
             Press::Answer(_) => {}
             Press::Next if !is_open => self.advance_to_next_step(&mut out),
             Press::Next if has_acted => return self.jump_to(self.step + 1, Then::Read),
             Press::Next => {
-                let lines = script_for_skipping(self.current_step());
+                let lines = self.current_step().script_for_skipping();
                 self.run_script(lines, Vec::new(), Then::Next, &mut out);
             }
             Press::DoIt if !is_open => {}
@@ -220,34 +217,24 @@ impl LessonPlayer {
     }
 
     fn current_step(&self) -> &LessonStep {
-        &self.scenario.steps[self.step]
+        &self.file.steps()[self.step]
+    }
+
+    /// Whether the current step has a task that is not complete yet.
+    fn is_task_open(&self) -> bool {
+        !self.is_finished && !self.current_step().until.is_empty()
     }
 
     /// Recreates the cluster and runs it to the start of `step`.
     fn jump_to(&mut self, step: usize, then: Then) -> Vec<Reaction> {
-        self.step = step.min(self.scenario.steps.len() - 1);
-        self.done.1.clear();
-        let steps = &self.scenario.steps[..=self.step];
-        let first = steps.iter().rposition(|step| step.restart.is_some());
-        let none = Changes::new();
-        let changes = first.and_then(|first| steps[first].restart.as_ref());
-        let settings = self.scenario.settings(changes.unwrap_or(&none));
-        let settings = settings.expect("settings were validated during parsing");
-        let mut lines: Vec<String> = self.scenario.before.iter().map(Line::text).collect();
-        let mut line_numbers = self.scenario.line_numbers.clone();
-        for (nth, step) in steps.iter().enumerate().skip(first.unwrap_or_default()) {
-            lines.extend(step.setup.iter().map(Line::text));
-            if nth < self.step {
-                lines.extend(script_for_skipping(step));
-            }
-            let new = lines[line_numbers.len()..].iter();
-            line_numbers.extend(new.map(|line| line_number_in_step(&self.file.1, nth, line)));
-        }
+        self.step = step.min(self.file.steps().len() - 1);
+        self.performed.actions.clear();
+        let script = self.file.script_up_to(self.step);
         self.pending_resets += 1;
         self.last_acked_id = self.last_request_id;
-        let renew = ToConductor::Reset { settings, is_paused: true };
-        let mut out = vec![Reaction::Send(Box::new(renew))];
-        self.run_script(lines, line_numbers, then, &mut out);
+        let reset = ToConductor::Reset { settings: script.settings, is_paused: true };
+        let mut out = vec![Reaction::send(reset)];
+        self.run_script(script.lines, script.line_numbers, then, &mut out);
         out
     }
 
@@ -261,11 +248,11 @@ impl LessonPlayer {
         out: &mut Vec<Reaction>,
     ) {
         self.is_script_from_start = !line_numbers.is_empty();
-        self.todo.clear();
+        self.pending_lines.clear();
         self.speed = None;
         self.set_mode(Mode::Preparing(then), out);
         let script = ToConductor::Script { lines, sequel: Vec::new(), line_numbers, at: None };
-        out.push(Reaction::Send(Box::new(script)));
+        out.push(Reaction::send(script));
     }
 
     /// Handles the end of a script: continues the lesson if it `succeeded`, and aborts otherwise.
@@ -283,7 +270,7 @@ impl LessonPlayer {
 
     /// Advances to the next step, if there is one.
     fn advance_to_next_step(&mut self, out: &mut Vec<Reaction>) {
-        let Some(next) = self.scenario.steps.get(self.step + 1) else {
+        let Some(next) = self.file.steps().get(self.step + 1) else {
             return;
         };
         if next.restart.is_some() {
@@ -303,29 +290,34 @@ impl LessonPlayer {
     fn wait_for_reader(&mut self, out: &mut Vec<Reaction>) {
         self.set_speed(None, out);
         // Set the speed now so that messages can be followed if the reader presses Play.
-        let speed = ToConductor::Run(Run::Speed(self.step_speed()));
-        out.push(Reaction::Send(Box::new(speed)));
+        out.push(Reaction::send(ToConductor::Run(Run::Speed(self.step_speed()))));
         self.set_mode(Mode::Reading { has_acted: false }, out);
     }
 
     fn perform_step(&mut self, out: &mut Vec<Reaction>) {
-        self.todo = self.current_step().solution.iter().cloned().collect();
-        self.done = (self.step, Vec::new());
+        self.pending_lines = self.current_step().solution.iter().cloned().collect();
+        self.performed = PerformedStep { step: self.step, actions: Vec::new() };
         self.set_mode(Mode::Doing, out);
         self.set_speed(Some(self.step_speed()), out);
     }
 
     fn set_mode(&mut self, mode: Mode, out: &mut Vec<Reaction>) {
-        (self.mode, self.since) = (mode, None);
-        (self.is_late, self.is_finished) = (false, false);
-        self.progress = Progress::default();
+        self.mode = mode;
+        self.is_late = false;
+        self.is_finished = false;
+        self.reset_wait();
         self.emit_view(out);
+    }
+
+    fn reset_wait(&mut self) {
+        self.since = None;
+        self.tracker = ConditionTracker::default();
     }
 
     /// Handles an action that the reader performed in the UI. If the step is waiting for the
     /// reader, resumes the cluster so that the step can complete.
     fn on_reader_action(&mut self, out: &mut Vec<Reaction>) {
-        let is_open = !self.is_finished && !self.current_step().until.is_empty();
+        let is_open = self.is_task_open();
         match &mut self.mode {
             Mode::Reading { has_acted } if is_open => {
                 *has_acted = true;
@@ -339,7 +331,7 @@ impl LessonPlayer {
                 out.extend(self.jump_to(self.step, then));
             }
             // After the last step, run the cluster so that the reader can experiment.
-            Mode::Reading { .. } if self.step + 1 == self.scenario.steps.len() => {
+            Mode::Reading { .. } if self.step + 1 == self.file.steps().len() => {
                 self.set_speed(Some(FAST_FORWARD_SPEED), out);
             }
             Mode::Reading { .. } | Mode::Doing => {}
@@ -347,16 +339,16 @@ impl LessonPlayer {
     }
 
     fn on_frame(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
-        while let Some(line) = self.todo.front() {
+        while let Some(line) = self.pending_lines.front() {
             let is_done = match line {
                 Line::Do(instruction) => {
                     let actions = instruction.actions(frame);
                     let has_target = !actions.is_empty();
                     for action in actions {
-                        self.done.1.push(action.clone());
+                        self.performed.actions.push(action.clone());
                         self.last_request_id += 1;
                         let id = self.last_request_id;
-                        out.push(Reaction::Send(Box::new(ToConductor::Act { id, action })));
+                        out.push(Reaction::send(ToConductor::Act { id, action }));
                     }
                     has_target
                 }
@@ -364,7 +356,7 @@ impl LessonPlayer {
                     let since = self.since.get_or_insert(frame.now);
                     frame.now.since(*since) >= *us
                 }
-                Line::Wait(conditions) => self.progress.all_satisfied(conditions, frame),
+                Line::Wait(conditions) => self.tracker.all_satisfied(conditions, frame),
             };
             if !is_done {
                 if self.has_timed_out(frame) {
@@ -372,10 +364,10 @@ impl LessonPlayer {
                 }
                 return;
             }
-            let acted = matches!(self.todo.pop_front(), Some(Line::Do(_)));
-            (self.progress, self.since) = (Progress::default(), None);
+            let acted = matches!(self.pending_lines.pop_front(), Some(Line::Do(_)));
+            self.reset_wait();
             // Consecutive actions use the same frame, because no time passes between them.
-            if acted && !matches!(self.todo.front(), Some(Line::Do(_))) {
+            if acted && !matches!(self.pending_lines.front(), Some(Line::Do(_))) {
                 return;
             }
         }
@@ -388,7 +380,7 @@ impl LessonPlayer {
 
     /// Returns whether the first pending line has timed out.
     fn has_timed_out(&mut self, frame: &Frame) -> bool {
-        let timeout_us = match self.todo.front() {
+        let timeout_us = match self.pending_lines.front() {
             Some(Line::Run(_)) | None => return false,
             Some(Line::Do(_)) => DEFAULT_TIMEOUT_MS * US_PER_MS,
             Some(Line::Wait(conditions)) => max_timeout_us(conditions),
@@ -399,7 +391,7 @@ impl LessonPlayer {
 
     /// Stops a script that cannot complete the step. The reader can retry.
     fn abort_script(&mut self, out: &mut Vec<Reaction>) {
-        self.todo.clear();
+        self.pending_lines.clear();
         self.set_speed(None, out);
         self.set_mode(Mode::Reading { has_acted: true }, out);
         self.is_late = true;
@@ -410,12 +402,12 @@ impl LessonPlayer {
     /// playback after `FAST_FORWARD_AFTER_US`, or immediately if the step only needs time to pass.
     /// Marks the step as timed out once its timeout has elapsed.
     fn update_step_progress(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
-        let until = &self.scenario.steps[self.step].until;
+        let until = &self.file.steps()[self.step].until;
         if until.is_empty() || self.is_finished {
             return;
         }
-        if self.progress.all_satisfied(until, frame) {
-            let next = self.scenario.steps.get(self.step + 1);
+        if self.tracker.all_satisfied(until, frame) {
+            let next = self.file.steps().get(self.step + 1);
             if next.is_some_and(|next| next.restart.is_some()) {
                 self.is_finished = true;
                 self.set_speed(None, out);
@@ -451,13 +443,12 @@ impl LessonPlayer {
         if self.speed == speed {
             return;
         }
-        let runs = match speed {
+        self.speed = speed;
+        let commands = match speed {
             Some(speed) => vec![Run::Speed(speed), Run::Play],
             None => vec![Run::Pause],
         };
-        self.speed = speed;
-        let send = |run| Reaction::Send(Box::new(ToConductor::Run(run)));
-        out.extend(runs.into_iter().map(send));
+        out.extend(commands.into_iter().map(ToConductor::Run).map(Reaction::send));
     }
 
     fn emit_view(&self, out: &mut Vec<Reaction>) {
@@ -471,8 +462,8 @@ impl LessonPlayer {
             }
         };
         out.push(Reaction::Show(Box::new(LessonView {
-            lesson: self.lesson.clone(),
-            steps: self.scenario.steps.len(),
+            lesson: self.file.lesson.clone(),
+            steps: self.file.steps().len(),
             step: self.step,
             text: current.text.clone(),
             state,
@@ -484,28 +475,16 @@ impl LessonPlayer {
 
     /// Returns the actions performed on the reader's behalf in this step or the previous one.
     fn recent_actions(&self) -> Vec<Action> {
-        let (step, actions) = &self.done;
-        let is_shown = (*step..=step + 1).contains(&self.step);
-        let actions = actions.iter().filter(|_| is_shown);
-        actions.cloned().collect()
+        let PerformedStep { step, actions } = &self.performed;
+        let is_recent = (*step..=step + 1).contains(&self.step);
+        if is_recent { actions.clone() } else { Vec::new() }
     }
 
     /// Returns the reader's answer to the last question, if that question is at most
     /// `ANSWER_VISIBLE_STEPS` steps before the current step.
     fn visible_answer(&self) -> Option<Text> {
-        let (step, answer) = self.prediction?;
+        let Prediction { step, answer } = self.prediction?;
         let is_shown = (step..=step + ANSWER_VISIBLE_STEPS).contains(&self.step);
-        is_shown.then(|| self.scenario.steps[step].answers[answer].text.clone())
+        is_shown.then(|| self.file.steps()[step].answers[answer].text.clone())
     }
-}
-
-/// Returns the script that runs when the reader skips `step`. It performs the step's task and then
-/// waits for the step's end conditions. Linearizability conditions are omitted, because the
-/// linearizability checker runs asynchronously and reports its result later.
-fn script_for_skipping(step: &LessonStep) -> Vec<String> {
-    let todo = step.solution.iter().map(Line::text);
-    let until = step.until.iter().filter(|cond| !cond.is_linearizability_check());
-    let until = until.map(|condition| condition.text.as_str());
-    let until = until.collect::<Vec<_>>().join("; ");
-    todo.chain((!until.is_empty()).then_some(until)).collect()
 }

@@ -1,9 +1,28 @@
 //! Built-in and instructor-provided scenarios, as used by the page.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
-use types::{permission::Permission, settings::Settings};
+use types::{
+    permission::Permission,
+    settings::{SettingSpec, Settings},
+};
 
 use crate::lesson::Text;
+
+/// IDs of the built-in scenarios, in display order.
+pub const BUILT_IN_SCENARIOS: [&str; 10] = [
+    "election",
+    "split-vote",
+    "minority",
+    "longest-log",
+    "figure-7",
+    "figure-8",
+    "joint",
+    "snapshot",
+    "region-split",
+    "batching",
+];
 
 /// Default settings for a cluster without a scenario. URL parameters can override them.
 #[must_use]
@@ -47,34 +66,30 @@ pub struct ScenarioScript {
 }
 
 impl ScenarioScript {
-    /// Parses the TOML subset used by built-in scenarios: all settings on one line, then each
-    /// script command on its own line. Returns `None` for other input.
-    ///
-    /// A full TOML parser would be larger than all scenarios combined. A test checks that both
-    /// parsers agree.
+    /// Reads the settings and scripts of a built-in scenario, or returns `None` if `text` is not
+    /// one. The script lines are not validated, because that needs the engine.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
-        let mut script = Self {
-            settings: Settings::default(),
-            lines: Vec::new(),
-            sequel: Vec::new(),
-            line_numbers: Vec::new(),
-        };
-        let mut lines = &mut script.lines;
-        for line in text.lines().map(str::trim) {
-            if let Some(settings) = line.strip_prefix("settings = {") {
-                for setting in settings.strip_suffix('}')?.split(',') {
-                    let (name, value) = setting.split_once('=')?;
-                    let value = value.trim().trim_matches('"');
-                    script.settings.set(name.trim(), value).ok()?;
-                }
-            } else if let Some(line) = line.strip_prefix('"') {
-                let line = line.trim_end_matches(',').strip_suffix('"')?;
-                lines.push(line.to_owned());
-            } else if line == "after = [" {
-                lines = &mut script.sequel;
-            }
+        #[derive(Deserialize)]
+        struct File {
+            #[serde(default)]
+            settings: BTreeMap<String, toml::Value>,
+            before: Vec<String>,
+            #[serde(default)]
+            after: Vec<String>,
         }
-        (!script.lines.is_empty()).then_some(script)
+        let file: File = toml::from_str(text).ok()?;
+        let mut settings = Settings::default();
+        for (name, value) in file.settings {
+            let value = match value {
+                toml::Value::Integer(number) => number.to_string(),
+                toml::Value::String(choice) => choice,
+                _ => return None,
+            };
+            let spec = SettingSpec::by_name(&name).ok()?;
+            spec.set(&mut settings, spec.parse(&value).ok()?).ok()?;
+        }
+        let settings = settings.validate().ok()?;
+        Some(Self { settings, lines: file.before, sequel: file.after, line_numbers: Vec::new() })
     }
 }

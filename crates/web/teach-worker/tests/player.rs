@@ -10,7 +10,8 @@ use protocol::{
     ClusterName, DiskKind, FromConductor, RequestId, Run as Pace, ToConductor,
     lesson::{LessonView, Press, StepState},
 };
-use scenario::{LessonPlayer, Reaction, Run, Scenario, Script, ScriptStep};
+use scenario::{Run, Scenario, Script, ScriptStep};
+use teach_worker::{LessonPlayer, Reaction};
 use types::{
     action::Action, frame::ProcessStatus, id::StoreId, settings::Settings, store::Command,
 };
@@ -107,15 +108,14 @@ impl Page {
         });
     }
 
-    fn run_script(&mut self, mut script: Script) -> Result<(), String> {
+    fn run_script(&mut self, mut script: Script) -> anyhow::Result<()> {
         self.is_running = false;
         loop {
             let frame = self.run.frame();
             match script.next(&frame)? {
                 ScriptStep::Act(actions) => {
                     for action in actions {
-                        let acted = self.run.sim_mut().act(action);
-                        acted.map_err(|misuse| misuse.to_string())?;
+                        self.run.sim_mut().act(action)?;
                     }
                 }
                 ScriptStep::Advance(until) => drop(self.run.sim_mut().advance(until)),
@@ -147,7 +147,7 @@ impl Page {
 
     fn deliver_frame(&mut self) {
         if let Some(script) = self.script.take() {
-            let result = self.run_script(script);
+            let result = self.run_script(script).map_err(|error| error.to_string());
             self.on_message(&FromConductor::Scripted(result.map(|()| false)));
         }
         let mut frame = self.run.frame();

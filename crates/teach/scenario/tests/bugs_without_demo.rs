@@ -1,0 +1,34 @@
+//! Tests that a soak detects the injected store bugs that have neither a demo nor their own test.
+
+#[path = "../../../check/mutants/tests/support/mod.rs"]
+mod support;
+
+use mutants::{RULE_REGISTRIES, STORES};
+use simulator::soak::{self, InjectedBug, Profile};
+use symptoms::Library;
+
+use support::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
+
+/// A soak must find a bug within this many seeds.
+const MAX_SEEDS_PER_BUG: u64 = 20;
+
+fn is_detected_by_soak(name: &'static str) -> bool {
+    let bug = InjectedBug { name, raft: None, rule_registries: RULE_REGISTRIES };
+    (0..MAX_SEEDS_PER_BUG)
+        .any(|seed| !soak::run(seed, Profile::MultiRaft, Some(bug)).failures.is_empty())
+}
+
+#[test]
+fn soak_detects_store_bugs_that_have_no_dedicated_test() {
+    let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
+    let remaining: Vec<&str> = STORES
+        .iter()
+        .map(|bug| bug.name)
+        .filter(|name| library.demo(name).is_none() && !STORE_BUGS_WITH_OWN_TEST.contains(name))
+        // `mutants/tests/merge` has a test for each of these.
+        .filter(|name| !name.starts_with("merge_"))
+        .collect();
+    let missed = map_on_two_threads(remaining, |name| (!is_detected_by_soak(name)).then_some(name));
+    let missed: Vec<&str> = missed.into_iter().flatten().collect();
+    assert!(missed.is_empty(), "not detected by the soak test: {missed:?}");
+}

@@ -1,0 +1,153 @@
+//! The parts of a lesson that the page displays, and the index of all lessons.
+
+use std::fmt;
+
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{Error, MapAccess, Visitor, value::MapAccessDeserializer},
+};
+
+/// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
+/// `text.zh = "…"`, it is used for both.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Text {
+    /// English.
+    pub en: String,
+    /// Simplified Chinese.
+    pub zh: String,
+}
+
+impl Text {
+    /// Uses `text` for both languages.
+    #[must_use]
+    pub fn untranslated(text: &str) -> Self {
+        Self { en: text.to_owned(), zh: text.to_owned() }
+    }
+}
+
+impl<'de> Deserialize<'de> for Text {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if deserializer.is_human_readable() {
+            return deserializer.deserialize_any(TextVisitor);
+        }
+        let (en, zh) = Deserialize::deserialize(deserializer)?;
+        Ok(Self { en, zh })
+    }
+}
+
+struct TextVisitor;
+
+impl<'de> Visitor<'de> for TextVisitor {
+    type Value = Text;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string or an `en`/`zh` table")
+    }
+
+    fn visit_str<E: Error>(self, text: &str) -> Result<Text, E> {
+        Ok(Text::untranslated(text))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Text, A::Error> {
+        #[derive(Deserialize)]
+        #[serde(deny_unknown_fields)]
+        struct Languages {
+            en: Option<String>,
+            zh: Option<String>,
+        }
+        let Languages { en, zh } = Deserialize::deserialize(MapAccessDeserializer::new(map))?;
+        match (en, zh) {
+            (Some(en), Some(zh)) => Ok(Text { en, zh }),
+            (Some(single), None) | (None, Some(single)) => self.visit_str(&single),
+            (None, None) => Err(Error::missing_field("en")),
+        }
+    }
+}
+
+/// The description of a lesson.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lesson {
+    /// The display title.
+    pub title: Text,
+    /// The main idea of the lesson.
+    pub summary: Text,
+    /// Estimated duration in minutes.
+    pub minutes: u64,
+    /// Whether the Raft logs are shown when the lesson starts.
+    #[serde(default)]
+    pub logs: bool,
+    /// Further reading.
+    pub reading: Text,
+    /// A follow-up exercise.
+    pub follow_up: Text,
+}
+
+/// All lessons, as `scenarios/index.toml` lists them. A lesson's file is
+/// `scenarios/lessons/<id>.toml`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Index {
+    /// The lessons, grouped by subject. Later chapters build on earlier ones.
+    pub chapters: Vec<Chapter>,
+    /// Learning paths: recommended sequences of lessons for different audiences.
+    pub paths: Vec<Path>,
+}
+
+/// Lessons about one subject.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Chapter {
+    /// The subject.
+    pub title: Text,
+    /// The chapter's lessons, in order.
+    pub lessons: Vec<Entry>,
+}
+
+/// A lesson's entry in the [`Index`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Entry {
+    /// The lesson's file name without `.toml`.
+    pub id: String,
+    /// The display title.
+    pub title: Text,
+    /// Estimated duration in minutes.
+    pub minutes: u64,
+    /// Further reading.
+    pub reading: Text,
+}
+
+/// A learning path: a recommended sequence of lessons for one audience.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Path {
+    /// The intended audience.
+    pub audience: Text,
+    /// The ids of the lessons, in order.
+    pub lessons: Vec<String>,
+}
+
+/// One of the choices in a multiple-choice question.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Answer {
+    /// The text of this choice.
+    pub text: Text,
+    /// Feedback shown when the reader chooses this answer.
+    pub feedback: Text,
+    /// Whether this answer is correct.
+    #[serde(default)]
+    pub correct: bool,
+}
+
+/// Whether the reader reached the goal of an embedded exercise.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum GoalResult {
+    /// Every condition holds.
+    Reached,
+    /// A condition that must always hold was violated. The reader has to start a new cluster.
+    Missed,
+    /// The goal could not be parsed. Contains the reason.
+    Unreadable(String),
+}

@@ -1,0 +1,10 @@
+//! Data types of lessons, scenarios, course tests and submissions.
+//!
+//! The page displays these types, so this crate must not depend on the engine.
+
+pub mod course;
+pub mod demo;
+pub mod lesson;
+pub mod link;
+pub mod scenario;
+pub mod submissions;

@@ -1,0 +1,82 @@
+//! Plays a lesson, and parses scenario files for the page.
+
+use protocol::lesson::{FromLesson, ToLesson};
+use scenario::{HostedFile, ReadError};
+use types::codec::{self, DecodeError};
+
+use crate::{LessonPlayer, Reaction, requests::Requests};
+
+const PAGE: port::Server<ToLesson, FromLesson> = port::Server::NEW;
+
+/// Why a message from the page was rejected.
+#[derive(Debug, thiserror::Error)]
+enum MessageError {
+    #[error(transparent)]
+    File(#[from] ReadError),
+    #[error("scenarios/index.toml: {0}")]
+    Index(#[from] toml::de::Error),
+    #[error("cannot decode a message from the conductor ({0}); reload the page")]
+    Conductor(#[from] DecodeError),
+}
+
+#[derive(Default)]
+struct LessonWorker {
+    /// `None` until a lesson is opened.
+    player: Option<LessonPlayer>,
+    requests: Requests,
+}
+
+pub(crate) fn run() {
+    let mut worker = LessonWorker::default();
+    PAGE.serve(move |message| match worker.handle(message) {
+        Ok(responses) => responses.iter().for_each(|response| PAGE.send(response)),
+        Err(error) => PAGE.send(&FromLesson::Refused(error.to_string())),
+    });
+}
+
+impl LessonWorker {
+    fn handle(&mut self, message: ToLesson) -> Result<Vec<FromLesson>, MessageError> {
+        Ok(match message {
+            ToLesson::Open { file, text, step } => {
+                let (player, reactions) = LessonPlayer::open(&file, &text, step)?;
+                self.player = Some(player);
+                to_responses(reactions)
+            }
+            ToLesson::Read { address, text } => {
+                match scenario::parse_scenario_or_playlist(address.as_deref(), text.as_deref())? {
+                    HostedFile::Scenario(file) => vec![FromLesson::File(file)],
+                    HostedFile::Playlist(chapters) => vec![FromLesson::Playlist(chapters)],
+                }
+            }
+            ToLesson::List(text) => vec![FromLesson::Index(toml::from_str(&text)?)],
+            ToLesson::Tests { file, text } => {
+                vec![FromLesson::Tests(scenario::course::parse_tests(&file, &text)?)]
+            }
+            ToLesson::Press(press) => match &mut self.player {
+                Some(player) => to_responses(player.press(press)),
+                None => Vec::new(),
+            },
+            ToLesson::Conductor(bytes) => {
+                let message = codec::decode(&bytes)?;
+                let mut responses = self.requests.on_message(&message);
+                if let Some(player) = &mut self.player {
+                    responses.extend(to_responses(player.on_message(&message)));
+                }
+                responses
+            }
+            ToLesson::Line { id, line } => self.requests.submit_line(id, line),
+            ToLesson::Goal(text) => self.requests.set_goal(&text),
+        })
+    }
+}
+
+fn to_responses(reactions: Vec<Reaction>) -> Vec<FromLesson> {
+    reactions
+        .into_iter()
+        .map(|reaction| match reaction {
+            Reaction::Show(view) => FromLesson::Show(view),
+            Reaction::Fail(reason) => FromLesson::Refused(reason),
+            Reaction::Send(message) => FromLesson::Conductor(codec::encode(&message)),
+        })
+        .collect()
+}
