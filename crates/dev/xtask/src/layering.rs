@@ -1,95 +1,178 @@
-//! Checks the direction of dependencies between workspace crates.
+//! Checks that the crate families are layers.
 //!
-//! A crate may depend only on crates listed above it in `ARCHITECTURE.md`. Some crates are
-//! restricted further, and only a few may depend on browser crates. `check_graph` is a pure
-//! function of the graph, so tests can pass it invalid dependencies.
+//! A crate's family is its directory under `crates/`. `check_workspace` is a pure function of the
+//! crates and their dependencies, so tests can pass it invalid ones.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
 
-use crate::{exec, files::read_text};
-
-/// Crates with an explicit allowlist of workspace dependencies.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
-    ("raft", &["wasm-test", "types"]),
-    ("port", &["types"]),
-    ("protocol", &["i18n", "symptoms", "types"]),
-    ("trace", &[]),
-    ("trace-check", &["i18n", "types", "linearizability", "trace"]),
-    ("wasi-host", &[]),
-    ("lab", &["i18n", "types", "cluster", "simulator", "trace", "trace-check", "wasi-host"]),
-    (
-        "lab-worker",
-        &[
-            "i18n",
-            "types",
-            "trace",
-            "port",
-            "protocol",
-            "trace-check",
-            "wasi-host",
-            "lab",
-            "lab-protocol",
-        ],
-    ),
-    ("app-logic", &["i18n", "symptoms", "types", "protocol", "lab-protocol"]),
-    ("app", &["i18n", "symptoms", "types", "port", "protocol", "lab-protocol", "app-logic"]),
-    ("lab-protocol", &["i18n", "types", "protocol"]),
-    // `cargo xtask serve` must compile these crates before it can build the page, so they must not
-    // depend on other workspace crates.
-    ("xtask", &[]),
-    ("bindgen", &[]),
-];
-
-/// The crates that may depend on browser crates.
-const BROWSER_DEPENDENT_CRATES: [&str; 7] =
-    ["wasm-test", "port", "lab-worker", "worker", "app-logic", "app", "tests"];
+use crate::exec;
 
 /// Name prefixes of browser crates.
 const BROWSER_CRATE_PREFIXES: [&str; 7] =
     ["js-sys", "web-sys", "yew", "idb", "serde-wasm-bindgen", "wasm-bindgen", "gloo"];
 
-/// The dependencies of each workspace crate, including dev and build dependencies.
-type Graph = BTreeMap<String, BTreeSet<String>>;
+/// The crate that runs tests in a browser. Any crate may use it as a dev-dependency.
+const TEST_SHIM: &str = "wasm-test";
+
+/// `cargo xtask serve` must compile these crates before it can build the page, so they must not
+/// depend on other workspace crates.
+const BUILD_TOOLS: [&str; 2] = ["xtask", "bindgen"];
+
+/// The page's crate. It only renders frames, so it must not link [`ENGINE`].
+const PAGE: &str = "app";
+
+/// The crate that everything that runs a store depends on.
+const ENGINE: &str = "raft";
+
+/// The families, from the lowest layer up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Family {
+    Core,
+    Check,
+    Sim,
+    I18n,
+    Teach,
+    Lab,
+    Web,
+    Dev,
+    Tests,
+}
+
+impl Family {
+    /// Returns the family of a file, given its path relative to the workspace root.
+    fn of(path: &Path) -> Option<Self> {
+        if path.starts_with("tests") {
+            return Some(Self::Tests);
+        }
+        let directory = path.strip_prefix("crates").ok()?.iter().next()?;
+        Some(match directory.to_str()? {
+            "core" => Self::Core,
+            "check" => Self::Check,
+            "sim" => Self::Sim,
+            "i18n" => Self::I18n,
+            "teach" => Self::Teach,
+            "lab" => Self::Lab,
+            "web" => Self::Web,
+            "dev" => Self::Dev,
+            _ => return None,
+        })
+    }
+}
+
+/// The output of `cargo metadata --no-deps`.
+#[derive(Deserialize)]
+struct Workspace {
+    workspace_root: PathBuf,
+    packages: Vec<Package>,
+}
+
+#[derive(Deserialize)]
+struct Package {
+    name: String,
+    manifest_path: PathBuf,
+    dependencies: Vec<Dependency>,
+}
+
+#[derive(Deserialize)]
+struct Dependency {
+    name: String,
+    /// `None` for a normal dependency.
+    kind: Option<DependencyKind>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum DependencyKind {
+    Dev,
+    Build,
+}
+
+impl Workspace {
+    fn read() -> Result<Self> {
+        let mut command = exec::cargo();
+        command.args(["metadata", "--no-deps", "--format-version", "1"]);
+        serde_json::from_slice(&exec::run(&mut command)?)
+            .context("cannot read the output of `cargo metadata`")
+    }
+
+    fn package(&self, name: &str) -> Option<&Package> {
+        self.packages.iter().find(|package| package.name == name)
+    }
+
+    fn family(&self, package: &Package) -> Option<Family> {
+        Family::of(package.manifest_path.strip_prefix(&self.workspace_root).ok()?)
+    }
+
+    /// Returns `root` and the crates that it links, directly or through other workspace crates.
+    fn linked_crates<'a>(&'a self, root: &'a str) -> BTreeSet<&'a str> {
+        let mut linked = BTreeSet::new();
+        let mut pending = vec![root];
+        while let Some(name) = pending.pop() {
+            if linked.insert(name)
+                && let Some(package) = self.package(name)
+            {
+                let normal =
+                    package.dependencies.iter().filter(|dependency| dependency.kind.is_none());
+                pending.extend(normal.map(|dependency| dependency.name.as_str()));
+            }
+        }
+        linked
+    }
+
+    /// Returns the rule that `package` breaks by using `dependency`, if any.
+    fn broken_rule(&self, package: &Package, dependency: &Dependency) -> Option<&'static str> {
+        let from = self.family(package)?;
+        let Some(target) = self.package(&dependency.name) else {
+            let may_use_browser = matches!(from, Family::Web | Family::Tests);
+            return (is_browser_crate(&dependency.name) && !may_use_browser)
+                .then_some("only crates/web and tests may use browser crates");
+        };
+        let to = self.family(target)?;
+        if target.name == TEST_SHIM && dependency.kind == Some(DependencyKind::Dev) {
+            None
+        } else if BUILD_TOOLS.contains(&package.name.as_str()) {
+            Some("build tools must not depend on workspace crates")
+        } else if matches!((from, to), (Family::Lab, Family::Teach) | (Family::Teach, Family::Lab))
+        {
+            Some("crates/lab and crates/teach must not depend on each other")
+        } else if to > from {
+            Some("a family may only depend on the families above it in ARCHITECTURE.md")
+        } else {
+            None
+        }
+    }
+}
 
 /// Returns the layering violations in this workspace.
 pub(crate) fn find_problems() -> Result<Vec<String>> {
-    Ok(check_graph(&read_layers()?, &read_workspace_graph()?))
+    Ok(check_workspace(&Workspace::read()?))
 }
 
-/// Returns all forbidden dependencies in `graph`. `layers` lists the workspace crates in table
-/// order.
-fn check_graph(layers: &[String], graph: &Graph) -> Vec<String> {
-    let layer = |name: &str| layers.iter().position(|layer| layer == name);
-    let mut violations = Vec::new();
-    for (from, targets) in graph {
-        if layer(from).is_none() {
-            violations.push(format!("{from} is not in the table of ARCHITECTURE.md"));
+fn check_workspace(workspace: &Workspace) -> Vec<String> {
+    let mut problems = Vec::new();
+    for package in &workspace.packages {
+        let name = &package.name;
+        if workspace.family(package).is_none() {
+            problems
+                .push(format!("{name} is in no family; see ARCHITECTURE.md for the directories"));
         }
-        let allowlist = ALLOWED_DEPENDENCIES.iter().find(|(name, _)| name == from);
-        for to in targets {
-            let reason = match layer(to) {
-                None if is_browser_crate(to)
-                    && !BROWSER_DEPENDENT_CRATES.contains(&from.as_str()) =>
-                {
-                    "this crate must not depend on browser crates"
-                }
-                Some(_)
-                    if allowlist.is_some_and(|(_, allowed)| !allowed.contains(&to.as_str())) =>
-                {
-                    "the dependency is not in this crate's allowlist"
-                }
-                Some(above) if layer(from).is_some_and(|below| below <= above) => {
-                    "a crate may only depend on crates above it in ARCHITECTURE.md"
-                }
-                _ => continue,
-            };
-            violations.push(format!("{from} uses {to}: {reason}"));
+        for dependency in &package.dependencies {
+            if let Some(rule) = workspace.broken_rule(package, dependency) {
+                problems.push(format!("{name} uses {}: {rule}", dependency.name));
+            }
         }
     }
-    violations
+    if workspace.linked_crates(PAGE).contains(ENGINE) {
+        problems
+            .push(format!("{PAGE} links the engine; `cargo tree -p {PAGE} -i {ENGINE}` shows how"));
+    }
+    problems
 }
 
 fn is_browser_crate(name: &str) -> bool {
@@ -99,64 +182,111 @@ fn is_browser_crate(name: &str) -> bool {
         && BROWSER_CRATE_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// Reads the workspace crates from the table in `ARCHITECTURE.md`, in order.
-fn read_layers() -> Result<Vec<String>> {
-    let text = read_text(&exec::root().join("ARCHITECTURE.md"))?;
-    let name = |line: &str| Some(line.strip_prefix("| [`")?.split_once("`](")?.0.to_owned());
-    Ok(text.lines().filter_map(name).collect())
-}
-
-/// Reads the workspace dependency graph from `cargo metadata`.
-fn read_workspace_graph() -> Result<Graph> {
-    #[derive(Deserialize)]
-    struct Metadata {
-        packages: Vec<Package>,
-    }
-    #[derive(Deserialize)]
-    struct Package {
-        name: String,
-        dependencies: Vec<Dependency>,
-    }
-    #[derive(Deserialize)]
-    struct Dependency {
-        name: String,
-    }
-    let mut command = exec::cargo();
-    command.args(["metadata", "--no-deps", "--format-version", "1"]);
-    let metadata: Metadata = serde_json::from_slice(&exec::run(&mut command)?)
-        .context("cannot read the output of `cargo metadata`")?;
-    let packages = metadata.packages.into_iter().map(|package| {
-        let names = package.dependencies.into_iter().map(|dep| dep.name);
-        (package.name, names.collect())
-    });
-    Ok(packages.collect())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn reports_only_forbidden_dependencies() {
-        let layers = read_layers().expect("failed to read the crate table");
-        for (from, to, is_allowed) in [
-            ("types", "raft", false),
-            ("raft", "raft", false),
-            ("raft", "types", true),
-            ("protocol", "raft", false),
-            ("app", "cluster", false),
-            ("app", "yew", true),
-            ("xtask", "cli", false),
-            ("xtask", "gloo-timers", false),
-            ("cluster", "wasm-bindgen-futures", false),
-            ("bindgen", "wasm-bindgen-cli-support", true),
-            ("worker", "cluster", true),
-            ("tests", "worker", true),
-            ("newcomer", "serde", false),
-        ] {
-            let graph = [(from.to_owned(), [to.to_owned()].into())].into();
-            let violations = check_graph(&layers, &graph);
-            assert_eq!(violations.is_empty(), is_allowed, "{from}, {to}: {violations:?}");
+    const DIRECTORIES: [&str; 14] = [
+        "crates/core/types",
+        "crates/core/raft",
+        "crates/check/invariants",
+        "crates/sim/cluster",
+        "crates/i18n",
+        "crates/teach/scenario",
+        "crates/lab/lab",
+        "crates/web/protocol",
+        "crates/web/app",
+        "crates/dev/cli",
+        "crates/dev/xtask",
+        "crates/dev/bindgen",
+        "tests/wasm-test",
+        "tests",
+    ];
+
+    fn package(directory: &str) -> Package {
+        Package {
+            name: directory.rsplit('/').next().expect("empty directory").to_owned(),
+            manifest_path: Path::new("/repo").join(directory).join("Cargo.toml"),
+            dependencies: Vec::new(),
         }
+    }
+
+    fn workspace(edges: &[(&str, &str)], kind: Option<DependencyKind>) -> Workspace {
+        let mut packages = Vec::from(DIRECTORIES.map(package));
+        for &(from, to) in edges {
+            let package = packages.iter_mut().find(|package| package.name == from);
+            package
+                .expect("unknown crate")
+                .dependencies
+                .push(Dependency { name: to.to_owned(), kind });
+        }
+        Workspace { workspace_root: "/repo".into(), packages }
+    }
+
+    fn is_allowed(from: &str, to: &str) -> bool {
+        check_workspace(&workspace(&[(from, to)], None)).is_empty()
+    }
+
+    fn is_allowed_in_tests(from: &str, to: &str) -> bool {
+        check_workspace(&workspace(&[(from, to)], Some(DependencyKind::Dev))).is_empty()
+    }
+
+    #[test]
+    fn families_only_depend_on_lower_layers() {
+        let layers =
+            ["raft", "invariants", "cluster", "i18n", "scenario", "protocol", "cli", "tests"];
+        for (index, lower) in layers.iter().enumerate() {
+            for higher in &layers[index + 1..] {
+                assert!(is_allowed(higher, lower), "{higher} uses {lower}");
+                assert!(!is_allowed(lower, higher), "{lower} uses {higher}");
+                assert!(!is_allowed_in_tests(lower, higher), "tests of {lower} use {higher}");
+            }
+        }
+        assert!(is_allowed("raft", "types"));
+    }
+
+    #[test]
+    fn lab_and_teach_are_independent() {
+        assert!(!is_allowed("lab", "scenario"));
+        assert!(!is_allowed("scenario", "lab"));
+        assert!(is_allowed("lab", "i18n"));
+        assert!(!is_allowed("lab", "protocol"));
+    }
+
+    #[test]
+    fn only_web_and_tests_use_browser_crates() {
+        assert!(is_allowed("app", "yew"));
+        assert!(is_allowed("tests", "web-sys"));
+        assert!(!is_allowed("lab", "js-sys"));
+        assert!(!is_allowed("cli", "gloo-timers"));
+        assert!(!is_allowed_in_tests("cluster", "wasm-bindgen-test"));
+        assert!(is_allowed("bindgen", "wasm-bindgen-cli-support"));
+    }
+
+    #[test]
+    fn test_shim_is_only_a_dev_dependency() {
+        assert!(is_allowed_in_tests("raft", "wasm-test"));
+        assert!(!is_allowed("raft", "wasm-test"));
+    }
+
+    #[test]
+    fn build_tools_use_no_workspace_crates() {
+        assert!(!is_allowed("xtask", "types"));
+        assert!(is_allowed("xtask", "serde"));
+    }
+
+    #[test]
+    fn page_does_not_link_engine_indirectly() {
+        let edges = [("app", "protocol"), ("protocol", "cluster"), ("cluster", "raft")];
+        assert_eq!(check_workspace(&workspace(&edges, None)).len(), 1);
+        assert!(check_workspace(&workspace(&edges[..2], None)).is_empty());
+        assert!(is_allowed_in_tests("app", "raft"));
+    }
+
+    #[test]
+    fn crate_outside_families_is_reported() {
+        let mut workspace = workspace(&[], None);
+        workspace.packages.push(package("crates/misc/newcomer"));
+        assert_eq!(check_workspace(&workspace).len(), 1);
     }
 }
