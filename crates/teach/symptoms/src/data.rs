@@ -83,12 +83,8 @@ impl SharedData {
         for file in &CAUSES {
             causes.append(&mut file.parse()?);
         }
-        Ok(Self { causes, demos: read_demos()?, test_groups: TESTS.parse::<TestFile>()?.group })
+        Ok(Self { causes, demos: DEMOS.parse()?, test_groups: TESTS.parse::<TestFile>()?.group })
     }
-}
-
-pub(crate) fn read_demos() -> Result<BTreeMap<String, DemoEntry>, DataError> {
-    DEMOS.parse()
 }
 
 /// Reads the symptom files of `course`, in display order.

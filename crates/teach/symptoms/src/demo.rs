@@ -5,7 +5,7 @@ use strum::IntoStaticStr;
 
 use i18n::Lang;
 
-use crate::data::{self, DemoEntry};
+use crate::data::DemoEntry;
 
 /// An injected bug and the steps that make its effect visible in a running cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,12 +121,4 @@ impl Demo {
             seed: DEFAULT_SEED,
         }
     }
-}
-
-/// Returns the demo of an injected bug, or `None` if it has none. Unlike
-/// [`Library`](crate::Library), this function does not parse the symptom catalogs.
-#[must_use]
-pub fn demo(bug: &str, lang: Lang) -> Option<Demo> {
-    let demos = data::read_demos().ok()?;
-    Some(Demo::new(bug, demos.get(bug)?, lang))
 }

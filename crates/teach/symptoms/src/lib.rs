@@ -22,5 +22,5 @@ pub use answer::{
     Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Question, TestGroup,
 };
 pub use data::DataError;
-pub use demo::{DEFAULT_SEED, Demo, Step, Target, demo};
+pub use demo::{DEFAULT_SEED, Demo, Step, Target};
 pub use library::Library;

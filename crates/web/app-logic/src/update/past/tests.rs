@@ -328,8 +328,11 @@ fn playback_does_not_close_comparison() {
     state.demo.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
-        demo: symptoms::demo("commit_quorum_too_small", i18n::Lang::En)
-            .expect("it has a demonstration")
+        demo: symptoms::Library::read()
+            .expect("valid catalog")
+            .demo("commit_quorum_too_small")
+            .expect("the bug has a demo")
+            .clone()
             .into(),
         has_bug: true,
         guesses: Vec::new(),
