@@ -74,8 +74,7 @@ pub fn store_rules(name: &str) -> Option<&'static raftstore::Rules> {
 /// Returns the scheduler rules for the named bug, or `None` if there is no such bug.
 #[must_use]
 pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
-    let bug = SCHEDULER_BUGS.iter().find(|bug| bug.name == name);
-    bug.map(|bug| bug.rules)
+    SCHEDULER_BUGS.iter().find(|bug| bug.name == name).map(|bug| bug.rules)
 }
 
 /// Returns the catalog's `'static` copy of the bug name `name`, or `None` if there is no such bug.
@@ -84,8 +83,7 @@ pub fn static_bug_name(name: &str) -> Option<&'static str> {
     let raft_names = CATALOG.iter().map(|bug| bug.name);
     let store_names = STORES.iter().map(|bug| bug.name);
     let scheduler_names = SCHEDULER_BUGS.iter().map(|bug| bug.name);
-    let mut names = raft_names.chain(store_names).chain(scheduler_names);
-    names.find(|known| *known == name)
+    raft_names.chain(store_names).chain(scheduler_names).find(|known| *known == name)
 }
 
 #[cfg(test)]

@@ -16,14 +16,14 @@ const END_TIME: VirtualTime = VirtualTime::new(15_000_000);
 
 /// How a run ended.
 #[derive(Default)]
-struct Outcome {
+struct RunEnd {
     /// The number that identifies the violated invariant, or `None` if there was no violation.
     violated: Option<u8>,
     /// The panic message, if a store panicked.
     panic: Option<String>,
 }
 
-fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
+fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> RunEnd {
     let mut config = simulator::random_config(seed, END_TIME);
     if let Some(bug) = bug {
         config.cluster.settings.preset = bug.preset;
@@ -43,7 +43,7 @@ fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
         ProcessStatus::Stopped(Stop::Panic { message }) => Some(message),
         _ => None,
     });
-    Outcome { violated, panic }
+    RunEnd { violated, panic }
 }
 
 /// Runs a simulation for each injected bug and each seed in `seeds`. At least 15 bugs must be
@@ -51,10 +51,10 @@ fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> Outcome {
 fn assert_bugs_detected_without_panics(seeds: Range<u64>) {
     let outcomes = map_on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let outcomes = seeds.clone().map(|seed| run_simulation(Some(bug), seed));
-        outcomes.collect::<Vec<Outcome>>()
+        outcomes.collect::<Vec<RunEnd>>()
     });
     let is_detected =
-        |outcomes: &&Vec<Outcome>| outcomes.iter().any(|outcome| outcome.violated.is_some());
+        |outcomes: &&Vec<RunEnd>| outcomes.iter().any(|outcome| outcome.violated.is_some());
     let detected = outcomes.iter().filter(is_detected).count();
     let panics = outcomes.iter().flatten().filter_map(|outcome| outcome.panic.as_ref());
     assert_eq!(panics.collect::<Vec<_>>(), Vec::<&String>::new());

@@ -63,7 +63,7 @@ fn invariant_violation_after_recovery_is_reported() {
     let store = StoreId::new(9 - leader.get());
     sim.act(Action::Crash { store }).expect("the follower is running");
     submit(&mut sim, Command::put("k", "unsafe"));
-    let violated = sim.conductor().violation().map(|it| it.invariant);
+    let violated = sim.conductor().violation().map(|violation| violation.invariant);
     assert_eq!(violated, Some(Invariant::CommittedOnQuorum));
 }
 

@@ -32,8 +32,7 @@ impl Run {
 /// Runs `SEED_COUNT` consecutive seeds, starting at `first`.
 #[must_use]
 pub fn run_seeds(first: u64) -> Vec<Run> {
-    let seeds = (0..SEED_COUNT).map(|nth| first.wrapping_add(nth));
-    seeds.map(Run::from_seed).collect()
+    (0..SEED_COUNT).map(|nth| Run::from_seed(first.wrapping_add(nth))).collect()
 }
 
 /// Formats the runs, one per line.
@@ -49,12 +48,13 @@ pub fn format_runs(runs: &[Run]) -> String {
 /// Parses the output of [`format_runs`]. Returns `None` if any line is invalid.
 #[must_use]
 pub fn parse(text: &str) -> Option<Vec<Run>> {
-    let run = |line: &str| {
-        let mut fields = line.split(' ');
-        let seed = fields.next()?.parse().ok()?;
-        let mut hash = || u64::from_str_radix(fields.next()?, 16).ok();
-        let (run, state) = (hash()?, hash()?);
-        Some(Run { seed, run, state })
-    };
-    text.lines().map(run).collect()
+    text.lines().map(parse_line).collect()
+}
+
+fn parse_line(line: &str) -> Option<Run> {
+    let mut fields = line.split(' ');
+    let seed = fields.next()?.parse().ok()?;
+    let run = u64::from_str_radix(fields.next()?, 16).ok()?;
+    let state = u64::from_str_radix(fields.next()?, 16).ok()?;
+    Some(Run { seed, run, state })
 }

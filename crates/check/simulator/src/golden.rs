@@ -28,11 +28,11 @@ impl Golden {
     pub fn parse(text: &str) -> Option<Self> {
         let mut lines = text.lines();
         let version = lines.next()?.strip_prefix(VERSION_PREFIX)?.trim().parse().ok()?;
-        let run = |line: &str| {
+        let parse_line = |line: &str| {
             let (seed, hash) = line.split_once(' ')?;
             Some((seed.parse().ok()?, u64::from_str_radix(hash, 16).ok()?))
         };
-        let runs = lines.map(run).collect::<Option<_>>()?;
+        let runs = lines.map(parse_line).collect::<Option<_>>()?;
         Some(Self { version, runs })
     }
 

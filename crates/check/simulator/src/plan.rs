@@ -159,10 +159,13 @@ impl Planner<'_> {
                 ..LinkPlan::from_settings(self.settings)
             }),
             FaultKind::SchedulerUnreachable => block(self.random_scheduler_links()),
-            FaultKind::SchedulerRestart => match self.rng.chance(600) {
-                true => crash(StoreId::SCHEDULER),
-                false => pause(StoreId::SCHEDULER),
-            },
+            FaultKind::SchedulerRestart => {
+                if self.rng.chance(600) {
+                    crash(StoreId::SCHEDULER)
+                } else {
+                    pause(StoreId::SCHEDULER)
+                }
+            }
             FaultKind::CorruptRow => return self.corrupt_or_wipe_disk(at, true),
             FaultKind::Wipe => return self.corrupt_or_wipe_disk(at, false),
             FaultKind::CrashBeforeWrite => return self.crash_at(at, CrashPoint::BeforeWrite),
@@ -225,7 +228,8 @@ impl Planner<'_> {
     }
 
     fn random_clock_drift(&mut self) -> Reversible {
-        let (store, max) = (self.random_store(), self.timing.drift_permille);
+        let store = self.random_store();
+        let max = self.timing.drift_permille;
         let ahead = self.rng.between(1_000 - max, 1_000 + max);
         let rate =
             ClockRate { numer: u32::try_from(ahead).expect("rate fits in u32"), denom: 1_000 };
@@ -235,9 +239,10 @@ impl Planner<'_> {
     /// Corrupts or wipes a disk in the last third of the run. A wiped store rejoins with a new ID,
     /// so other planned faults do not target it.
     fn corrupt_or_wipe_disk(&mut self, at: VirtualTime, is_corrupted: bool) {
-        let at = self.until.get() - self.until.since(at) / 3;
-        let at = VirtualTime::new(at / US_PER_MS * US_PER_MS);
-        let (store, nth) = (self.random_store(), self.rng.below(1_000));
+        let at_us = self.until.get() - self.until.since(at) / 3;
+        let at = VirtualTime::new(at_us / US_PER_MS * US_PER_MS);
+        let store = self.random_store();
+        let nth = self.rng.below(1_000);
         let wiped_ms = self.rng.between(20, 2_000);
         let is_wiped = self.rng.chance(500) || !is_corrupted;
         let down_until = self.down_until.entry(store).or_default();
@@ -253,8 +258,10 @@ impl Planner<'_> {
             self.schedule_action(after(10), Action::Start { store });
         }
         if is_wiped {
-            let identity = Identity::New;
-            self.schedule_action(after(10 + wiped_ms), Action::Wipe { store, identity });
+            self.schedule_action(
+                after(10 + wiped_ms),
+                Action::Wipe { store, identity: Identity::New },
+            );
         }
     }
 
@@ -276,8 +283,7 @@ impl Planner<'_> {
     /// Picks one-way links to block: all from one store, all to one store, or a single link.
     fn random_links_to_block(&mut self) -> Vec<(StoreId, StoreId)> {
         let target = self.random_store();
-        let others = (1..=self.settings.stores).map(StoreId::new);
-        let others = others.filter(|store| *store != target);
+        let others = (1..=self.settings.stores).map(StoreId::new).filter(|store| *store != target);
         match self.rng.below(3) {
             0 => others.map(|other| (target, other)).collect(),
             1 => others.map(|other| (other, target)).collect(),
@@ -296,12 +302,16 @@ impl Planner<'_> {
             1 => (false, true),
             _ => (true, true),
         };
-        let stores = (1..=self.settings.stores).map(StoreId::new);
-        let ways = stores.flat_map(|store| {
-            let to = to_scheduler.then_some((store, scheduler));
-            to.into_iter().chain(from_scheduler.then_some((scheduler, store)))
-        });
-        ways.collect()
+        let mut ways = Vec::new();
+        for store in (1..=self.settings.stores).map(StoreId::new) {
+            if to_scheduler {
+                ways.push((store, scheduler));
+            }
+            if from_scheduler {
+                ways.push((scheduler, store));
+            }
+        }
+        ways
     }
 
     /// Raises the maximum latency in the setting `name` above its `initial` value.

@@ -52,9 +52,10 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
 /// are omitted.
 #[must_use]
 pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKind, u64> {
-    let (host, fault_counts) = (simulation.counts(), simulation.conductor().fault_counts());
+    let host = simulation.counts();
+    let fault_counts = simulation.conductor().fault_counts();
     let network = simulation.conductor().network_counts();
-    let counts = [
+    BTreeMap::from([
         (FaultKind::Crash, host.effective_crashes),
         (FaultKind::CrashInRound, host.effective_crashes_in_round),
         (FaultKind::CrashBeforeWrite, host.crashes_before_write),
@@ -82,8 +83,7 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
         (FaultKind::Reorder, fault_counts.overtaken),
         (FaultKind::Latency, fault_counts.slow),
         (FaultKind::Disk, fault_counts.slow_writes),
-    ];
-    counts.into_iter().collect()
+    ])
 }
 
 /// Runs a seed with faults for `virtual_seconds` and returns the run hash, which is identical
@@ -99,8 +99,7 @@ pub(crate) fn batched_run_hash(seed: u64) -> u64 {
     let mut simulation = Simulation::<Server>::new(SimulationConfig::without_faults(seed));
     simulation.run_ms(2_000);
     let workload = Workload { per_second: 1_000, ..Workload::default() };
-    let started = simulation.act(Action::Workload(Some(workload)));
-    started.expect("the workload is valid");
+    simulation.act(Action::Workload(Some(workload))).expect("the workload is valid");
     simulation.run_ms(1_000);
     simulation.conductor().run_hash()
 }

@@ -161,13 +161,16 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
     /// Returns the best run without the steps that `is_removed` selects by index and value.
     fn without(&self, is_removed: impl Fn(usize, &Step) -> bool) -> Reproduction {
         let mut run = self.best.clone();
-        let (mut nth, mut removed_us) = (0, 0);
+        let mut nth = 0;
+        let mut removed_us = 0;
         run.steps.retain_mut(|step| {
             let is_kept = !is_removed(nth, step);
             nth += 1;
             if !is_kept {
                 removed_us += step.pause_us.unwrap_or_default();
-            } else if let Some(pause_us) = step.pause_us.as_mut().filter(|_| self.keeps_times) {
+            } else if self.keeps_times
+                && let Some(pause_us) = &mut step.pause_us
+            {
                 *pause_us += std::mem::take(&mut removed_us);
             }
             is_kept
@@ -270,8 +273,8 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         let mut nth = 0;
         while let Some(step) = self.best.steps.get(nth) {
             let kind = step_kind(step);
-            let is_first = !self.best.steps[..nth].iter().any(|step| self::step_kind(step) == kind);
-            let run = self.without(|_, step| self::step_kind(step) == kind);
+            let is_first = !self.best.steps[..nth].iter().any(|step| step_kind(step) == kind);
+            let run = self.without(|_, step| step_kind(step) == kind);
             if !is_first || !self.try_candidate(run) {
                 nth += 1;
             }
@@ -356,8 +359,7 @@ mod tests {
     }
 
     fn event_count(run: &Reproduction) -> u64 {
-        let pauses = run.steps.iter().filter_map(|step| step.pause_us);
-        let pauses = pauses.sum::<u64>() / US_PER_MS;
+        let pauses = run.steps.iter().filter_map(|step| step.pause_us).sum::<u64>() / US_PER_MS;
         let steps = u64::try_from(run.steps.len()).expect("value fits");
         100 + steps + pauses + run.stores
     }

@@ -39,19 +39,19 @@ impl GroupNode {
 
     fn apply_entry(&mut self, entry: &Entry, output: &mut Output) {
         self.state.mark_applied(entry);
-        let result = match entry.kind {
+        let request = match entry.kind {
             EntryKind::Normal => codec::decode::<Request>(&entry.data).ok(),
             EntryKind::NoOp => None,
             EntryKind::ConfChange => {
                 self.apply_conf_change_entry(entry);
                 None
             }
-        }
-        .map(|request| self.state.execute(request.command));
+        };
+        let executed = request.map(|request| self.state.execute(request.command));
         let Some((term, id)) = self.waiting.remove(&entry.index) else {
             return;
         };
-        let result = match result {
+        let result = match executed {
             Some(result) if term == entry.term => result,
             _ => Err(ReplyError::StaleCommand { term: entry.term }),
         };

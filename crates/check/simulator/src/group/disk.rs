@@ -54,9 +54,12 @@ pub(super) struct Loaded {
     pub(super) written: Cycle,
 }
 
-/// Loads a disk image. `initial` is the state to use if nothing has been written yet.
-pub(super) fn load(image: &DiskImage, initial: (HardState, State)) -> Result<Loaded, Stop> {
-    let (mut hard_state, mut state) = initial;
+/// Loads a disk image. `hard_state` and `state` are used if nothing has been written yet.
+pub(super) fn load(
+    image: &DiskImage,
+    mut hard_state: HardState,
+    mut state: State,
+) -> Result<Loaded, Stop> {
     let mut log_start = LogStart { truncated: state.applied, hash: state.log_hash };
     let mut entries = Vec::new();
     for row in &image.rows {
@@ -133,8 +136,7 @@ impl GroupNode {
             ops.push(RowOp::DeleteRange { from, to: end });
         }
         for entry in &batch.entries {
-            let entries = vec![entry.clone()];
-            let run = Content::RaftLog(LogRun { entries });
+            let run = Content::RaftLog(LogRun { entries: vec![entry.clone()] });
             ops.push(RowOp::Put(rows::encode(log_key(region, entry.index), &run)));
         }
         batch.hard_state = self.hard_state;

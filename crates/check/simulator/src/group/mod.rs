@@ -91,9 +91,11 @@ impl Node for GroupNode {
         output.clear();
         let region = config.first_region.clone();
         let inconsistent = |reason: String| Stop::InconsistentDisk { region: region.id, reason };
-        let peer = region.peer_on(config.store);
-        let peer = peer.ok_or_else(|| inconsistent("store has no peer".to_owned()))?;
-        let found = disk::load(image, setup.initial_state(config, peer.id))?;
+        let peer = region
+            .peer_on(config.store)
+            .ok_or_else(|| inconsistent(format!("{} has no peer", config.store)))?;
+        let (initial_hard_state, initial_state) = setup.initial_state(config, peer.id);
+        let found = disk::load(image, initial_hard_state, initial_state)?;
         let restored = found.restored;
         let started = FactBody::Started {
             incarnation: config.incarnation,
@@ -104,10 +106,8 @@ impl Node for GroupNode {
             entries: restored.entries.iter().map(EntryBrief::from).collect(),
             applied: restored.applied,
         };
-        let (hard_state, log_start) = (
-            restored.hard_state,
-            LogStart { truncated: restored.truncated, hash: restored.truncated_hash },
-        );
+        let hard_state = restored.hard_state;
+        let log_start = LogStart { truncated: restored.truncated, hash: restored.truncated_hash };
         let raft_config = setup.raft_config(config, peer.id, now);
         let raft = RawNode::with_instrumentation(raft_config, restored, setup.instrumentation())
             .map_err(|error| inconsistent(error.to_string()))?;
@@ -206,8 +206,7 @@ impl GroupNode {
             return;
         }
         if !self.is_removed_leader() {
-            let elapsed = u32::try_from(elapsed).unwrap_or(u32::MAX);
-            self.raft.advance_ticks(elapsed);
+            self.raft.advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
         }
         self.retry_reads(output);
         self.expire_snapshots();
@@ -235,10 +234,8 @@ impl GroupNode {
         if !is_current_epoch && self.raft.role() != Role::Leader {
             self.reply_not_leader(request.id, self.raft.leader(), output);
         } else if !is_current_epoch {
-            let current = vec![self.region.clone()];
-            let result = Err(ReplyError::EpochNotMatch { current });
-            let id = request.id;
-            output.replies.push(Reply { id, result });
+            let error = ReplyError::EpochNotMatch { current: vec![self.region.clone()] };
+            output.replies.push(Reply { id: request.id, result: Err(error) });
         } else if self.host_options.reads_by_index && matches!(request.command, Command::Get { .. })
         {
             self.start_read(request, output);
@@ -265,8 +262,7 @@ impl GroupNode {
             region: self.region.id,
             leader: leader.and_then(|id| self.region.peer(id)),
         };
-        let result = Err(error);
-        output.replies.push(Reply { id, result });
+        output.replies.push(Reply { id, result: Err(error) });
     }
 
     fn on_write_persisted(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
@@ -290,15 +286,17 @@ impl GroupNode {
         if batch.ready > 0 {
             self.raft.persisted(batch.ready);
         }
-        let current = |message: &Message| message.term >= batch.hard_state.term;
-        for message in batch.messages_after.into_iter().filter(current) {
-            self.send_message(message, output);
+        for message in batch.messages_after {
+            if message.term >= batch.hard_state.term {
+                self.send_message(message, output);
+            }
         }
     }
 
     fn send_message(&self, message: Message, output: &mut Output) {
-        let peers = (self.region.peer(message.from), self.region.peer(message.to));
-        if let (Some(from), Some(to)) = peers {
+        if let Some(from) = self.region.peer(message.from)
+            && let Some(to) = self.region.peer(message.to)
+        {
             output.messages.push(StoreMessage {
                 region: self.region.id,
                 epoch: self.region.epoch,
@@ -320,9 +318,12 @@ impl GroupNode {
         loop {
             if let Some(ready) = self.raft.ready() {
                 self.handle_ready(ready, cause, output);
-            } else if !self.apply_queued_entries(&mut budget, cause, output)
-                && (self.open_batch.is_some() || !self.start_batch(output))
-            {
+                continue;
+            }
+            if self.apply_queued_entries(&mut budget, cause, output) {
+                continue;
+            }
+            if self.open_batch.is_some() || !self.start_batch(output) {
                 break;
             }
         }

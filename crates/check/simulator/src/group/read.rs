@@ -58,15 +58,19 @@ impl GroupNode {
     /// IDs. A read has no side effects, so it is safe to reject at any time.
     pub(super) fn retry_reads(&mut self, output: &mut Output) {
         let due = self.ticks.saturating_sub(self.election_ticks);
-        let is_due = |read: &PendingRead| read.index.is_none() && read.sent_tick <= due;
-        let expired = self.reads.iter().filter(|(_, read)| is_due(read));
-        let expired: Vec<ReadId> = expired.map(|(id, _)| *id).collect();
+        let expired: Vec<ReadId> = self
+            .reads
+            .iter()
+            .filter(|(_, read)| read.index.is_none() && read.sent_tick <= due)
+            .map(|(id, _)| *id)
+            .collect();
         for id in expired {
             let Some(mut read) = self.reads.remove(&id) else {
                 continue;
             };
             if read.attempts < MAX_READ_ATTEMPTS && self.raft.read_index(id).is_ok() {
-                (read.sent_tick, read.attempts) = (self.ticks, read.attempts + 1);
+                read.sent_tick = self.ticks;
+                read.attempts += 1;
                 self.reads.insert(id, read);
             } else {
                 self.reply_not_leader(read.request.id, self.raft.leader(), output);
@@ -75,19 +79,23 @@ impl GroupNode {
     }
 
     pub(super) fn next_read_retry_tick(&self) -> Option<u64> {
-        let open = self.reads.values().filter(|read| read.index.is_none());
-        open.map(|read| read.sent_tick + self.election_ticks).min()
+        self.reads
+            .values()
+            .filter(|read| read.index.is_none())
+            .map(|read| read.sent_tick + self.election_ticks)
+            .min()
     }
 
     /// Replies to the read requests whose read index has been applied.
     pub(super) fn serve_reads(&mut self, output: &mut Output) {
         let applied = self.state.index();
-        let is_ready = |read: &PendingRead| read.index.is_some_and(|index| index <= applied);
-        let ready = self.reads.extract_if(.., |_, read| is_ready(read));
+        let ready =
+            self.reads.extract_if(.., |_, read| read.index.is_some_and(|index| index <= applied));
         for (_, read) in ready {
             if let Command::Get { cf, key } = read.request.command {
-                let (id, result) = (read.request.id, Ok(self.state.get(cf, key)));
-                output.replies.push(Reply { id, result });
+                output
+                    .replies
+                    .push(Reply { id: read.request.id, result: Ok(self.state.get(cf, key)) });
             }
         }
     }

@@ -71,8 +71,7 @@ impl GroupSetup {
 
     /// The state of a peer with an empty disk.
     pub(super) fn initial_state(&self, config: &BootConfig, own: PeerId) -> (HardState, State) {
-        let peers = config.first_region.peers.iter();
-        let members = self.initial_members(peers.map(|peer| peer.id));
+        let members = self.initial_members(config.first_region.peers.iter().map(|peer| peer.id));
         if !members.contains(own) {
             return (HardState::default(), State::default());
         }

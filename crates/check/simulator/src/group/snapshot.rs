@@ -30,10 +30,15 @@ impl GroupNode {
     /// Reports a failure for each snapshot that was not acknowledged in time.
     pub(super) fn expire_snapshots(&mut self) {
         let is_sent = |state| matches!(state, ProgressState::Snapshot { last: Some(_) });
-        let sent = self.raft.progress().filter(|follower| is_sent(follower.state()));
-        let open: Vec<PeerId> = sent.map(raft::progress::Progress::id).collect();
+        let open: Vec<PeerId> = self
+            .raft
+            .progress()
+            .filter(|follower| is_sent(follower.state()))
+            .map(raft::progress::Progress::id)
+            .collect();
         self.snapshots_sent.retain(|to, _| open.contains(to));
-        let (now, time_limit) = (self.ticks, SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks);
+        let now = self.ticks;
+        let time_limit = SNAPSHOT_ACK_TIMEOUT_MULTIPLIER * self.election_ticks;
         let is_lost = |since: &u64| now.saturating_sub(*since) >= time_limit;
         for to in open {
             if self.snapshots_sent.get(&to).is_some_and(is_lost) {

@@ -78,15 +78,14 @@ impl State {
             Command::Scan { cf, start, end, limit } => {
                 let is_in_range = |key: &Bytes| end.is_empty() || *key < end;
                 let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-                let pairs = self.data.range((cf, start)..);
-                let pairs =
-                    pairs.take_while(|((family, key), _)| *family == cf && is_in_range(key));
-                CommandResult::Scan {
-                    pairs: pairs
-                        .take(limit)
-                        .map(|((_, key), value)| (key.clone(), value.clone()))
-                        .collect(),
-                }
+                let pairs = self
+                    .data
+                    .range((cf, start)..)
+                    .take_while(|((family, key), _)| *family == cf && is_in_range(key))
+                    .take(limit)
+                    .map(|((_, key), value)| (key.clone(), value.clone()))
+                    .collect();
+                CommandResult::Scan { pairs }
             }
             Command::Append { key, value } => {
                 let key = (ColumnFamily::Default, key);

@@ -28,8 +28,10 @@ pub enum CoverageGap {
     LeaderTime { run: Profile, permille: u64 },
     #[error("the fault {kind} took effect {times} times; the minimum is {expected}")]
     Fault { kind: FaultKind, times: u64, expected: u64 },
-    #[error("{excused} of {seeds} seeds lost quorum; the maximum is {MAX_UNAVAILABLE_PERMILLE}‰")]
-    Excused { excused: u64, seeds: u64 },
+    #[error(
+        "{unavailable} of {seeds} seeds lost quorum; the maximum is {MAX_UNAVAILABLE_PERMILLE}‰"
+    )]
+    Unavailable { unavailable: u64, seeds: u64 },
     #[error("the event {event} never occurred")]
     Rare { event: RareEvent },
     #[error("{histories} history checks were inconclusive")]
@@ -62,9 +64,10 @@ pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
             missed.push(CoverageGap::Fault { kind, times, expected });
         }
     }
-    let (excused, seeds) = (totals.excused_seeds, totals.seeds);
-    if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(MAX_UNAVAILABLE_PERMILLE) {
-        missed.push(CoverageGap::Excused { excused, seeds });
+    let unavailable = totals.unavailable_seeds;
+    let seeds = totals.seeds;
+    if u128::from(unavailable) * 1_000 > u128::from(seeds) * u128::from(MAX_UNAVAILABLE_PERMILLE) {
+        missed.push(CoverageGap::Unavailable { unavailable, seeds });
     }
     for (&event, &times) in &totals.rare {
         if times == 0 {
@@ -72,8 +75,7 @@ pub fn find_gaps(totals: &Totals) -> Vec<CoverageGap> {
         }
     }
     if !totals.unknown.is_empty() {
-        let histories = totals.unknown.len();
-        missed.push(CoverageGap::Unknown { histories });
+        missed.push(CoverageGap::Unknown { histories: totals.unknown.len() });
     }
     missed
 }
@@ -98,7 +100,7 @@ mod tests {
         totals.activity = CLIENT_PROFILES.map(|run| (run, activity.clone())).into();
         totals.faults.values_mut().for_each(|times| *times = 100);
         totals.rare.values_mut().for_each(|times| *times = 1);
-        totals.excused_seeds = 20;
+        totals.unavailable_seeds = 20;
         totals
     }
 
@@ -132,8 +134,7 @@ mod tests {
             let gap = expect_single_gap(|totals| {
                 totals.activity.entry(run).or_default().leader_us -= 10_000;
             });
-            let permille = 499;
-            assert_eq!(gap, CoverageGap::LeaderTime { run, permille });
+            assert_eq!(gap, CoverageGap::LeaderTime { run, permille: 499 });
         }
     }
 
@@ -145,8 +146,7 @@ mod tests {
         totals.faults.values_mut().for_each(|times| *times = 500);
         assert_eq!(find_gaps(&totals), []);
         totals.faults.insert(first, 499);
-        let (kind, times, expected) = (first, 499, 500);
-        let gap = CoverageGap::Fault { kind, times, expected };
+        let gap = CoverageGap::Fault { kind: first, times: 499, expected: 500 };
         assert_eq!(find_gaps(&totals), [gap]);
     }
 
@@ -156,17 +156,14 @@ mod tests {
             let gap = expect_single_gap(|totals| {
                 totals.faults.insert(*name, 99);
             });
-            let (kind, times, expected) = (*name, 99, 100);
-            let expected = CoverageGap::Fault { kind, times, expected };
-            assert_eq!(gap, expected);
+            assert_eq!(gap, CoverageGap::Fault { kind: *name, times: 99, expected: 100 });
         }
     }
 
     #[test]
     fn too_many_unavailable_seeds_is_a_coverage_gap() {
-        let gap = expect_single_gap(|totals| totals.excused_seeds = 21);
-        let (excused, seeds) = (21, 1_000);
-        assert_eq!(gap, CoverageGap::Excused { excused, seeds });
+        let gap = expect_single_gap(|totals| totals.unavailable_seeds = 21);
+        assert_eq!(gap, CoverageGap::Unavailable { unavailable: 21, seeds: 1_000 });
     }
 
     #[test]
@@ -175,8 +172,7 @@ mod tests {
             let gap = expect_single_gap(|totals| {
                 totals.rare.insert(*name, 0);
             });
-            let event = *name;
-            assert_eq!(gap, CoverageGap::Rare { event });
+            assert_eq!(gap, CoverageGap::Rare { event: *name });
         }
     }
 

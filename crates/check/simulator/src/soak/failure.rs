@@ -25,7 +25,8 @@ pub struct Failure {
 
 impl Failure {
     pub(super) fn from_group_failure(failure: &trial::Failure) -> Self {
-        let (preset, event) = (failure.preset.name(), failure.event);
+        let preset = failure.preset.name();
+        let when = format!("event {}", failure.event);
         let mut location = Location::in_region(Some(failure.region));
         let (what, trace) = match &failure.reason {
             trial::Reason::Violation(violation) => {
@@ -33,14 +34,13 @@ impl Failure {
             }
             trial::Reason::Stopped { store, stop } => {
                 location = location.with_stop(*store, stop);
-                let what =
-                    location.format_line("stopped", format!("event {event}"), first_line(stop));
+                let what = location.format_line("stopped", when, first_line(stop));
                 (what, Vec::new())
             }
             trial::Reason::Impossible { store, term, message } => {
-                (location.store, location.term) = (Some(*store), Some(*term));
-                let what = "received an illegal message";
-                let what = location.format_line(what, format!("event {event}"), message);
+                location.store = Some(*store);
+                location.term = Some(*term);
+                let what = location.format_line("received an illegal message", when, message);
                 (what, Vec::new())
             }
         };
@@ -55,7 +55,8 @@ impl Failure {
     /// Returns the command that reproduces the failure and prints its trace.
     #[must_use]
     pub fn repro_command(&self, rule: Option<&str>) -> String {
-        let (seed, next, profile) = (self.seed, self.seed.saturating_add(1), self.profile);
+        let Self { seed, profile, .. } = self;
+        let next = seed.saturating_add(1);
         let mut command =
             format!("cargo xtask soak --seeds {seed}..{next} --profile {profile} --trace");
         if let Some(rule) = rule {
@@ -93,10 +94,12 @@ impl Location {
             Stop::InconsistentDisk { region, .. } => location.region = Some(*region),
             Stop::CommittedOverwritten { region, index, term } => {
                 location.region = Some(*region);
-                (location.index, location.term) = (Some(*index), Some(*term));
+                location.index = Some(*index);
+                location.term = Some(*term);
             }
             Stop::EntriesSkipped { region, found, .. } => {
-                (location.region, location.index) = (Some(*region), Some(*found));
+                location.region = Some(*region);
+                location.index = Some(*found);
             }
             Stop::CorruptRow { .. }
             | Stop::NewerDisk { .. }
@@ -114,8 +117,10 @@ impl Location {
         when: impl Display,
         detail: impl Display,
     ) -> String {
-        let (store, region) = (format_or_dash("S", self.store), format_or_dash("R", self.region));
-        let (term, index) = (format_or_dash("T", self.term), format_or_dash("", self.index));
+        let store = format_or_dash("S", self.store);
+        let region = format_or_dash("R", self.region);
+        let term = format_or_dash("T", self.term);
+        let index = format_or_dash("", self.index);
         format!("{what}: {store} in {region}, {term}, index {index}, {when}: {detail}")
     }
 }
@@ -126,8 +131,7 @@ fn format_or_dash<T: Display>(prefix: &str, known: Option<T>) -> String {
 
 /// Returns the first line of the stop reason, since a panic message may span several.
 pub(crate) fn first_line(stop: &Stop) -> String {
-    let text = stop.to_string();
-    text.lines().next().unwrap_or_default().to_owned()
+    stop.to_string().lines().next().unwrap_or_default().to_owned()
 }
 
 #[cfg(test)]
@@ -144,8 +148,11 @@ mod tests {
             index: LogIndex::new(9),
             term: Term::new(4),
         };
-        let line = location.with_stop(StoreId::new(2), &stop);
-        let line = line.format_line("stopped", "event 1.5", "details");
+        let line = location.with_stop(StoreId::new(2), &stop).format_line(
+            "stopped",
+            "event 1.5",
+            "details",
+        );
         assert_eq!(line, "stopped: S2 in R3, T4, index 9, event 1.5: details");
     }
 }

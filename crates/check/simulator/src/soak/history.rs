@@ -61,7 +61,9 @@ pub(super) fn count_replica_reads(history: &History, report: &mut SeedReport) {
     for event in &history.events {
         match event {
             HistoryEvent::Invoked { client, operation, command, .. } => {
-                consistencies.extend(command.consistency().map(|it| ((client, operation), it)));
+                if let Some(consistency) = command.consistency() {
+                    consistencies.insert((client, operation), consistency);
+                }
             }
             HistoryEvent::Returned { client, operation, state, .. } => {
                 let event = match (consistencies.get(&(client, operation)), state) {
@@ -147,10 +149,7 @@ pub(super) mod tests {
     #[test]
     fn response_after_timeout_counts_as_late_and_unknown() {
         let outcomes = count_outcomes(&client_history(Some(30)));
-        let acknowledged = 1;
-        let (unknown, late) = (1, 1);
-        let wanted = OutcomeCounts { acknowledged, unknown, late };
-        assert_eq!(outcomes, wanted);
+        assert_eq!(outcomes, OutcomeCounts { acknowledged: 1, unknown: 1, late: 1 });
         assert_eq!(count_outcomes(&client_history(None)).late, 0);
     }
 

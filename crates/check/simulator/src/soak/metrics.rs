@@ -151,8 +151,11 @@ impl SoakMetrics {
             }
             Role::Leader => {
                 election.winner = Some(store);
-                let pending = self.splits.iter_mut().filter(|((id, _), _)| *id == region);
-                pending.for_each(|(_, split)| split.had_election = true);
+                for ((id, _), split) in &mut self.splits {
+                    if *id == region {
+                        split.had_election = true;
+                    }
+                }
             }
             Role::Follower | Role::PreCandidate => {}
         }
@@ -213,9 +216,11 @@ impl SoakMetrics {
 
     /// Returns the number of terms with two or more candidates and no leader.
     pub(crate) fn split_votes(&self) -> u64 {
-        let is_split =
-            |election: &&Election| election.candidates.len() > 1 && election.winner.is_none();
-        let split = self.elections.values().filter(is_split).count();
+        let split = self
+            .elections
+            .values()
+            .filter(|election| election.candidates.len() > 1 && election.winner.is_none())
+            .count();
         u64::try_from(split).unwrap_or(u64::MAX)
     }
 }
@@ -292,9 +297,8 @@ mod tests {
             members: Box::default(),
             by: RegionChange::Split,
         };
-        let region = RegionId::new(1);
-        let (cause, waited_for) = (EventId::default(), None);
-        let fact = Fact { cause, waited_for, region, body };
+        let fact =
+            Fact { cause: EventId::default(), waited_for: None, region: RegionId::new(1), body };
         observed_event(store, ms, HostEvent::Fact(fact))
     }
 

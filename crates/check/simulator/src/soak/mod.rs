@@ -65,9 +65,11 @@ impl InjectedBug {
     /// Whether this bug can be injected into a run of `profile`.
     #[must_use]
     pub fn can_run_in(&self, profile: Profile) -> bool {
-        let mut clusters = profile.profiles_with_clients();
-        profile.has_raw_groups() && self.raft.is_some()
-            || clusters.any(|cluster| self.affects_stores_or_scheduler(cluster))
+        let runs_in_raw_group = profile.has_raw_groups() && self.raft.is_some();
+        runs_in_raw_group
+            || profile
+                .profiles_with_clients()
+                .any(|cluster| self.affects_stores_or_scheduler(cluster))
     }
 
     /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
@@ -93,7 +95,7 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
     }
     if profile.has_raw_groups() && bug.is_none_or(|bug| bug.raft.is_some()) {
         match trial::run(&shrunk::group_trial(seed, bug.and_then(|bug| bug.raft))) {
-            Ok(outcome) => report.add_trial_outcome(&outcome),
+            Ok(stats) => report.add_trial_stats(&stats),
             Err(failure) => report.failures.push(Failure::from_group_failure(&failure)),
         }
     }

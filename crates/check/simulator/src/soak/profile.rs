@@ -65,8 +65,12 @@ impl Profile {
             || FaultKind::GROUP_FAULTS.contains(&kind);
         let by_regions = kind != FaultKind::SnapshotCrash;
         let by_stores = by_regions && !FaultKind::REGION_FAULTS.contains(&kind);
-        self.has_raw_groups() && by_groups
-            || self.has_single_region() && by_stores
-            || self.has_multi_region() && by_regions
+        match self {
+            Self::Raft => by_groups,
+            Self::Store => by_stores,
+            Self::MultiRaft => by_regions,
+            Self::All => by_groups || by_regions,
+            Self::Page => false,
+        }
     }
 }

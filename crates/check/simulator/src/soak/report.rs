@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use invariants::Counts;
 
 use super::{ExpectedUnavailable, Failure, Profile, RareEvent};
-use crate::{FaultKind, group::trial::Outcome};
+use crate::{FaultKind, group::trial::TrialStats};
 
 /// Activity statistics for one run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -32,7 +32,7 @@ pub struct SeedReport {
     pub rare: BTreeMap<RareEvent, u64>,
     /// For each run whose cluster was allowed to stay unavailable after the faults ended, the
     /// reason why it had no quorum.
-    pub excused: Vec<ExpectedUnavailable>,
+    pub unavailable: Vec<ExpectedUnavailable>,
     /// Number of histories for which the linearizability checker ran out of budget.
     pub unknown: u64,
     pub failures: Vec<Failure>,
@@ -88,23 +88,19 @@ impl SeedReport {
         }
     }
 
-    pub(super) fn add_trial_outcome(&mut self, outcome: &Outcome) {
-        self.events += outcome.events;
+    pub(super) fn add_trial_stats(&mut self, stats: &TrialStats) {
+        self.events += stats.events;
         let activity = Activity {
-            virtual_us: outcome.faults_us + outcome.settled_us,
-            leader_us: outcome.leader_us,
-            acknowledged: outcome.requests_done,
+            virtual_us: stats.faults_us + stats.settled_us,
+            leader_us: stats.leader_us,
+            acknowledged: stats.requests_done,
         };
         self.activity.insert(Profile::Raft, activity);
-        self.add_fault_counts(&outcome.effective_faults);
-        self.add_common_rare_event_counts(
-            &outcome.counts,
-            outcome.split_votes,
-            outcome.entries_lost,
-        );
-        self.add_event_count(RareEvent::SnapshotInstall, outcome.counts.snapshots);
-        self.add_membership_counts(&outcome.counts);
-        self.run_hash = outcome.run_hash;
+        self.add_fault_counts(&stats.effective_faults);
+        self.add_common_rare_event_counts(&stats.counts, stats.split_votes, stats.entries_lost);
+        self.add_event_count(RareEvent::SnapshotInstall, stats.counts.snapshots);
+        self.add_membership_counts(&stats.counts);
+        self.run_hash = stats.run_hash;
     }
 
     /// Adds the counts of joint configurations, leadership transfers and reads, which only raw

@@ -97,8 +97,7 @@ impl ShrunkFailure {
         match &self.rerun {
             Rerun::Stores(plan, run) => plan.describe(run),
             Rerun::Group(trial, run) => {
-                let (stores, preset) = (run.stores, trial.preset.name());
-                format!("one Raft group on {stores} stores (preset {preset})")
+                format!("one Raft group on {} stores (preset {})", run.stores, trial.preset.name())
             }
         }
     }
@@ -109,11 +108,11 @@ impl Rerun {
         match self {
             Self::Stores(plan, run) => store::run_again(seed, plan, run, bug),
             Self::Group(trial, run) => {
-                let raft = bug.and_then(|bug| bug.raft);
-                let rules = raft.map_or(&CORRECT, |raft| raft.rules);
+                let rules = bug.and_then(|bug| bug.raft).map_or(&CORRECT, |raft| raft.rules);
                 let trial = Trial { rules, ..*trial };
-                let result = trial::run_again(&trial, run);
-                result.map(drop).map_err(|failure| Failure::from_group_failure(&failure))
+                trial::run_again(&trial, run)
+                    .map(drop)
+                    .map_err(|failure| Failure::from_group_failure(&failure))
             }
         }
     }

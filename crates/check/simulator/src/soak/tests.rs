@@ -100,8 +100,9 @@ fn scheduler_bug_runs_only_in_multiraft() {
 
 #[test]
 fn bug_runs_only_in_profiles_that_use_its_rule() {
-    let runs_in =
-        |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.can_run_in(*it)));
+    let runs_in = |bug: InjectedBug| {
+        Vec::from_iter(Profile::VARIANTS.iter().map(|profile| bug.can_run_in(*profile)))
+    };
     // The results are listed in profile order: store, raft, multiraft, page, all.
     assert_eq!(runs_in(bug_from_test_registry("drops_votes")), [true, false, true, false, true]);
     assert_eq!(runs_in(bug_from_test_registry("accepts_stale")), [false, false, true, false, true]);

@@ -30,11 +30,13 @@ impl ActivityTotals {
     pub fn median_acknowledged(&self) -> u64 {
         let half = self.acknowledged.values().sum::<u64>().div_ceil(2);
         let mut seen = 0;
-        let median = self.acknowledged.iter().find(|(_, runs)| {
-            seen += **runs;
-            seen >= half
-        });
-        median.map_or(0, |(operations, _)| *operations)
+        for (operations, runs) in &self.acknowledged {
+            seen += runs;
+            if seen >= half {
+                return *operations;
+            }
+        }
+        0
     }
 
     /// The share of virtual time with a leader, in thousandths.
@@ -60,9 +62,9 @@ pub struct Totals {
     pub faults: BTreeMap<FaultKind, u64>,
     pub rare: BTreeMap<RareEvent, u64>,
     /// Number of runs that were expected to stay unavailable, by reason.
-    pub excused: BTreeMap<ExpectedUnavailable, u64>,
+    pub unavailable: BTreeMap<ExpectedUnavailable, u64>,
     /// Number of seeds with at least one run that was expected to stay unavailable.
-    pub excused_seeds: u64,
+    pub unavailable_seeds: u64,
     /// The seed of each run for which the linearizability checker reached no verdict.
     pub unknown: Vec<u64>,
     pub failures: Vec<Failure>,
@@ -73,10 +75,8 @@ impl Totals {
     /// produce.
     #[must_use]
     pub fn new(profile: Profile) -> Self {
-        let faults = FaultKind::VARIANTS.iter();
-        let faults = faults.filter(|kind| profile.has_fault(**kind));
-        let rare = RareEvent::VARIANTS.iter();
-        let rare = rare.filter(|event| event.applies_to(profile));
+        let faults = FaultKind::VARIANTS.iter().filter(|kind| profile.has_fault(**kind));
+        let rare = RareEvent::VARIANTS.iter().filter(|event| event.applies_to(profile));
         Self {
             profile,
             faults: faults.map(|kind| (*kind, 0)).collect(),
@@ -101,10 +101,10 @@ impl Totals {
         for (event, times) in &report.rare {
             *self.rare.entry(*event).or_default() += times;
         }
-        for reason in &report.excused {
-            *self.excused.entry(*reason).or_default() += 1;
+        for reason in &report.unavailable {
+            *self.unavailable.entry(*reason).or_default() += 1;
         }
-        self.excused_seeds += u64::from(!report.excused.is_empty());
+        self.unavailable_seeds += u64::from(!report.unavailable.is_empty());
         self.unknown.extend((0..report.unknown).map(|_| report.seed));
         self.failures.extend_from_slice(&report.failures);
     }

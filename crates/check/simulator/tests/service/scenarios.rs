@@ -286,8 +286,8 @@ pub(crate) fn split_during_move(
     };
     act(&mut sim, action);
     sim.run_ms(2 * MINUTE_MS);
-    let scheduler = sim.node(StoreId::SCHEDULER).and_then(|it| it.scheduler());
+    let scheduler = sim.node(StoreId::SCHEDULER).and_then(|node| node.scheduler());
     let map = scheduler.expect("no scheduler").cluster().map();
     let regions = map.iter_in_key_order();
-    regions.map(|it| it.region.peers.len()).collect()
+    regions.map(|known| known.region.peers.len()).collect()
 }

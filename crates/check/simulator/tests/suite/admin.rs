@@ -144,7 +144,7 @@ fn first_split_does_not_complete_second_split_request() {
         send_operator_request(&mut sim, split_request("f"));
         let [result] = wait_for_results(&mut sim);
         let regions = frame(&mut sim).regions;
-        let is_split = regions.iter().any(|it| it.region.start == "f");
+        let is_split = regions.iter().any(|shown| shown.region.start == "f");
         assert_eq!(result == AdminState::Done, is_split, "after {delay_ms} ms");
     }
 }

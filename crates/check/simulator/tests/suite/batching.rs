@@ -38,7 +38,7 @@ fn arrives_every(sim: &mut Sim, ms: u64) -> bool {
     frame(sim);
     sim.run_ms(200);
     let arrived = frame(sim).arrived;
-    !arrived.is_empty() && arrived.iter().all(|it| it.due.get() % (ms * 1_000) == 0)
+    !arrived.is_empty() && arrived.iter().all(|message| message.due.get() % (ms * 1_000) == 0)
 }
 
 #[test]

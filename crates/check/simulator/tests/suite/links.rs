@@ -54,8 +54,8 @@ fn is_lost(sim: &mut Sim, message: &MessageFrame, reason: LossReason) -> bool {
 /// Two stores other than the leader.
 fn two_followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
     let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
-    let it = others.next().expect("no follower");
-    (it, others.next().expect("no second follower"))
+    let first = others.next().expect("no follower");
+    (first, others.next().expect("no second follower"))
 }
 
 /// Creates a cluster and runs it until the leader has a message in flight. Returns the cluster and
@@ -99,7 +99,7 @@ fn link_latency_applies_in_one_direction() {
     set_link(&mut sim, leader, slow, None);
     sim.run_ms(1_000);
     let late = messages_on_link(&mut sim, leader, slow);
-    assert!(late.iter().all(|it| it.due.since(it.sent) <= 26_000));
+    assert!(late.iter().all(|message| message.due.since(message.sent) <= 26_000));
 }
 
 #[test]
@@ -113,17 +113,19 @@ fn clogged_link_holds_then_delivers_in_order() {
     write(&mut sim, "k", "v");
     sim.run_ms(300);
     let kept = messages_on_link(&mut sim, leader, far);
-    assert!(kept.len() > 3 && kept.iter().any(|it| it.id == caught[0].id));
-    let by_link = |it: &MessageFrame| it.held.is_some_and(|held| held.by == HoldReason::Link);
+    assert!(kept.len() > 3 && kept.iter().any(|message| message.id == caught[0].id));
+    let by_link =
+        |message: &MessageFrame| message.held.is_some_and(|held| held.by == HoldReason::Link);
     assert!(kept.iter().all(by_link));
     let now = sim.conductor().now();
-    assert!(kept.iter().any(|it| it.due < now), "no message is overdue");
+    assert!(kept.iter().any(|message| message.due < now), "no message is overdue");
     set_link(&mut sim, leader, far, None);
     let freed = messages_on_link(&mut sim, leader, far);
-    let names = |messages: &[MessageFrame]| messages.iter().map(|it| it.id).collect::<Vec<_>>();
+    let names =
+        |messages: &[MessageFrame]| messages.iter().map(|message| message.id).collect::<Vec<_>>();
     assert_eq!(names(&freed), names(&kept));
-    assert!(freed.iter().all(|it| it.held.is_none() && it.due >= now));
-    assert!(freed.is_sorted_by_key(|it| it.due));
+    assert!(freed.iter().all(|message| message.held.is_none() && message.due >= now));
+    assert!(freed.is_sorted_by_key(|message| message.due));
     converge(&mut sim);
     check_replay(&mut sim);
 }
@@ -161,7 +163,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
         let latest = |sim: &mut Sim| {
             let now = sim.conductor().now();
             let messages = messages_on_link(sim, leader, slow).into_iter();
-            messages.map(|it| it.due.since(now) / 1_000).max()
+            messages.map(|message| message.due.since(now) / 1_000).max()
         };
         assert!(sim.run_until_condition(1_000, |sim| latest(sim) > Some(500)));
         if by_plan {

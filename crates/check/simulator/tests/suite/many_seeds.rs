@@ -6,7 +6,7 @@
 
 use std::{ops::Range, thread};
 
-use simulator::group::trial::{Failure, Outcome, Reason, Trial, run};
+use simulator::group::trial::{Failure, Reason, Trial, TrialStats, run};
 use types::raft::Preset;
 
 /// The number of seeds, over all presets.
@@ -57,7 +57,7 @@ fn format_failure(failure: &Failure) -> String {
     text
 }
 
-fn run_trials(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
+fn run_trials(trials: &[Trial]) -> (Vec<TrialStats>, Vec<String>) {
     let (mut outcomes, mut failures) = (Vec::new(), Vec::new());
     thread::scope(|scope| {
         let share = |nth| trials.iter().skip(nth).step_by(THREADS);
@@ -76,8 +76,8 @@ fn run_trials(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
 }
 
 /// Counts how often each event of interest, such as a leader change, happened in all trials.
-fn event_counts(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
-    let sum = |field: fn(&Outcome) -> u64| outcomes.iter().map(field).sum();
+fn event_counts(outcomes: &[TrialStats]) -> [(&'static str, u64); 8] {
+    let sum = |field: fn(&TrialStats) -> u64| outcomes.iter().map(field).sum();
     [
         ("leader changes", sum(|o| o.counts.leader_changes)),
         ("truncations", sum(|o| o.counts.truncations)),
@@ -91,8 +91,8 @@ fn event_counts(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
 }
 
 #[expect(clippy::print_stdout, reason = "prints a summary with --nocapture")]
-fn print_summary(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
-    let sum = |field: fn(&Outcome) -> u64| outcomes.iter().map(field).sum::<u64>();
+fn print_summary(outcomes: &[TrialStats], counters: &[(&str, u64)], commits: u64) {
+    let sum = |field: fn(&TrialStats) -> u64| outcomes.iter().map(field).sum::<u64>();
     println!("{} groups, median {commits} commits", outcomes.len());
     for (name, count) in counters {
         println!("{count:>10} {name}");

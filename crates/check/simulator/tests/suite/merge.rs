@@ -31,7 +31,7 @@ fn split_cluster(scheduler: bool) -> (Sim, RegionId) {
 }
 
 fn regions(sim: &mut Sim) -> Vec<Region> {
-    frame(sim).regions.into_iter().map(|it| it.region).collect()
+    frame(sim).regions.into_iter().map(|shown| shown.region).collect()
 }
 
 fn merge_directly(sim: &mut Sim, target: RegionId) {
@@ -106,7 +106,7 @@ fn rollback_fails_merge_request() {
         let request = AdminRequest { region: target, command: change_voters_command(&[1, 2]) };
         act(&mut sim, Action::Admin { store: store(1), request });
         last_result(&mut sim);
-        let state = frame(&mut sim).admin.iter().rev().nth(1).map(|it| it.state);
+        let state = frame(&mut sim).admin.iter().rev().nth(1).map(|request| request.state);
         let first = regions(&mut sim).remove(0);
         assert_eq!(state == Some(AdminState::Done), first.id == target);
         let is_rolled_back = state == Some(AdminState::Failed(AdminError::MergeRolledBack));
@@ -161,7 +161,7 @@ fn automatic_splits_and_merges_do_not_alternate() {
 #[test]
 fn repeated_split_step_appends_one_entry() {
     let mut sim = five_store_cluster(true);
-    let last = |sim: &mut Sim| frame(sim).stores.iter().map(|it| it.last.index).max();
+    let last = |sim: &mut Sim| frame(sim).stores.iter().map(|store| store.last.index).max();
     let before = last(&mut sim);
     for _ in 0..2 {
         send_admin_command(&mut sim, store(1), split_command("m"));

@@ -69,7 +69,7 @@ fn recovery_at_every_point_of_a_merge_keeps_all_keys() {
             }
             let regions = frame(&mut sim).regions;
             for &store in &stores {
-                let own = regions.iter().filter(|it| it.region.peer_on(store).is_some());
+                let own = regions.iter().filter(|shown| shown.region.peer_on(store).is_some());
                 assert_eq!(region_count(&sim, store), own.count(), "{store}");
             }
             assert_checks_pass(&mut sim);
@@ -95,10 +95,10 @@ fn undone_source_replaces_its_merged_tombstones() {
         act(&mut sim, Action::Recover { region: ids[1] });
         sim.run_ms(1_000);
         let reports = frame(&mut sim).recovery.reports;
-        assert_eq!(reports.iter().map(|it| it.lost.count).sum::<u64>(), 1);
+        assert_eq!(reports.iter().map(|report| report.lost.count).sum::<u64>(), 1);
         start_store(&mut sim, stores[0]);
         start_store(&mut sim, stores[1]);
-        let is_repaired = |sim: &mut Sim| stores.iter().all(|it| region_count(sim, *it) == 2);
+        let is_repaired = |sim: &mut Sim| stores.iter().all(|store| region_count(sim, *store) == 2);
         sim.run_ms(2_000);
         assert!(sim.run_until_condition(60_000, is_repaired));
         assert_eq!(read(&mut sim, "a").as_deref(), Some("1"));

@@ -30,7 +30,7 @@ pub(crate) fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
     write(&mut sim, "a", "1");
     sim.run_ms(500);
     let mut stores: Vec<StoreId> = (1..=stores).map(store).collect();
-    stores.sort_by_key(|it| *it != leader);
+    stores.sort_by_key(|store| *store != leader);
     (sim, stores)
 }
 
@@ -60,7 +60,7 @@ fn report(sim: &mut Sim) -> RecoveryReport {
 }
 
 fn commands(writes: &Writes) -> Vec<Command> {
-    writes.listed.iter().map(|it| it.command.clone()).collect()
+    writes.listed.iter().map(|write| write.command.clone()).collect()
 }
 
 pub(crate) fn assert_checks_pass(sim: &mut Sim) {
@@ -202,7 +202,7 @@ fn count_is_exact_under_load_and_compaction() {
     send_admin_command(&mut sim, stores[0], AdminCommand::CompactLog { keep: 0 });
     sim.run_ms(500);
     let history = sim.conductor_mut().take_history().convert().expect("invalid history");
-    let acknowledged = history.iter().filter(|it| it.returned.is_some()).count();
+    let acknowledged = history.iter().filter(|operation| operation.returned.is_some()).count();
     assert!(acknowledged > 3_000, "{acknowledged}");
     crash_all(&mut sim, &stores[..2]);
     let report = recover(&mut sim);

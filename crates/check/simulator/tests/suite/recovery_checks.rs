@@ -1,4 +1,4 @@
-//! The history check excuses the damage of an unsafe recovery, and no bug beyond it.
+//! The history check tolerates the damage of an unsafe recovery, and no bug beyond it.
 
 use cluster::{History, HistoryChecker, HistoryEvent, RuleRegistries, sim::SimulationConfig};
 use raftstore::{RuleRegistry, Rules, rules::CopyReason};

@@ -35,7 +35,7 @@ impl Host {
     fn hashes(&self) -> (u64, u64, Vec<u64>) {
         let running = self.conductor.running_stores().into_iter();
         let state = |(store, _)| self.stores.node(store).map(Node::state_hash);
-        let stores = running.map(|it| state(it).expect("node is down")).collect();
+        let stores = running.map(|store| state(store).expect("node is down")).collect();
         (self.conductor.run_hash(), self.conductor.state_hash(), stores)
     }
 
@@ -121,10 +121,10 @@ fn resumed_run_keeps_leader_and_crashed_stores() {
     let after = host.conductor.frame();
     let store_states = |frame: &types::frame::Frame| -> Vec<_> {
         let stores = frame.stores.iter();
-        stores.map(|it| (it.life.clone(), it.role, it.term)).collect()
+        stores.map(|store| (store.life.clone(), store.role, store.term)).collect()
     };
     assert_eq!(store_states(&after), store_states(&before));
-    assert!(after.stores.iter().any(|it| it.role == Role::Leader));
+    assert!(after.stores.iter().any(|store| store.role == Role::Leader));
     host.act(Action::Start { store: store(5) });
     host.run_until(before.now.plus(3_000_000));
     assert_eq!(host.conductor.running_stores().len(), 5);

@@ -321,7 +321,7 @@ fn explanation_omits_commit_without_quorum() {
     let mut sim = Sim::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let leader = leader(&sim);
-    let others = (1..=5).map(store).filter(|it| *it != leader);
+    let others = (1..=5).map(store).filter(|id| *id != leader);
     for follower in others.take(3).collect::<Vec<_>>() {
         crash(&mut sim, follower);
     }
@@ -365,7 +365,7 @@ fn explanations_are_rarely_empty_and_cite_only_past_events() {
             newest.map(|entry| WhyTopic::Entry(store.id, entry.index))
         });
         let operations = frame.operations.iter();
-        let operations = operations.map(|it| WhyTopic::Operation(it.id));
+        let operations = operations.map(|operation| WhyTopic::Operation(operation.id));
         for topic in stores.chain(reports).chain(entries).chain(operations) {
             let why = playback.explain(topic, frame.region.id).expect("seek failed");
             // A non-empty explanation of a reported fact must end with that fact. The explanation
@@ -436,16 +436,16 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     }),
     (UntilEvent::Received(MessageKind::Append), Some(StoreId::new(3)), |_, frame| {
         let mut arrived = frame.arrived.iter();
-        arrived.any(|it| it.to == StoreId::new(3) && it.kind == MessageKind::Append)
+        arrived.any(|message| message.to == StoreId::new(3) && message.kind == MessageKind::Append)
     }),
     (UntilEvent::Sent(MessageKind::RequestVote), None, |before, frame| {
         let lost = frame.lost.iter().map(|lost| &lost.message);
         let mut messages = frame.messages.iter().chain(lost);
-        let is_new = |it: &MessageFrame| it.id.event > before.event;
-        messages.any(|it| is_new(it) && it.kind == MessageKind::RequestVote)
+        let is_new = |message: &MessageFrame| message.id.event > before.event;
+        messages.any(|message| is_new(message) && message.kind == MessageKind::RequestVote)
     }),
     (UntilEvent::Term(Term::new(8)), None, |before, frame| {
-        let reaches = |frame: &Frame| frame.stores.iter().any(|it| it.term >= Term::new(8));
+        let reaches = |frame: &Frame| frame.stores.iter().any(|store| store.term >= Term::new(8));
         // Ignore stores that just restarted, because they had already reached their term before the
         // crash.
         let starts = |fact: &FactFrame| matches!(fact.fact.body, FactBody::Started { .. });
@@ -454,7 +454,7 @@ const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     (UntilEvent::Operation, None, |before, frame| {
         let ended = |frame: &Frame| {
             let ended = frame.operations.iter();
-            ended.filter(|it| it.state != OperationState::Open).count()
+            ended.filter(|operation| operation.state != OperationState::Open).count()
         };
         ended(frame) > ended(before)
     }),

@@ -94,7 +94,7 @@ fn long_multiraft_soak_covers_all_events() {
     assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
     // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The usual
     // limit is 2%, which a small sample can exceed by chance.
-    assert!(all.excused_seeds * 20 <= all.seeds, "{:?}", all.excused);
+    assert!(all.unavailable_seeds * 20 <= all.seeds, "{:?}", all.unavailable);
 }
 
 #[test]

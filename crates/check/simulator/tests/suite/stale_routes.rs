@@ -25,7 +25,8 @@ fn count_write_attempts(sim: &mut Sim, key: &str) -> u32 {
 fn move_region(sim: &mut Sim, stale: &[StoreId], to: &[u64]) {
     sim.run_ms(3_000);
     let stores = frame(sim).stores.into_iter();
-    let mut leaders = stores.filter(|it| it.role == Role::Leader && !stale.contains(&it.id));
+    let mut leaders =
+        stores.filter(|store| store.role == Role::Leader && !stale.contains(&store.id));
     let leader = leaders.next().expect("no leader").id;
     send_admin_command(sim, leader, change_voters_command(to));
     sim.run_ms(3_000);

@@ -32,8 +32,9 @@ fn cluster_with_stores(stores: u64, seed: u64) -> Sim {
 fn wait_for_live_leader(sim: &mut Sim) -> StoreId {
     let leads = |sim: &mut Sim| {
         let mut stores = frame(sim).stores.into_iter();
-        let found = stores.find(|it| it.role == Role::Leader && it.life == ProcessStatus::Up);
-        found.map(|it| it.id)
+        let found =
+            stores.find(|store| store.role == Role::Leader && store.life == ProcessStatus::Up);
+        found.map(|store| store.id)
     };
     assert!(sim.run_until_condition(10_000, |sim| leads(sim).is_some()));
     leads(sim).expect("condition was met")
@@ -81,7 +82,7 @@ fn added_store_replaces_drained_store() {
         // Wait for the last message to the removed peer, which may still be in flight.
         sim.run_ms(1_000);
         act(&mut sim, Action::RemoveStore { store: first });
-        let stores: Vec<StoreId> = frame(&mut sim).stores.iter().map(|it| it.id).collect();
+        let stores: Vec<StoreId> = frame(&mut sim).stores.iter().map(|store| store.id).collect();
         assert_eq!(stores, [store(2), store(3), second, added]);
         assert!(sim.disk(first).is_none_or(|disk| disk.rows().is_empty()));
         sim.reload();
@@ -136,7 +137,8 @@ fn partition_groups_track_added_and_removed_stores() {
     assert_eq!(shown.cut, Vec::<Vec<StoreId>>::new());
     assert_eq!(shown.blocked, [(store(2), store(3))]);
     sim.run_ms(500);
-    let last_store = |sim: &mut Sim| frame(sim).stores.last().map(|it| (it.id, it.life.clone()));
+    let last_store =
+        |sim: &mut Sim| frame(sim).stores.last().map(|store| (store.id, store.life.clone()));
     assert_eq!(last_store(&mut sim), Some((added, ProcessStatus::Up)));
     sim.reload();
     sim.run_ms(500);

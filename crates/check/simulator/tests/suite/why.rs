@@ -73,8 +73,8 @@ fn vote_is_traced_to_campaign_and_crash() {
         let second = wait_for_leader(&mut sim, &[first]);
         sim.run_ms(300);
         let stores = store_frames(&mut sim);
-        let mut voters = stores.iter().filter(|it| it.vote == Some(second));
-        let voter = voters.find(|it| it.id != second).expect("no other voter").id;
+        let mut voters = stores.iter().filter(|store| store.vote == Some(second));
+        let voter = voters.find(|store| store.id != second).expect("no other voter").id;
         let why = causal_chain(&mut sim, WhyTopic::Vote(voter));
         let wanted = [(None, "you"), (Some(second), "campaigns"), (Some(voter), "votes")];
         assert_eq!(step_labels(&why), wanted, "seed {seed}");
@@ -93,7 +93,7 @@ fn vote_is_traced_to_campaign_and_crash() {
 fn missing_vote_is_traced_to_missed_election() {
     for seed in 0..5 {
         let (mut sim, first) = cluster_with_leader(seed);
-        let others = store_ids(&sim).into_iter().filter(|it| *it != first);
+        let others = store_ids(&sim).into_iter().filter(|id| *id != first);
         let others: Vec<StoreId> = others.collect();
         // Isolate one follower, so that it misses the election and learns of the new term only from
         // the new leader.
@@ -103,8 +103,8 @@ fn missing_vote_is_traced_to_missed_election() {
         act(&mut sim, Action::Heal);
         let follows = |sim: &mut Sim| {
             let stores = store_frames(sim);
-            let missed = stores.iter().find(|it| it.id == others[0]);
-            missed.is_some_and(|it| it.leader == Some(second) && it.vote.is_none())
+            let missed = stores.iter().find(|store| store.id == others[0]);
+            missed.is_some_and(|store| store.leader == Some(second) && store.vote.is_none())
         };
         if !sim.run_until_condition(2_000, follows) {
             continue;
@@ -120,7 +120,7 @@ fn missing_vote_is_traced_to_missed_election() {
 #[test]
 fn rejected_append_reports_missing_entry() {
     let (mut sim, leader) = cluster_with_leader(1);
-    let behind = store_ids(&sim).into_iter().find(|it| *it != leader);
+    let behind = store_ids(&sim).into_iter().find(|id| *id != leader);
     let behind = behind.expect("no follower");
     isolate(&mut sim, &[behind]);
     for key in ["a", "b", "c"] {
@@ -168,7 +168,7 @@ fn rejected_append_reports_missing_entry() {
 fn rejected_vote_is_traced_to_campaign() {
     for seed in 0..5 {
         let (mut sim, first) = cluster_with_leader(seed);
-        let behind = store_ids(&sim).into_iter().find(|it| *it != first);
+        let behind = store_ids(&sim).into_iter().find(|id| *id != first);
         let behind = behind.expect("no follower");
         isolate(&mut sim, &[behind]);
         submit(&mut sim, put("key", "value"), None);
@@ -213,7 +213,7 @@ fn three_replica_cluster() -> (Sim, StoreId, StoreId) {
     let frame = frame(&mut sim);
     let on = |store: &StoreId| frame.region.peer_on(*store).is_some();
     let (with, without): (Vec<_>, Vec<_>) = store_ids(&sim).into_iter().partition(on);
-    let with = with.into_iter().find(|it| *it != leader);
+    let with = with.into_iter().find(|id| *id != leader);
     (sim, with.expect("no follower"), without[0])
 }
 
@@ -224,7 +224,7 @@ fn destroyed_peer_is_traced_to_conf_change() {
     act(&mut sim, Action::Operator { request });
     let is_gone = |sim: &mut Sim| {
         let stores = store_frames(sim);
-        stores.iter().any(|it| it.id == gone && it.peer.is_none())
+        stores.iter().any(|store| store.id == gone && store.peer.is_none())
     };
     assert!(sim.run_until_condition(20_000, is_gone), "peer remains");
     let why = causal_chain(&mut sim, WhyTopic::Role(gone));
@@ -246,13 +246,13 @@ fn missing_replica_is_traced_to_partition() {
     let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "you", "members"]);
     let stores = store_frames(&mut sim);
-    assert!(stores.iter().any(|it| it.id == new && it.peer.is_none()));
+    assert!(stores.iter().any(|store| store.id == new && store.peer.is_none()));
 }
 
 #[test]
 fn missing_leader_is_traced_to_crash_and_campaign() {
     let (mut sim, leader) = cluster_with_leader(3);
-    let others = store_ids(&sim).into_iter().filter(|it| *it != leader);
+    let others = store_ids(&sim).into_iter().filter(|id| *id != leader);
     let others: Vec<StoreId> = others.collect();
     for store in [others[0], others[1], leader] {
         crash(&mut sim, store);
@@ -266,7 +266,7 @@ fn missing_leader_is_traced_to_crash_and_campaign() {
 #[test]
 fn paused_store_is_traced_to_user_action() {
     let (mut sim, leader) = cluster_with_leader(4);
-    let other = store_ids(&sim).into_iter().find(|it| *it != leader);
+    let other = store_ids(&sim).into_iter().find(|id| *id != leader);
     let store = other.expect("no follower");
     act(&mut sim, Action::Pause { store });
     sim.run_ms(100);
@@ -282,7 +282,7 @@ fn paused_store_is_traced_to_user_action() {
 fn new_leader_is_traced_to_clogged_links() {
     let (mut sim, first) = cluster_with_leader(2);
     let plan = LinkPlan { clogged: true, ..LinkPlan::from_settings(&frame(&mut sim).settings) };
-    let others: Vec<StoreId> = store_ids(&sim).into_iter().filter(|it| *it != first).collect();
+    let others: Vec<StoreId> = store_ids(&sim).into_iter().filter(|id| *id != first).collect();
     for to in &others {
         let (from, to) = (first, *to);
         let plan = Some(plan);

@@ -26,7 +26,7 @@ use crate::{
     soak::{SoakMetrics, first_line},
 };
 use cluster::{
-    HostEvent, Observed,
+    HostEvent,
     checker_adapter::check_events,
     progress_probe,
     rng::Rng,
@@ -57,7 +57,7 @@ pub struct Trial {
 
 /// Statistics from a successful trial.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Outcome {
+pub struct TrialStats {
     /// Event counts collected by the invariant checker.
     pub counts: Counts,
     /// Number of messages delivered.
@@ -126,10 +126,9 @@ impl Trial {
 /// # Errors
 ///
 /// Returns the first [`Failure`].
-pub fn run(trial: &Trial) -> Result<Outcome, Failure> {
+pub fn run(trial: &Trial) -> Result<TrialStats, Failure> {
     let mut trial_run = TrialRun::new(trial);
-    let outcome = trial_run.run_all_phases();
-    outcome.map_err(|reason| trial_run.failure(reason))
+    trial_run.run_all_phases().map_err(|reason| trial_run.failure(reason))
 }
 
 /// A trial in progress.
@@ -186,11 +185,11 @@ impl TrialRun {
         self.sim.conductor().now()
     }
 
-    fn run_all_phases(&mut self) -> Result<Outcome, Reason> {
+    fn run_all_phases(&mut self) -> Result<TrialStats, Reason> {
         self.run_faults()?;
         self.record_fault_phase_end();
         self.heal_and_converge()?;
-        Ok(self.outcome())
+        Ok(self.stats())
     }
 
     /// Records the end time and the fault counts of the fault phase. Later faults only test
@@ -200,10 +199,10 @@ impl TrialRun {
         self.effective_faults = crate::effective_faults(&self.sim);
     }
 
-    fn outcome(&self) -> Outcome {
+    fn stats(&self) -> TrialStats {
         let host = self.sim.counts();
         let healed = self.healed_at.unwrap_or_else(|| self.now());
-        Outcome {
+        TrialStats {
             counts: self.checker.counts(),
             messages: host.messages,
             entries_lost: host.entries_lost,
@@ -230,7 +229,8 @@ impl TrialRun {
 
     /// Runs faults, operator steps and client commands until enough messages have been delivered.
     fn run_faults(&mut self) -> Result<(), Reason> {
-        let (mut step_at, mut submit_at) = (VirtualTime::ZERO, VirtualTime::ZERO);
+        let mut step_at = VirtualTime::ZERO;
+        let mut submit_at = VirtualTime::ZERO;
         let end = VirtualTime::new(MAX_DURATION_MS * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
@@ -260,8 +260,7 @@ impl TrialRun {
                 self.wait_ms(30)?;
             }
             2 | 3 => {
-                let (name, value) = ("loss_permille".to_owned(), 400);
-                self.act(Action::Set { name, value });
+                self.act(Action::Set { name: "loss_permille".to_owned(), value: 400 });
                 self.wait_ms(60)?;
             }
             _ => {}
@@ -283,7 +282,8 @@ impl TrialRun {
         Ok(())
     }
 
-    fn random_deadline(&mut self, (min, max): (u64, u64)) -> VirtualTime {
+    fn random_deadline(&mut self, range_ms: (u64, u64)) -> VirtualTime {
+        let (min, max) = range_ms;
         self.now().plus(self.rng.between(min, max) * US_PER_MS)
     }
 
@@ -313,8 +313,8 @@ impl TrialRun {
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut last = None;
         for event in &observed {
-            if let Some(reason) = failure_reason_if_stopped(event) {
-                return Err(reason);
+            if let HostEvent::Stopped(stop) = &event.host_event {
+                return Err(Reason::Stopped { store: event.store, stop: stop.clone() });
             }
             if last != Some(event.store) {
                 self.check_follower_progress(event.store)?;
@@ -339,20 +339,14 @@ impl TrialRun {
     fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.sim.conductor().moment();
         let region = self.sim.conductor().region().id;
-        let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);
-        let result = self.sim.node(store).and_then(|node| {
-            progress_probe::with_follower_progress(region, node.raft(), limits, |progress| {
-                checker.observe(moment, store, Observation::Progress(progress))
-            })
-        });
-        result.unwrap_or(Ok(())).map_err(Reason::Violation)
+        let Some(node) = self.sim.node(store) else {
+            return Ok(());
+        };
+        let limits = &self.plan.setup.limits;
+        progress_probe::with_follower_progress(region, node.raft(), limits, |progress| {
+            self.checker.observe(moment, store, Observation::Progress(progress))
+        })
+        .unwrap_or(Ok(()))
+        .map_err(Reason::Violation)
     }
-}
-
-fn failure_reason_if_stopped(event: &Observed) -> Option<Reason> {
-    let HostEvent::Stopped(stop) = &event.host_event else {
-        return None;
-    };
-    let (store, stop) = (event.store, stop.clone());
-    Some(Reason::Stopped { store, stop })
 }

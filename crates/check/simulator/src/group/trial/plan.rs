@@ -75,19 +75,7 @@ impl TrialPlan {
     pub(super) fn generate(trial: &Trial) -> Self {
         let mut rng = Rng::new(&("trial", trial.seed, trial.preset));
         let settings = random_settings(trial, &mut rng);
-        let mut kinds: Vec<FaultKind> =
-            FaultKind::BASIC.into_iter().filter(|_| rng.chance(600)).collect();
-        // Use a separate RNG for `GROUP_FAULTS`, so that choosing them does not affect the trial's
-        // other random choices.
-        let mut machine_rng = Rng::new(&("machines", trial.seed, trial.preset));
-        let has_more = machine_rng.chance(400);
-        let more = FaultKind::GROUP_FAULTS.into_iter();
-        kinds.extend(more.filter(|_| machine_rng.chance(500) && has_more));
-        // Few groups install a snapshot, so `SnapshotCrash` is enabled more often than other
-        // faults.
-        if machine_rng.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
-            kinds.push(FaultKind::SnapshotCrash);
-        }
+        let kinds = random_fault_kinds(trial, &mut rng);
         let longest = rng.between(300, 1_500);
         let timing = FaultTiming {
             start_ms: 100,
@@ -103,7 +91,8 @@ impl TrialPlan {
         } else {
             HostConfig::new(trial.seed)
         };
-        (host.observe, host.catch_panics) = (true, true);
+        host.observe = true;
+        host.catch_panics = true;
         let mut config = SimulationConfig {
             cluster: ClusterConfig { settings, workload: None },
             script: random_script(trial.seed, &settings, until, &kinds, timing),
@@ -128,6 +117,23 @@ impl TrialPlan {
             write_permille,
         }
     }
+}
+
+fn random_fault_kinds(trial: &Trial, rng: &mut Rng) -> Vec<FaultKind> {
+    let mut kinds: Vec<FaultKind> =
+        FaultKind::BASIC.into_iter().filter(|_| rng.chance(600)).collect();
+    // Use a separate RNG for `GROUP_FAULTS`, so that choosing them does not affect the trial's
+    // other random choices.
+    let mut machine_rng = Rng::new(&("machines", trial.seed, trial.preset));
+    let has_more = machine_rng.chance(400);
+    kinds.extend(
+        FaultKind::GROUP_FAULTS.into_iter().filter(|_| machine_rng.chance(500) && has_more),
+    );
+    // Few groups install a snapshot, so `SnapshotCrash` is enabled more often than other faults.
+    if machine_rng.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
+        kinds.push(FaultKind::SnapshotCrash);
+    }
+    kinds
 }
 
 fn random_settings(trial: &Trial, rng: &mut Rng) -> Settings {
@@ -156,11 +162,8 @@ fn random_drift_script(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, 
     let mut script = Vec::new();
     for ms in (0..FAULT_PHASE_MS).step_by(300).chain([FAULT_PHASE_MS]) {
         for store in (1..=settings.stores).map(StoreId::new) {
-            let rate = match rng.chance(500) {
-                _ if ms == FAULT_PHASE_MS => ClockRate::NORMAL,
-                true => ClockRate::HALF,
-                false => ClockRate::DOUBLE,
-            };
+            let random_rate = if rng.chance(500) { ClockRate::HALF } else { ClockRate::DOUBLE };
+            let rate = if ms == FAULT_PHASE_MS { ClockRate::NORMAL } else { random_rate };
             let step = ScriptStep::Act(Action::Drift { store, rate });
             script.push((VirtualTime::new(ms * US_PER_MS), step));
         }
@@ -180,10 +183,7 @@ fn random_group_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> Grou
     };
     let refusal_us = settings.election_ticks * settings.tick_ms * US_PER_MS;
     let lease = Lease {
-        duration_us: match trial.has_wide_drift {
-            true => refusal_us / 4,
-            false => refusal_us / 10 * 9,
-        },
+        duration_us: if trial.has_wide_drift { refusal_us / 4 } else { refusal_us / 10 * 9 },
         refusal_us,
     };
     let has_lease = rng.chance(500) && trial.preset == Preset::Etcd || trial.has_wide_drift;

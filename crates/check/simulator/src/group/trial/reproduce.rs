@@ -4,7 +4,7 @@ use std::ptr;
 
 use raft::CORRECT;
 
-use super::{Failure, Outcome, Reason, Trial, TrialRun, plan::TrialPlan};
+use super::{Failure, Reason, Trial, TrialRun, TrialStats, plan::TrialPlan};
 use crate::shrink::{Reproduction, Shrunk, list_steps, shrink};
 use cluster::sim::ScriptStep;
 
@@ -57,20 +57,20 @@ pub fn record_failing_trial(trial: &Trial) -> Option<(Reproduction, Failure)> {
 /// # Errors
 ///
 /// Returns the first [`Failure`].
-pub fn run_again(trial: &Trial, run: &Reproduction) -> Result<Outcome, Failure> {
+pub fn run_again(trial: &Trial, run: &Reproduction) -> Result<TrialStats, Failure> {
     let mut plan = TrialPlan::generate(trial);
     plan.config.script.clear();
     let settings = &mut plan.config.cluster.settings;
-    (settings.seed, settings.stores) = (run.seed, run.stores);
-    let voters = plan.setup.first_voters;
-    plan.setup.first_voters = voters.map(|voters| voters.min(run.stores));
+    settings.seed = run.seed;
+    settings.stores = run.stores;
+    plan.setup.first_voters = plan.setup.first_voters.map(|voters| voters.min(run.stores));
     let mut trial_run = TrialRun::with_plan(trial, plan);
     let result = trial_run.run_steps(run).and_then(|()| {
         trial_run.record_fault_phase_end();
         if run.rest_us.is_none() {
             trial_run.heal_and_converge()?;
         }
-        Ok(trial_run.outcome())
+        Ok(trial_run.stats())
     });
     result.map_err(|reason| trial_run.failure(reason))
 }

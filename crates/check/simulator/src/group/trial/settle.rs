@@ -56,9 +56,12 @@ impl TrialRun {
     fn wait_for_convergence(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
         let time_limit = timeouts * self.election_timeout_us();
         let mut end = self.now().plus(time_limit);
-        let nodes = self.store_ids().into_iter();
-        let nodes = nodes.filter_map(|store| self.sim.node(store));
-        let backlog = nodes.map(|node| node.raft().log().last_index()).max();
+        let backlog = self
+            .store_ids()
+            .into_iter()
+            .filter_map(|store| self.sim.node(store))
+            .map(|node| node.raft().log().last_index())
+            .max();
         let mut applied = self.min_applied_index();
         for poll in 0.. {
             if poll % POLLS_PER_ACTION == 0 {
@@ -85,9 +88,11 @@ impl TrialRun {
 
     /// The applied index of the slowest member.
     fn min_applied_index(&self) -> Option<LogIndex> {
-        let members = self.member_stores().into_iter();
-        let nodes = members.filter_map(|store| self.sim.node(store));
-        nodes.map(|node| node.raft().applied_index()).min()
+        self.member_stores()
+            .into_iter()
+            .filter_map(|store| self.sim.node(store))
+            .map(|node| node.raft().applied_index())
+            .min()
     }
 
     /// The minimum election timeout, in microseconds.
@@ -103,8 +108,8 @@ impl TrialRun {
         let Some((leader, raft)) = self.leader() else {
             return Ok(());
         };
-        let voters = raft.conf_state().voters.iter();
-        let mut others: Vec<StoreId> = voters.map(|peer| StoreId::new(peer.get())).collect();
+        let mut others: Vec<StoreId> =
+            raft.conf_state().voters.iter().map(|peer| StoreId::new(peer.get())).collect();
         let spare = others.len().div_ceil(2) - 1;
         others.retain(|store| *store != leader);
         if spare == 0 || others.len() <= spare {
@@ -112,8 +117,7 @@ impl TrialRun {
         }
         let behind = others.split_off(spare);
         let ahead = self.store_ids().into_iter().filter(|store| !behind.contains(store));
-        let ways = ahead.flat_map(|from| behind.iter().map(move |other| (from, *other)));
-        let ways = ways.collect();
+        let ways = ahead.flat_map(|from| behind.iter().map(move |other| (from, *other))).collect();
         self.act(Action::Block { ways });
         let value = self.next_unique_value();
         self.drive_convergence(Some(&value));
@@ -181,9 +185,10 @@ impl TrialRun {
     /// store can only disrupt the group, by starting elections before the leader can commit.
     fn is_in_any_configuration(&self, removed: StoreId) -> bool {
         let peer = PeerId::new(removed.get());
-        let members = self.member_stores().into_iter();
-        let mut members = members.filter_map(|store| self.sim.node(store));
-        members.any(|member| member.raft().conf_state().contains(peer))
+        self.member_stores()
+            .into_iter()
+            .filter_map(|store| self.sim.node(store))
+            .any(|member| member.raft().conf_state().contains(peer))
     }
 
     /// Returns the leader's applied index if it has applied `value`.
@@ -217,13 +222,14 @@ impl TrialRun {
 
     fn check_converged(&self, written: LogIndex, stores: &[StoreId]) -> Result<(), Reason> {
         let input = ConvergenceInput { region: self.sim.conductor().region().id, stores, written };
-        let result = self.checker.check_converged(self.sim.conductor().moment(), &input);
-        result.map_err(Reason::Violation)
+        self.checker
+            .check_converged(self.sim.conductor().moment(), &input)
+            .map_err(Reason::Violation)
     }
 }
 
 fn has_unapplied_change(raft: &RawNode<Instrumented>) -> bool {
-    let (from, to) = (raft.applied_index().next(), raft.log().last_index());
-    let mut entries = raft.log().entries(from, to);
-    entries.any(|entry| entry.kind == EntryKind::ConfChange)
+    let log = raft.log();
+    log.entries(raft.applied_index().next(), log.last_index())
+        .any(|entry| entry.kind == EntryKind::ConfChange)
 }

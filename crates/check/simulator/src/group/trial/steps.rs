@@ -48,10 +48,11 @@ impl StepEffects {
 impl TrialRun {
     /// Returns the store ID and the Raft node of the leader with the highest term.
     pub(super) fn leader(&self) -> Option<(StoreId, &RawNode<Instrumented>)> {
-        let stores = self.store_ids().into_iter();
-        let nodes = stores.filter_map(|store| Some((store, self.sim.node(store)?.raft())));
-        let leaders = nodes.filter(|(_, raft)| raft.role() == Role::Leader);
-        leaders.max_by_key(|(_, raft)| raft.term())
+        self.store_ids()
+            .into_iter()
+            .filter_map(|store| Some((store, self.sim.node(store)?.raft())))
+            .filter(|(_, raft)| raft.role() == Role::Leader)
+            .max_by_key(|(_, raft)| raft.term())
     }
 
     pub(super) fn store_ids(&self) -> Vec<StoreId> {
@@ -95,8 +96,12 @@ impl TrialRun {
 
     fn revert_expired_faults(&mut self) {
         let now = self.now();
-        let due = self.effects.crashed.extract_if(.., |_, at| *at <= now);
-        let due: Vec<StoreId> = due.map(|(store, _)| store).collect();
+        let due: Vec<StoreId> = self
+            .effects
+            .crashed
+            .extract_if(.., |_, at| *at <= now)
+            .map(|(store, _)| store)
+            .collect();
         for store in due {
             self.act(Action::Start { store });
         }
@@ -107,7 +112,7 @@ impl TrialRun {
     }
 
     fn crash_leader(&mut self) {
-        if let Some(store) = self.leader().map(|(store, _)| store) {
+        if let Some((store, _)) = self.leader() {
             let restart_at = self.random_deadline((5, 400));
             self.act(Action::Crash { store });
             self.effects.crashed.insert(store, restart_at);
@@ -152,7 +157,7 @@ impl TrialRun {
 
     /// Blocks the links between the leader and another store. All other stores still reach both.
     fn disconnect_from_leader(&mut self, other: StoreId) {
-        if let Some(leader) = self.leader().map(|(store, _)| store) {
+        if let Some((leader, _)) = self.leader() {
             self.block_links(vec![(leader, other), (other, leader)], 4);
             // Sometimes make the disconnected store campaign before its election timeout expires.
             if self.rng.chance(500) {

@@ -8,7 +8,11 @@ use types::{
 };
 
 /// The term and the commit index of a group's leader.
-pub(super) type LeaderState = (Term, LogIndex);
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LeaderState {
+    pub(super) term: Term,
+    pub(super) commit: LogIndex,
+}
 
 /// Tracks the final write, which must succeed before a group counts as converged.
 ///
@@ -30,24 +34,25 @@ impl FinalWrite {
     /// Marks the write as done if an attempt was acknowledged (`is_acked`). If the leader has
     /// changed, discards the acknowledgment instead, so that the write is repeated.
     pub(super) fn update(&mut self, leader: Option<LeaderState>, is_acked: bool) {
-        let Some((term, commit)) = leader else {
+        let Some(leader) = leader else {
             return;
         };
         // After a leader change, the acknowledgment may come from the old leader, even much later.
-        let is_new = self.leader_term.replace(term).is_some_and(|before| before < term);
+        let is_new =
+            self.leader_term.replace(leader.term).is_some_and(|before| before < leader.term);
         self.is_outdated |= is_new && !self.tried.is_empty();
         if self.is_outdated && (is_acked || self.done.is_some()) {
             self.tried.clear();
             self.is_outdated = false;
             self.done = None;
         } else if is_acked && self.done.is_none() {
-            self.done = Some((term, commit));
+            self.done = Some(leader);
         }
     }
 
     /// Returns the leader's commit index at the time the write was acknowledged.
     pub(super) fn acked_commit_index(&self) -> Option<LogIndex> {
-        self.done.map(|(_, commit)| commit)
+        self.done.map(|leader| leader.commit)
     }
 }
 
@@ -56,7 +61,7 @@ mod tests {
     use super::*;
 
     fn leader_state(term: u64, commit: u64) -> Option<LeaderState> {
-        Some((Term::new(term), LogIndex::new(commit)))
+        Some(LeaderState { term: Term::new(term), commit: LogIndex::new(commit) })
     }
 
     #[test]

@@ -19,7 +19,8 @@ impl Plan {
         let mut plan = self.clone();
         let settings = &mut plan.config.cluster.settings;
         let is_smaller = run.stores < settings.stores;
-        (settings.seed, settings.stores) = (run.seed, run.stores);
+        settings.seed = run.seed;
+        settings.stores = run.stores;
         if is_smaller {
             settings.replicas = settings.replicas.min((run.stores - 1) / 2 * 2 + 1);
         }
@@ -43,7 +44,8 @@ impl Plan {
     /// Returns a one-line description of the cluster, clients and healed stores used for `run`.
     pub(in super::super) fn describe(&self, run: &Reproduction) -> String {
         let plan = self.with_faults(run);
-        let (settings, clients) = (plan.config.cluster.settings, plan.clients);
+        let settings = plan.config.cluster.settings;
+        let clients = plan.clients;
         let core: Vec<String> = plan.core.iter().map(ToString::to_string).collect();
         format!(
             "{} stores (preset {}), clients: {} on {} keys for {} ms, healed: {}",
@@ -61,10 +63,9 @@ impl SoakRun {
     /// Returns the faults injected so far as a list of steps that ends with a pause. The pause ends
     /// when the healing phase began. If that phase has not begun, it ends one millisecond from now.
     pub(super) fn to_reproduction(&self) -> Reproduction {
-        let (end, until) = match self.effective_faults {
-            Some(_) => (self.plan.until, self.plan.until),
-            None => (self.now(), self.now().plus(US_PER_MS)),
-        };
+        let is_healing = self.effective_faults.is_some();
+        let end = if is_healing { self.plan.until } else { self.now() };
+        let until = if is_healing { end } else { end.plus(US_PER_MS) };
         let (mut steps, last) = list_steps(&self.plan.config.script, &self.chosen_steps, end);
         steps.push(Step { pause_us: Some(until.since(last)), script_step: None });
         let settings = self.plan.config.cluster.settings;

@@ -64,57 +64,59 @@ impl SoakRun {
         }
         self.add_wiped_generations(&mut all);
         // A recovery or a later merge has taken over these keys, even if no tombstone is left.
-        let known: Vec<Region> = all.values().map(|it| it.region.clone()).collect();
-        let is_current = |old: &Region| {
-            !known.iter().any(|it| {
-                let is_newer =
-                    it.epoch.generation > 0 && it.epoch.range_version() > old.epoch.range_version();
-                is_newer && it.id != old.id && it.contains(&old.start)
-                    || it.supersedes(old.epoch, &old.start)
-            })
-        };
-        all.retain(|_, it| is_current(&it.region));
-        in_core.retain(|_, it| is_current(&it.region));
+        let known: Vec<Region> = all.values().map(|membership| membership.region.clone()).collect();
+        let is_current = |old: &Region| !known.iter().any(|region| has_taken_over(region, old));
+        all.retain(|_, membership| is_current(&membership.region));
+        in_core.retain(|_, membership| is_current(&membership.region));
         let merged = self.merged_regions();
         in_core.retain(|id, _| !merged.contains_key(id));
         all.retain(|id, _| !merged.contains_key(id));
         let unavailable = self.find_unavailable_regions(&in_core, &all, &merged);
-        let latest = |(id, Membership { region, .. }): (RegionId, Membership)| {
-            let mut stores_with_peer: Vec<StoreId> =
-                region.peers.iter().map(|peer| peer.store).collect();
-            stores_with_peer.retain(|store| {
-                self.condition_in_region(*store, &region, &unavailable) == Condition::Available
-            });
-            let latest = LatestRegion {
-                region,
-                stores_with_peer,
-                expected_unavailable: unavailable.get(&id).copied(),
-            };
-            (id, latest)
-        };
-        all.into_iter().map(latest).collect()
+        all.into_iter()
+            .map(|(id, membership)| (id, self.latest_region(membership.region, &unavailable)))
+            .collect()
     }
 
-    /// Adds the ranges of recovered regions that are on no remaining disk. Only a lost disk excuses
-    /// that, so the voters are the peers on lost disks and those that can still catch up.
+    fn latest_region(&self, region: Region, unavailable: &Unavailable) -> LatestRegion {
+        let stores_with_peer = region
+            .peers
+            .iter()
+            .map(|peer| peer.store)
+            .filter(|store| {
+                self.condition_in_region(*store, &region, unavailable) == Condition::Available
+            })
+            .collect();
+        let expected_unavailable = unavailable.get(&region.id).copied();
+        LatestRegion { region, stores_with_peer, expected_unavailable }
+    }
+
+    /// Adds the ranges of recovered regions that are on no remaining disk. Only a lost disk
+    /// explains that, so the voters are the peers on lost disks and those that can still catch up.
     fn add_wiped_generations(&self, all: &mut Memberships) {
         for region in self.recoveries.regions.iter().rev() {
-            let known = all.get(&region.id);
-            if known
-                .is_some_and(|it| it.region.epoch.range_version() >= region.epoch.range_version())
+            let version = region.epoch.range_version();
+            if all
+                .get(&region.id)
+                .is_some_and(|known| known.region.epoch.range_version() >= version)
             {
                 continue;
             }
-            let is_earlier = |RegionState { region: it, .. }: RegionState| {
-                it.epoch.generation == region.epoch.generation
-                    && !it.peers.is_empty()
-                    && it.overlaps(region)
+            let can_catch_up = |store| {
+                self.region_states(store).any(|state| {
+                    state.region.epoch.generation == region.epoch.generation
+                        && !state.region.peers.is_empty()
+                        && state.region.overlaps(region)
+                })
             };
-            let voters = region.peers.iter().filter(|it| {
-                self.plan.lost_disks.contains(&it.store)
-                    || self.region_states(it.store).any(is_earlier)
-            });
-            let members = ConfState::from_voters(voters.map(|it| it.id).collect());
+            let voters = region
+                .peers
+                .iter()
+                .filter(|peer| {
+                    self.plan.lost_disks.contains(&peer.store) || can_catch_up(peer.store)
+                })
+                .map(|peer| peer.id)
+                .collect();
+            let members = ConfState::from_voters(voters);
             insert_membership_if_newer(all, region, &members);
         }
     }
@@ -131,10 +133,13 @@ impl SoakRun {
     ) -> Unavailable {
         let mut unavailable = Unavailable::new();
         loop {
-            let memberships = in_core.iter().chain(latest);
-            let others = memberships.filter(|(id, _)| !unavailable.contains_key(id));
-            let mut more: Vec<_> = others
-                .filter_map(|(id, it)| Some((*id, self.unavailability_reason(it, &unavailable)?)))
+            let mut more: Vec<_> = in_core
+                .iter()
+                .chain(latest)
+                .filter(|(id, _)| !unavailable.contains_key(id))
+                .filter_map(|(id, membership)| {
+                    Some((*id, self.unavailability_reason(membership, &unavailable)?))
+                })
                 .collect();
             // The leftover source peers of an unavailable target keep blocking their range.
             let sources = merged.iter().filter(|(id, _)| !unavailable.contains_key(id));
@@ -162,7 +167,7 @@ impl SoakRun {
             other.id != region.id && is_lost && overlaps
         };
         if condition == Condition::Available
-            && self.peers_on_store(store).any(|(it, _)| blocks_range(it))
+            && self.peers_on_store(store).any(|(other, _)| blocks_range(other))
         {
             return Condition::Unreachable;
         }
@@ -171,60 +176,76 @@ impl SoakRun {
 
     /// Reads the region states on a store's disk, including the tombstones of removed peers.
     pub(super) fn region_states(&self, store: StoreId) -> impl Iterator<Item = RegionState> {
-        let [first, last] =
-            [RegionId::ZERO, RegionId::new(MAX_SAFE)].map(|region| RowKey::RegionState { region });
-        let disk = self.sim.disk(store).into_iter();
-        let rows = disk.flat_map(move |disk| disk.rows().range(first.clone()..=last.clone()));
-        rows.filter_map(|(key, value)| {
-            let (key, value) = (key.clone(), value.clone());
-            match rows::decode(&Row { key, value }) {
-                Ok(Content::RegionState(state)) => Some(*state),
-                // A fault may have corrupted the row.
-                _ => None,
-            }
-        })
+        let first = RowKey::RegionState { region: RegionId::ZERO };
+        let last = RowKey::RegionState { region: RegionId::new(MAX_SAFE) };
+        self.sim
+            .disk(store)
+            .into_iter()
+            .flat_map(move |disk| disk.rows().range(first.clone()..=last.clone()))
+            .filter_map(|(key, value)| {
+                match rows::decode(&Row { key: key.clone(), value: value.clone() }) {
+                    Ok(Content::RegionState(state)) => Some(*state),
+                    // A fault may have corrupted the row.
+                    _ => None,
+                }
+            })
     }
 
     /// Returns the scheduler's view of each region's membership. The scheduler does not distinguish
     /// the incoming and outgoing voters of a joint configuration.
     pub(super) fn scheduler_memberships(&self) -> Vec<Membership> {
-        let node = self.sim.node(StoreId::SCHEDULER);
-        let scheduler = node.and_then(|node| node.scheduler());
-        let regions = scheduler.map(|scheduler| scheduler.cluster().map().iter_in_key_order());
-        let regions = regions.into_iter().flatten().map(|known| {
-            let peers = known.region.peers.iter().map(|peer| peer.id);
-            let voters = peers.filter(|peer| !known.learners.contains(peer));
-            Membership {
-                members: ConfState {
+        let Some(scheduler) = self.scheduler() else {
+            return Vec::new();
+        };
+        scheduler
+            .cluster()
+            .map()
+            .iter_in_key_order()
+            .map(|known| {
+                let voters = known
+                    .region
+                    .peers
+                    .iter()
+                    .map(|peer| peer.id)
+                    .filter(|peer| !known.learners.contains(peer))
+                    .collect();
+                let members = ConfState {
                     learners: known.learners.clone(),
-                    ..ConfState::from_voters(voters.collect())
-                },
-                region: known.region.clone(),
-            }
-        });
-        regions.collect()
+                    ..ConfState::from_voters(voters)
+                };
+                Membership { region: known.region.clone(), members }
+            })
+            .collect()
     }
 
     /// Returns why this membership cannot elect a leader or commit, or `None` if it can. In a joint
     /// configuration, each half needs a quorum of available stores.
     pub(super) fn unavailability_reason(
         &self,
-        Membership { region, members }: &Membership,
+        membership: &Membership,
         unavailable: &Unavailable,
     ) -> Option<ExpectedUnavailable> {
+        let Membership { region, members } = membership;
         let condition = |peer: &PeerId| {
-            let store = region.peer(*peer).map(|peer| peer.store);
-            store.map_or(Condition::Available, |store| {
-                self.condition_in_region(store, region, unavailable)
+            region.peer(*peer).map_or(Condition::Available, |peer| {
+                self.condition_in_region(peer.store, region, unavailable)
             })
         };
-        let halves = [&members.voters, &members.outgoing].into_iter();
-        let mut halves = halves.filter(|half| !half.is_empty());
-        halves.find_map(|half| {
-            let conditions: Vec<Condition> = half.iter().map(condition).collect();
-            expected_unavailable(&conditions)
-        })
+        [&members.voters, &members.outgoing].into_iter().filter(|half| !half.is_empty()).find_map(
+            |half| {
+                let conditions: Vec<Condition> = half.iter().map(condition).collect();
+                expected_unavailable(&conditions)
+            },
+        )
     }
+}
+
+/// Whether a recovery, or a merge after one, has given the start key of `old` to `region`.
+fn has_taken_over(region: &Region, old: &Region) -> bool {
+    let is_newer =
+        region.epoch.generation > 0 && region.epoch.range_version() > old.epoch.range_version();
+    let has_absorbed = is_newer && region.id != old.id && region.contains(&old.start);
+    has_absorbed || region.supersedes(old.epoch, &old.start)
 }
 
 /// Stores the membership of `region` in `all` unless `all` already has the same or a newer epoch.
@@ -234,7 +255,6 @@ fn insert_membership_if_newer(all: &mut Memberships, region: &Region, members: &
     let known = all.get(&region.id);
     let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));
     if is_newer && !region.peers.is_empty() {
-        let (region, members) = (region.clone(), members.clone());
-        all.insert(region.id, Membership { region, members });
+        all.insert(region.id, Membership { region: region.clone(), members: members.clone() });
     }
 }

@@ -22,11 +22,13 @@ impl SoakRun {
     /// Merges a region into its right neighbor. Often disturbs the merge at the same time, which
     /// would rarely happen by chance.
     pub(super) fn merge_region(&mut self, source: &RegionLeader, leaders: &[RegionLeader]) {
-        let is_next = |other: &&RegionLeader| source.region.is_left_neighbor_of(&other.region);
-        let Some(right) = leaders.iter().find(is_next) else {
+        let Some(right) =
+            leaders.iter().find(|other| source.region.is_left_neighbor_of(&other.region))
+        else {
             return;
         };
-        let (region, target) = (source.region.id, right.region.id);
+        let region = source.region.id;
+        let target = right.region.id;
         if source.region.is_aligned_with(&right.region) && self.operator.rng.chance(700) {
             let step = OperatorStep::Merge { target };
             self.send_admin_command(source.store, region, AdminCommand::Step(step));
@@ -52,18 +54,21 @@ impl SoakRun {
     /// Maps each merged region to its target, according to the tombstones on all disks. A recovery
     /// can undo a merge.
     pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
-        let states = self.store_ids().into_iter().flat_map(|store| self.region_states(store));
-        let is_undone = |old: &Region| {
-            let reports = self.sim.conductor().recovery_reports();
-            let mut recovered = reports.flat_map(|report| &report.regions);
-            recovered.any(|it| it.id == old.id && it.epoch.generation > old.epoch.generation)
-        };
-        let merged = states.filter_map(|row| match row.state {
-            PeerState::Merged { target } if !is_undone(&row.region) => {
-                Some((row.region.id, target))
-            }
-            _ => None,
-        });
-        merged.collect()
+        let is_undone =
+            |old: &Region| {
+                self.sim.conductor().recovery_reports().flat_map(|report| &report.regions).any(
+                    |region| region.id == old.id && region.epoch.generation > old.epoch.generation,
+                )
+            };
+        self.store_ids()
+            .into_iter()
+            .flat_map(|store| self.region_states(store))
+            .filter_map(|row| match row.state {
+                PeerState::Merged { target } if !is_undone(&row.region) => {
+                    Some((row.region.id, target))
+                }
+                _ => None,
+            })
+            .collect()
     }
 }

@@ -18,13 +18,20 @@ const FAULT_INTERVAL_RANGE_MS: (u64, u64) = (40, 400);
 /// The `(min, max)` time for which a message is held or delayed.
 const DELAY_RANGE_MS: (u64, u64) = (1, 1_500);
 
+/// Identifies an in-flight message. A duplicate has the ID of its original.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct MessageKey {
+    id: OutputId,
+    duplicate: bool,
+}
+
 /// Holds, drops, delays and duplicates single messages.
 #[derive(Debug)]
 pub(super) struct MessageFaults {
     rng: Rng,
     kinds: Vec<FaultKind>,
     /// Held messages, and when to release them.
-    held: BTreeMap<(OutputId, bool), VirtualTime>,
+    held: BTreeMap<MessageKey, VirtualTime>,
     /// Number of times each kind of fault was injected.
     pub(super) counts: BTreeMap<FaultKind, u64>,
 }
@@ -39,7 +46,8 @@ impl MessageFaults {
         }
     }
 
-    fn random_in_range(&mut self, (min, max): (u64, u64)) -> u64 {
+    fn random_in_range(&mut self, range: (u64, u64)) -> u64 {
+        let (min, max) = range;
         self.rng.between(min, max)
     }
 }
@@ -70,8 +78,12 @@ impl SoakRun {
     /// Releases held messages that are due, and injects one new message fault.
     fn inject_message_fault(&mut self) {
         let now = self.now();
-        let due = self.message_faults.held.extract_if(.., |_, until| *until <= now);
-        let due: Vec<(OutputId, bool)> = due.map(|(key, _)| key).collect();
+        let due: Vec<MessageKey> = self
+            .message_faults
+            .held
+            .extract_if(.., |_, until| *until <= now)
+            .map(|(key, _)| key)
+            .collect();
         for key in due {
             self.act_on_message(key, MessageAction::Release);
         }
@@ -83,7 +95,7 @@ impl SoakRun {
         let (Some(kind), Some(message)) = (kind, message) else {
             return;
         };
-        let key = (message.id, message.duplicate);
+        let key = MessageKey { id: message.id, duplicate: message.duplicate };
         let action = match kind {
             FaultKind::HoldMessage => MessageAction::Hold,
             FaultKind::DropMessage => MessageAction::Drop,
@@ -99,8 +111,7 @@ impl SoakRun {
         }
     }
 
-    fn act_on_message(&mut self, (id, duplicate): (OutputId, bool), action: MessageAction) -> bool {
-        let action = Action::Message { id, duplicate, action };
-        self.try_act(action)
+    fn act_on_message(&mut self, key: MessageKey, action: MessageAction) -> bool {
+        self.try_act(Action::Message { id: key.id, duplicate: key.duplicate, action })
     }
 }

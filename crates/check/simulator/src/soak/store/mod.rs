@@ -17,10 +17,11 @@ mod settle;
 mod shrink;
 mod text;
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fmt::Display};
 
 use invariants::{Checker, Moment};
 use linearizability::{Budget, History, Verdict, check};
+use scheduler::Scheduler;
 use types::{
     action::Action,
     id::StoreId,
@@ -61,7 +62,7 @@ pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report:
     let end = soak_run.run_fault_and_healing_phases();
     soak_run.fill_report(report);
     if let Ok(End::Unavailable(expected_unavailable)) = end {
-        report.excused.push(expected_unavailable);
+        report.unavailable.push(expected_unavailable);
     }
     if let Err(reason) = end.and_then(|_| soak_run.check_history(report)) {
         report.failures.push(soak_run.failure(seed, &reason));
@@ -195,9 +196,19 @@ impl SoakRun {
 
     /// Returns the IDs of all current stores, excluding the scheduler.
     fn store_ids(&self) -> Vec<StoreId> {
-        let stores = self.sim.conductor().saved_state().stores.into_iter();
-        let ids = stores.map(|store| store.id);
-        ids.filter(|id| *id != StoreId::SCHEDULER).collect()
+        self.sim
+            .conductor()
+            .saved_state()
+            .stores
+            .into_iter()
+            .map(|store| store.id)
+            .filter(|id| *id != StoreId::SCHEDULER)
+            .collect()
+    }
+
+    /// Returns the scheduler, if the cluster has one and it is running.
+    fn scheduler(&self) -> Option<&Scheduler> {
+        self.sim.node(StoreId::SCHEDULER)?.scheduler()
     }
 
     /// Performs an action, ignoring it if it is currently invalid.
@@ -268,12 +279,12 @@ impl SoakRun {
 
     /// Adds this run's statistics to `report`. Failures are added separately.
     fn fill_report(&mut self, report: &mut SeedReport) {
-        let (now, event) = (self.now(), self.sim.conductor().event());
+        let now = self.now();
         let history = self.sim.conductor_mut().take_history();
         self.client_history.extend(history);
         let outcomes = count_outcomes(&self.client_history);
         count_replica_reads(&self.client_history, report);
-        report.events += event.seq;
+        report.events += self.sim.conductor().event().seq;
         let activity = Activity {
             virtual_us: now.get(),
             leader_us: self.metrics.leader_us(now),
@@ -318,7 +329,8 @@ impl SoakRun {
     }
 
     fn add_region_counts(&self, report: &mut SeedReport) {
-        let (counts, regions) = (self.checker.counts(), self.metrics.region_counts());
+        let counts = self.checker.counts();
+        let regions = self.metrics.region_counts();
         report.add_membership_counts(&counts);
         let fault_counts = self.sim.conductor().fault_counts();
         for (event, times) in [
@@ -344,34 +356,32 @@ impl SoakRun {
     /// Counts the scheduler operators that finished and have not been evicted from the scheduler's
     /// history.
     fn count_finished_operators(&self, is_wanted: fn(&OperatorView) -> bool) -> u64 {
-        let node = self.sim.node(StoreId::SCHEDULER);
-        let scheduler = node.and_then(|node| node.scheduler());
-        let ended = scheduler.map(|scheduler| scheduler.operators().ended());
-        let ended = ended.into_iter().flatten();
-        let finished =
-            ended.filter(|ended| ended.end == Some(OperatorEnd::Finished) && is_wanted(ended));
+        let finished = self
+            .scheduler()
+            .into_iter()
+            .flat_map(|scheduler| scheduler.operators().ended())
+            .filter(|ended| ended.end == Some(OperatorEnd::Finished) && is_wanted(ended));
         u64::try_from(finished.count()).expect("count fits in u64")
     }
 
     /// Counts the running stores that were wiped and rejoined with a new ID.
     fn count_replaced_stores(&self) -> u64 {
         let stores = self.sim.conductor().settings().stores;
-        let running = self.sim.conductor().running_stores().into_iter();
-        let replacements = running.filter(|(id, _)| id.get() > stores);
+        let replacements =
+            self.sim.conductor().running_stores().into_iter().filter(|(id, _)| id.get() > stores);
         u64::try_from(replacements.count()).expect("store count fits")
     }
 
     /// Checks that the client history is linearizable (R16).
     fn check_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
         self.check_recovery_reports()?;
-        let invalid = |error: String| Reason::History {
+        let invalid = |error: &dyn Display| Reason::History {
             region: None,
             what: format!("invalid history: {error}"),
             trace: Vec::new(),
         };
-        let converted = self.client_history.convert();
-        let operations = converted.map_err(|error| invalid(error.to_string()))?;
-        let history = History::new(operations).map_err(|error| invalid(error.to_string()))?;
+        let operations = self.client_history.convert().map_err(|error| invalid(&error))?;
+        let history = History::new(operations).map_err(|error| invalid(&error))?;
         match check(&history, LINEARIZABILITY_BUDGET).verdict {
             Verdict::Linearizable { .. } => Ok(()),
             Verdict::Unknown { .. } => {
@@ -379,15 +389,19 @@ impl SoakRun {
                 Ok(())
             }
             Verdict::NotLinearizable { key, prefix, blocked, .. } => {
-                let (all, (_, key)) = (history.operations(), decode_key(&key));
+                let all = history.operations();
+                let (_, key) = decode_key(&key);
                 let what = format!(
                     "key {} is not linearizable at {}",
                     String::from_utf8_lossy(&key),
                     format_operation(&all[blocked])
                 );
                 let from = prefix.len().saturating_sub(MAX_TRACE_OPERATIONS);
-                let shown = prefix[from..].iter().chain([&blocked]);
-                let trace = shown.map(|position| format_operation(&all[*position])).collect();
+                let trace = prefix[from..]
+                    .iter()
+                    .chain([&blocked])
+                    .map(|position| format_operation(&all[*position]))
+                    .collect();
                 let region = self.region_of(&key);
                 Err(Reason::History { region, what, trace })
             }

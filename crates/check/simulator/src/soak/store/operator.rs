@@ -86,8 +86,7 @@ impl SoakRun {
         for (store, _) in self.sim.conductor().running_stores() {
             for (region, raft) in self.peers_on_store(store) {
                 if raft.role() == Role::Leader {
-                    let region = region.clone();
-                    leaders.push(RegionLeader { store, region });
+                    leaders.push(RegionLeader { store, region: region.clone() });
                 }
             }
         }
@@ -97,25 +96,15 @@ impl SoakRun {
     /// Issues a random command to a random region.
     pub(super) fn issue_random_command(&mut self) {
         let leaders = self.region_leaders();
-        let (Some(command), Some(leader)) = (
-            self.operator.rng.pick(&self.operator.region_commands),
-            self.operator.rng.pick(&leaders),
-        ) else {
+        let command = self.operator.rng.pick(&self.operator.region_commands);
+        let leader = self.operator.rng.pick(&leaders);
+        let (Some(command), Some(leader)) = (command, leader) else {
             return;
         };
         let region = leader.region.id;
         match command {
             RegionCommand::Split => self.split_region(&leader),
-            RegionCommand::Move => {
-                let (from, to) =
-                    (self.random_peer(&leader), self.random_store_without_peer(&leader));
-                if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
-                    self.send_operator_request(OperatorRequest::MovePeer { region, from, to });
-                    if self.operator.rng.chance(300) {
-                        self.split_region(&leader);
-                    }
-                }
-            }
+            RegionCommand::Move => self.move_peer(&leader),
             RegionCommand::Add if leader.region.peers.len() <= 3 => {
                 if let Some(store) = self.random_store_without_peer(&leader) {
                     self.send_operator_request(OperatorRequest::AddPeer { region, store });
@@ -192,11 +181,28 @@ impl SoakRun {
         self.operator.rng.pick(&stores)
     }
 
+    /// Moves a random peer to another store, and sometimes splits the region at the same time.
+    fn move_peer(&mut self, leader: &RegionLeader) {
+        let peer = self.random_peer(leader);
+        let to = self.random_store_without_peer(leader);
+        let (Some(peer), Some(to)) = (peer, to) else {
+            return;
+        };
+        self.send_operator_request(OperatorRequest::MovePeer {
+            region: leader.region.id,
+            from: peer.store,
+            to,
+        });
+        if self.operator.rng.chance(300) {
+            self.split_region(leader);
+        }
+    }
+
     pub(super) fn split_region(&mut self, leader: &RegionLeader) {
         let region = leader.region.id;
         let keys = u64::from(self.plan.clients.keys);
-        let key = format!("k{:03}", self.operator.rng.below(keys));
-        let key = self.operator.rng.chance(600).then(|| key.into());
+        let random_key = format!("k{:03}", self.operator.rng.below(keys));
+        let key = self.operator.rng.chance(600).then(|| random_key.into());
         if self.operator.rng.chance(500) {
             self.send_operator_request(OperatorRequest::Split { region, key });
         } else {
@@ -211,23 +217,31 @@ impl SoakRun {
             return;
         };
         if self.operator.rng.chance(500) {
-            let to = to.store;
-            self.send_operator_request(OperatorRequest::TransferLeader { region, to });
+            self.send_operator_request(OperatorRequest::TransferLeader { region, to: to.store });
         } else {
-            let to = to.id;
-            self.send_admin_command(leader.store, region, AdminCommand::TransferLeader { to });
+            self.send_admin_command(
+                leader.store,
+                region,
+                AdminCommand::TransferLeader { to: to.id },
+            );
         }
     }
 
     /// Replaces a peer with a new peer on another store, using joint consensus.
     pub(super) fn replace_peer_jointly(&mut self, leader: &RegionLeader) {
-        let (Some(old), Some(store)) =
-            (self.random_follower(leader), self.random_store_without_peer(leader))
-        else {
+        let old = self.random_follower(leader);
+        let store = self.random_store_without_peer(leader);
+        let (Some(old), Some(store)) = (old, store) else {
             return;
         };
-        let others = leader.region.peers.iter().filter(|peer| **peer != old);
-        let voters = others.map(|peer| peer.store).chain([store]).collect();
+        let voters = leader
+            .region
+            .peers
+            .iter()
+            .filter(|peer| **peer != old)
+            .map(|peer| peer.store)
+            .chain([store])
+            .collect();
         self.send_admin_command(
             leader.store,
             leader.region.id,

@@ -72,10 +72,7 @@ pub(super) enum LastingFault {
 impl Plan {
     pub(super) fn generate(seed: u64, profile: Profile) -> Self {
         let has_many_regions = profile == Profile::MultiRaft;
-        let purpose = match has_many_regions {
-            true => "multiraft",
-            false => "soak",
-        };
+        let purpose = if has_many_regions { "multiraft" } else { "soak" };
         let mut rng = Rng::new(&(purpose, seed));
         let mut settings = random_settings(seed, &mut rng);
         if has_many_regions {
@@ -83,17 +80,10 @@ impl Plan {
             settings.hibernate_above = random_hibernation_threshold(seed);
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
-        let swarm = |kind: &FaultKind, rng: &mut Rng| {
-            let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
-            let is_region_fault = FaultKind::REGION_FAULTS.contains(kind);
-            is_enabled
-                && (if has_many_regions { profile.has_fault(*kind) } else { !is_region_fault })
-        };
-        let mut kinds = FaultKind::VARIANTS.to_vec();
-        kinds.retain(|kind| swarm(kind, &mut rng) && !FaultKind::HOST_FAULTS.contains(kind));
-        let is_message_fault = |kind: &FaultKind| FaultKind::MESSAGE_FAULTS.contains(kind);
         let (message_faults, kinds): (Vec<FaultKind>, Vec<FaultKind>) =
-            kinds.into_iter().partition(is_message_fault);
+            random_fault_kinds(profile, &mut rng)
+                .into_iter()
+                .partition(|kind| FaultKind::MESSAGE_FAULTS.contains(kind));
         let timing = FaultTiming {
             start_ms: 500,
             interval_ms: (50, rng.between(300, 1_500)),
@@ -111,12 +101,11 @@ impl Plan {
         let mut script = random_script(seed, &settings, until, &kinds, timing);
         add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
-        let (core, lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
-        let lasting_fault = match !has_many_regions && rng.chance(500) {
-            true if rng.chance(500) => LastingFault::DiskFull,
-            true => LastingFault::CannotSend,
-            false => lasting_fault,
-        };
+        let (core, mut lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
+        if !has_many_regions && rng.chance(500) {
+            lasting_fault =
+                if rng.chance(500) { LastingFault::DiskFull } else { LastingFault::CannotSend };
+        }
         Self {
             profile,
             config: SimulationConfig {
@@ -173,6 +162,21 @@ fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     }
 }
 
+/// Enables a random subset of the faults, except for those that the host injects by itself.
+fn random_fault_kinds(profile: Profile, rng: &mut Rng) -> Vec<FaultKind> {
+    let mut kinds = FaultKind::VARIANTS.to_vec();
+    kinds.retain(|kind| {
+        let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
+        let is_supported = if profile == Profile::MultiRaft {
+            profile.has_fault(*kind)
+        } else {
+            !FaultKind::REGION_FAULTS.contains(kind)
+        };
+        is_enabled && is_supported && !FaultKind::HOST_FAULTS.contains(kind)
+    });
+    kinds
+}
+
 fn random_region_commands(rng: &mut Rng) -> Vec<RegionCommand> {
     let mut commands = RegionCommand::VARIANTS.to_vec();
     commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
@@ -192,15 +196,14 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
     let max = (settings.stores - 1) / 2 * 2 + 1;
     let is_wide = rng.chance(200);
     let region_max_bytes = rng.between(150, 600);
-    let mut switch = |permille| rng.chance(permille);
     Settings {
         scheduler: true,
         replicas: if is_wide { max.min(5) } else { 3 },
-        sessions: switch(600).into(),
-        balance_region: switch(600),
-        balance_leader: switch(600),
-        repair: switch(700),
-        via_learner: switch(100),
+        sessions: rng.chance(600).into(),
+        balance_region: rng.chance(600),
+        balance_leader: rng.chance(600),
+        repair: rng.chance(700),
+        via_learner: rng.chance(100),
         store_down_ms: rng.between(1_000, 4_000),
         region_max_bytes,
         region_split_bytes: region_max_bytes * 2 / 3,
@@ -233,9 +236,12 @@ fn random_workload(seed: u64, until: VirtualTime, rng: &mut Rng) -> WorkloadPlan
         let is_enabled = rng.chance(ENABLE_FAULT_PERMILLE);
         if is_enabled { to_u32(share) } else { 0 }
     };
-    let (delete_permille, append_permille) = (share(100), share(250));
-    let (scan_permille, compare_and_set_permille) = (share(80), share(200));
-    let (batch_permille, family_permille) = (share(80), share(300));
+    let delete_permille = share(100);
+    let append_permille = share(250);
+    let scan_permille = share(80);
+    let compare_and_set_permille = share(200);
+    let batch_permille = share(80);
+    let family_permille = share(300);
     let open_max = to_u32(rng.between(2, 4));
     let is_open = rng.chance(250);
     let is_zipf = rng.chance(400);
@@ -283,16 +289,20 @@ fn add_large_writes(
     rng: &mut Rng,
 ) {
     let timeout_ms = settings.election_ticks * settings.tick_ms;
-    let limits = script.iter().filter_map(|(at, script_step)| match script_step {
-        ScriptStep::Act(Action::Set { name, value }) if name == "bytes_per_ms" && *value > 0 => {
-            Some((*at, *value))
-        }
-        _ => None,
-    });
-    let limits: Vec<_> = limits.collect();
+    let limits: Vec<_> = script
+        .iter()
+        .filter_map(|(at, script_step)| match script_step {
+            ScriptStep::Act(Action::Set { name, value })
+                if name == "bytes_per_ms" && *value > 0 =>
+            {
+                Some((*at, *value))
+            }
+            _ => None,
+        })
+        .collect();
     for (at, bytes_per_ms) in limits {
-        let bytes = rng.between(1, 3 * timeout_ms * bytes_per_ms);
-        let bytes = usize::try_from(bytes.min(MAX_VALUE_BYTES)).expect("size fits in usize");
+        let size = rng.between(1, 3 * timeout_ms * bytes_per_ms).min(MAX_VALUE_BYTES);
+        let bytes = usize::try_from(size).expect("size fits in usize");
         let command = Command::put(LARGE_VALUE_KEY, vec![0; bytes]);
         script.push((at, ScriptStep::Act(Action::Submit { command, via: None })));
     }

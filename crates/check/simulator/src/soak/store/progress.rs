@@ -10,11 +10,11 @@ impl SoakRun {
     /// Checks the progress that leaders on this store record for their followers.
     pub(super) fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.moment();
-        let (checker, mut result) = (&mut self.checker, Ok(()));
+        let mut result = Ok(());
         if let Some(node) = self.sim.node(store) {
             node.probe_progress(&mut |progress| {
                 if result.is_ok() {
-                    result = checker.observe(moment, store, Observation::Progress(progress));
+                    result = self.checker.observe(moment, store, Observation::Progress(progress));
                 }
             });
         }

@@ -141,7 +141,7 @@ impl SoakRun {
 
     /// The step that the scheduler is running on its own initiative in `id`, as seen by `leader`.
     fn automatic_step(&self, leader: StoreId, id: RegionId) -> Option<ProposedStep> {
-        let scheduler = self.sim.node(StoreId::SCHEDULER)?.scheduler()?;
+        let scheduler = self.scheduler()?;
         let operator = scheduler.operators().get(id).filter(|operator| operator.is_automatic())?;
         let (region, raft) = self.peers_on_store(leader).find(|(region, _)| region.id == id)?;
         let changes = &self.scheduler_changes;

@@ -108,12 +108,9 @@ impl SoakRun {
 
     /// The store, term and commit index of the region's newest leader, if it has one.
     fn leader_location(&self, region: Option<RegionId>) -> Location {
-        let leader = region.and_then(|region| self.leader_of(region));
-        Location {
-            region,
-            store: leader.map(|(store, _)| store),
-            term: leader.map(|(_, (term, _))| term),
-            index: leader.map(|(_, (_, commit))| commit),
-        }
+        let Some((store, leader)) = region.and_then(|region| self.leader_of(region)) else {
+            return Location::in_region(region);
+        };
+        Location { region, store: Some(store), term: Some(leader.term), index: Some(leader.commit) }
     }
 }

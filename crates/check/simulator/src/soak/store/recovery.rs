@@ -41,15 +41,18 @@ impl Plan {
             let crash = cut + rng.below(1_000);
             let restart = crash + rng.between(100, 2_500);
             let heal = crash + rng.below(4_500);
-            let mut steps = vec![(cut, Action::Partition { groups }), (heal, Action::Heal)];
+            self.schedule_action(cut, Action::Partition { groups });
+            self.schedule_action(heal, Action::Heal);
             for store in lost {
-                steps
-                    .extend([(crash, Action::Crash { store }), (restart, Action::Start { store })]);
+                self.schedule_action(crash, Action::Crash { store });
+                self.schedule_action(restart, Action::Start { store });
             }
-            let step = |(ms, action)| (VirtualTime::new(ms * US_PER_MS), ScriptStep::Act(action));
-            self.config.script.extend(steps.into_iter().map(step));
         }
         self.config.script.sort_by_key(|(at, _)| *at);
+    }
+
+    fn schedule_action(&mut self, at_ms: u64, action: Action) {
+        self.config.script.push((VirtualTime::new(at_ms * US_PER_MS), ScriptStep::Act(action)));
     }
 }
 
@@ -60,6 +63,26 @@ struct Attempt {
     is_acknowledged: bool,
 }
 
+/// The writes that a store acknowledged in one output.
+#[derive(Default)]
+struct Acknowledgments {
+    event: EventId,
+    requests: Vec<RequestId>,
+}
+
+/// How a recovery report contradicts what the host observed.
+#[derive(Debug, thiserror::Error)]
+enum ReportError {
+    #[error("no store began this recovery")]
+    NotStarted,
+    #[error("the write {0:?} is listed as lost, but it was never acknowledged")]
+    LostButUnacknowledged(RequestId),
+    #[error("the write {0:?} is listed as unacknowledged, but it was acknowledged")]
+    CommittedButAcknowledged(RequestId),
+    #[error("{key:?} is {value:?}, but the last kept write is {last:?}")]
+    WrongValue { key: Bytes, value: Option<Bytes>, last: Option<Box<Request>> },
+}
+
 /// Everything that the host observed about writes and recoveries.
 pub(super) struct Recoveries {
     rng: Rng,
@@ -68,8 +91,8 @@ pub(super) struct Recoveries {
     /// Every reported version of the recovered regions and their descendants, oldest first.
     pub(super) regions: Vec<Region>,
     has_split_brain: bool,
-    /// Each store's latest output with acknowledgments, and the requests that it acknowledged.
-    latest: BTreeMap<StoreId, (EventId, Vec<RequestId>)>,
+    /// Each store's latest output with acknowledgments.
+    latest: BTreeMap<StoreId, Acknowledgments>,
     /// The acknowledgments that a crash may have discarded before they were sent.
     unsent: BTreeSet<RequestId>,
 }
@@ -80,12 +103,12 @@ fn written_value<'a>(
     cf: ColumnFamily,
     key: &Bytes,
 ) -> Option<Option<&'a Bytes>> {
-    command.keys().find(|it| *it == (cf, key))?;
+    command.keys().find(|written| *written == (cf, key))?;
     Some(match command {
         Command::Put { value, .. } | Command::Append { value, .. } => Some(value),
         Command::CompareAndSet { new, .. } => Some(new),
         Command::Batch { changes } => {
-            changes.iter().rfind(|it| (it.cf, &it.key) == (cf, key))?.value.as_ref()
+            changes.iter().rfind(|change| change.cf == cf && change.key == *key)?.value.as_ref()
         }
         _ => None,
     })
@@ -103,9 +126,8 @@ fn is_last_write(value: Option<&Bytes>, written: Option<&Bytes>) -> bool {
 
 impl Recoveries {
     pub(super) fn new(seed: u64) -> Self {
-        let rng = Rng::new(&("recovery", seed));
         Self {
-            rng,
+            rng: Rng::new(&("recovery", seed)),
             attempts: BTreeMap::new(),
             states: Vec::new(),
             regions: Vec::new(),
@@ -128,19 +150,16 @@ impl Recoveries {
                 HostEvent::Reply(reply)
                     if reply.result.as_ref().is_ok_and(CommandResult::has_written) =>
                 {
-                    self.attempts.entry(reply.id).and_modify(|it| it.is_acknowledged = true);
-                    let latest = self.latest.entry(*store).or_default();
-                    if std::mem::replace(&mut latest.0, *event) != *event {
-                        latest.1.clear();
-                    }
-                    latest.1.push(reply.id);
+                    self.record_acknowledgment(*store, *event, reply.id);
                 }
                 HostEvent::Down => {
-                    self.unsent.extend(self.latest.remove(store).unwrap_or_default().1);
+                    self.unsent.extend(self.latest.remove(store).unwrap_or_default().requests);
                 }
                 HostEvent::Fact(fact) => match &fact.body {
                     FactBody::Proposed { request, at } => {
-                        self.attempts.entry(*request).and_modify(|it| it.index = Some(at.index));
+                        if let Some(attempt) = self.attempts.get_mut(request) {
+                            attempt.index = Some(at.index);
+                        }
                     }
                     FactBody::Recovering(state) => self.states.push((**state).clone()),
                     // A survivor that crashes during its recovery reports the result in `Started`.
@@ -156,6 +175,37 @@ impl Recoveries {
         }
     }
 
+    fn record_acknowledgment(&mut self, store: StoreId, event: EventId, request: RequestId) {
+        if let Some(attempt) = self.attempts.get_mut(&request) {
+            attempt.is_acknowledged = true;
+        }
+        let latest = self.latest.entry(store).or_default();
+        if latest.event != event {
+            *latest = Acknowledgments { event, requests: Vec::new() };
+        }
+        latest.requests.push(request);
+    }
+
+    fn is_acknowledged(&self, request: RequestId) -> bool {
+        self.attempts.get(&request).is_some_and(|attempt| attempt.is_acknowledged)
+    }
+
+    /// Groups by key the attempts that were sent to the predecessors of the `recovered` regions.
+    fn attempts_by_key(
+        &self,
+        recovered: &[Region],
+    ) -> BTreeMap<(ColumnFamily, &Bytes), Vec<&Attempt>> {
+        let mut by_key: BTreeMap<_, Vec<&Attempt>> = BTreeMap::new();
+        for attempt in self.attempts.values() {
+            for (cf, key) in attempt.request.command.keys() {
+                if recovered.iter().any(|region| region.supersedes(attempt.request.epoch, key)) {
+                    by_key.entry((cf, key)).or_default().push(attempt);
+                }
+            }
+        }
+        by_key
+    }
+
     /// Checks a report against the recovered values, without using the survivor's log. Each key
     /// must end with the last acknowledged write that is not reported as lost, or with a write
     /// whose place in the order is `uncertain`. It must not end with a lost write.
@@ -163,40 +213,45 @@ impl Recoveries {
         &self,
         report: &RecoveryReport,
         uncertain: &BTreeSet<RequestId>,
-    ) -> Result<(), String> {
-        let state = self.states.iter().rfind(|it| it.plan.regions == report.regions);
-        let data = &state.ok_or("no store began this recovery")?.data;
-        let lost: BTreeSet<RequestId> = report.lost.listed.iter().map(|it| it.id).collect();
-        let is_acknowledged = |id| self.attempts.get(id).is_some_and(|it| it.is_acknowledged);
-        let mut committed = report.committed.listed.iter();
-        if !lost.iter().all(is_acknowledged)
-            || committed.any(|it| is_acknowledged(&it.id) && !uncertain.contains(&it.id))
-        {
-            return Err("a write is in the wrong list".to_owned());
+    ) -> Result<(), ReportError> {
+        let state = self
+            .states
+            .iter()
+            .rfind(|state| state.plan.regions == report.regions)
+            .ok_or(ReportError::NotStarted)?;
+        let is_certain = |id| self.is_acknowledged(id) && !uncertain.contains(&id);
+        let lost: BTreeSet<RequestId> = report.lost.listed.iter().map(|write| write.id).collect();
+        if let Some(id) = lost.iter().find(|id| !self.is_acknowledged(**id)) {
+            return Err(ReportError::LostButUnacknowledged(*id));
         }
-        let mut by_key: BTreeMap<_, Vec<&Attempt>> = BTreeMap::new();
-        for attempt in self.attempts.values() {
-            for (cf, key) in attempt.request.command.keys() {
-                if report.regions.iter().any(|it| it.supersedes(attempt.request.epoch, key)) {
-                    by_key.entry((cf, key)).or_default().push(attempt);
-                }
-            }
+        if let Some(write) = report.committed.listed.iter().find(|write| is_certain(write.id)) {
+            return Err(ReportError::CommittedButAcknowledged(write.id));
         }
-        for ((cf, key), attempts) in by_key {
-            let value = data.iter().find(|it| (it.cf, &it.key) == (cf, key));
-            let value = value.and_then(|it| it.value.as_ref());
-            let is_last = |it: &&Attempt| {
-                written_value(&it.request.command, cf, key)
-                    .is_some_and(|it| is_last_write(value, it))
+
+        for ((cf, key), attempts) in self.attempts_by_key(&report.regions) {
+            let value = state
+                .data
+                .iter()
+                .find(|pair| pair.cf == cf && pair.key == *key)
+                .and_then(|pair| pair.value.as_ref());
+            let explains_value = |attempt: &Attempt| {
+                written_value(&attempt.request.command, cf, key)
+                    .is_some_and(|written| is_last_write(value, written))
             };
-            let (certain, others): (Vec<&Attempt>, Vec<&Attempt>) = attempts
+            let (certain, others): (Vec<&Attempt>, Vec<&Attempt>) =
+                attempts.into_iter().partition(|attempt| is_certain(attempt.request.id));
+            let last_kept = certain
                 .into_iter()
-                .partition(|it| it.is_acknowledged && !uncertain.contains(&it.request.id));
-            let kept = certain.into_iter().filter(|it| !lost.contains(&it.request.id));
-            let last = kept.max_by_key(|it| (it.request.epoch.range_version(), it.index));
-            if !last.map_or(value.is_none(), |it| is_last(&it)) && !others.iter().any(is_last) {
-                let last = last.map(|it| &it.request);
-                return Err(format!("{key:?} is {value:?}, but the last kept write is {last:?}"));
+                .filter(|attempt| !lost.contains(&attempt.request.id))
+                .max_by_key(|attempt| (attempt.request.epoch.range_version(), attempt.index));
+            let is_explained = last_kept.map_or(value.is_none(), explains_value)
+                || others.into_iter().any(explains_value);
+            if !is_explained {
+                return Err(ReportError::WrongValue {
+                    key: key.clone(),
+                    value: value.cloned(),
+                    last: last_kept.map(|attempt| Box::new(attempt.request.clone())),
+                });
             }
         }
         Ok(())
@@ -214,14 +269,16 @@ impl SoakRun {
             self.add_random_voter();
         }
         let frame = self.sim.conductor_mut().frame().recovery;
-        self.recoveries.has_split_brain |= frame.reports.iter().any(|it| it.rival.is_some());
+        self.recoveries.has_split_brain |=
+            frame.reports.iter().any(|report| report.rival.is_some());
         for outage in frame.outages {
-            let (region, rng) = (outage.region, &mut self.recoveries.rng);
-            let (recovers, crashes, delay_ms) = (rng.chance(200), rng.chance(100), rng.below(30));
+            let recovers = self.recoveries.rng.chance(200);
+            let crashes = self.recoveries.rng.chance(100);
+            let delay_ms = self.recoveries.rng.below(30);
             let Some(store) = outage.survivor.filter(|_| recovers) else {
                 continue;
             };
-            if self.try_act(Action::Recover { region }) && crashes {
+            if self.try_act(Action::Recover { region: outage.region }) && crashes {
                 self.sim.run_ms(delay_ms);
                 self.chosen_steps.push((self.now(), None));
                 self.act(Action::Crash { store });
@@ -232,9 +289,11 @@ impl SoakRun {
 
     /// Replicates a recovered region again, as an operator must if there is no scheduler.
     fn add_random_voter(&mut self) {
-        let (leaders, stores) = (self.region_leaders(), self.store_ids());
-        let rng = &mut self.recoveries.rng;
-        if let (Some(leader), Some(store)) = (rng.pick(&leaders), rng.pick(&stores)) {
+        let leaders = self.region_leaders();
+        let stores = self.store_ids();
+        let leader = self.recoveries.rng.pick(&leaders);
+        let store = self.recoveries.rng.pick(&stores);
+        if let (Some(leader), Some(store)) = (leader, store) {
             self.send_admin_command(
                 leader.store,
                 leader.region.id,
@@ -261,27 +320,27 @@ impl SoakRun {
             }
         }
         let mut uncertain: BTreeSet<RequestId> =
-            sessions.into_values().filter(|it| it.len() > 1).flatten().collect();
+            sessions.into_values().filter(|attempts| attempts.len() > 1).flatten().collect();
         uncertain.extend(&self.recoveries.unsent);
         for report in self.sim.conductor().recovery_reports() {
             if report.lost.count == report.lost.listed.len() as u64 {
-                self.recoveries.check(report, &uncertain).map_err(|what| Reason::History {
-                    region: report.regions.first().map(|it| it.id),
-                    what: format!("the recovery report is wrong: {what}"),
+                self.recoveries.check(report, &uncertain).map_err(|error| Reason::History {
+                    region: report.regions.first().map(|region| region.id),
+                    what: format!("the recovery report is wrong: {error}"),
                     trace: vec![format!("{report:?}")],
                 })?;
             }
-            uncertain.extend(report.lost.listed.iter().map(|it| it.id));
+            uncertain.extend(report.lost.listed.iter().map(|write| write.id));
         }
         Ok(())
     }
 
     pub(super) fn add_recovery_counts(&self, report: &mut SeedReport) {
-        for it in self.sim.conductor().recovery_reports() {
+        for recovery in self.sim.conductor().recovery_reports() {
             report.add_event_count(RareEvent::Recovery, 1);
-            report.add_event_count(RareEvent::RecoveryLostWrite, it.lost.count);
-            report.add_event_count(RareEvent::RecoveryCommittedWrite, it.committed.count);
-            report.add_event_count(RareEvent::RecoveryTombstone, it.tombstoned.len() as u64);
+            report.add_event_count(RareEvent::RecoveryLostWrite, recovery.lost.count);
+            report.add_event_count(RareEvent::RecoveryCommittedWrite, recovery.committed.count);
+            report.add_event_count(RareEvent::RecoveryTombstone, recovery.tombstoned.len() as u64);
         }
         report.add_event_count(RareEvent::SplitBrain, self.recoveries.has_split_brain.into());
     }

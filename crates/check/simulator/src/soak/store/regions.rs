@@ -42,8 +42,7 @@ impl SoakRun {
     /// replicas.
     pub(super) fn stop_region_changes(&mut self) {
         for name in REGION_CHANGE_SETTINGS {
-            let (name, value) = (name.to_owned(), 0);
-            self.act(Action::Set { name, value });
+            self.act(Action::Set { name: name.to_owned(), value: 0 });
         }
         self.bring_stores_online();
     }
@@ -81,8 +80,11 @@ impl SoakRun {
         &self,
         store: StoreId,
     ) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
-        let node = self.sim.node(store).and_then(|node| node.store());
-        node.into_iter().flat_map(raftstore::Store::groups)
+        self.sim
+            .node(store)
+            .and_then(|node| node.store())
+            .into_iter()
+            .flat_map(raftstore::Store::groups)
     }
 
     /// Attempts the final write on each available region that has not completed it.
@@ -105,20 +107,24 @@ impl SoakRun {
 
     /// The region's leader with the highest term among the healed stores.
     pub(super) fn leader_of(&self, region: RegionId) -> Option<(StoreId, LeaderState)> {
-        let leaders = self.plan.core.iter().filter_map(|store| {
-            let mut groups = self.peers_on_store(*store);
-            let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
-            let (_, raft) = groups.find(|(meta, raft)| meta.id == region && leads(raft))?;
-            Some((*store, (raft.term(), raft.hard_state().commit)))
-        });
-        leaders.max_by_key(|(_, (term, _))| *term)
+        self.plan
+            .core
+            .iter()
+            .filter_map(|store| {
+                let (_, raft) = self
+                    .peers_on_store(*store)
+                    .find(|(meta, raft)| meta.id == region && raft.role() == Role::Leader)?;
+                Some((*store, LeaderState { term: raft.term(), commit: raft.hard_state().commit }))
+            })
+            .max_by_key(|(_, leader)| leader.term)
     }
 
     /// Returns the region that currently contains `key`.
     pub(super) fn region_of(&self, key: &[u8]) -> Option<RegionId> {
-        let mut latest = self.latest_regions().into_values();
-        let holder = latest.find(|latest| latest.region.contains(key));
-        holder.map(|latest| latest.region.id)
+        self.latest_regions()
+            .into_values()
+            .find(|latest| latest.region.contains(key))
+            .map(|latest| latest.region.id)
     }
 
     /// Describes each peer on the healed stores, sorted by region.
@@ -148,14 +154,13 @@ impl SoakRun {
                 return Err(stuck_reason(Some(*id), StuckCause::Write, "region rejects writes"));
             };
             let input = ConvergenceInput { region: *id, stores: &latest.stores_with_peer, written };
-            let result = self.checker.check_converged(self.moment(), &input);
-            result.map_err(Reason::Violation)?;
+            self.checker.check_converged(self.moment(), &input).map_err(Reason::Violation)?;
         }
         self.check_region_layout(latest)?;
-        match self.is_multi_region() {
-            true => self.check_scheduler_up_to_date(latest),
-            false => Ok(()),
+        if self.is_multi_region() {
+            self.check_scheduler_up_to_date(latest)?;
         }
+        Ok(())
     }
 
     /// Checks that every peer belongs to its region (M12) and that the regions cover all keys
@@ -171,23 +176,24 @@ impl SoakRun {
                 shape: shape.clone(),
             }));
         }
+        let unavailable =
+            |id: &RegionId| latest.get(id).filter(|latest| latest.expected_unavailable.is_some());
         peers.retain(|seen| {
-            let excused = latest.get(&seen.region).filter(|it| it.expected_unavailable.is_some());
-            excused.is_none_or(|latest| latest.region.peer(seen.peer).is_some())
+            unavailable(&seen.region).is_none_or(|latest| latest.region.peer(seen.peer).is_some())
         });
         // A source peer stays until its store applies the merge, which needs the target's quorum.
         let merged = self.merged_regions();
         peers.retain(|seen| {
             let mut targets = std::iter::successors(merged.get(&seen.region), |id| merged.get(id));
-            !targets.any(|id| latest.get(id).is_some_and(|it| it.expected_unavailable.is_some()))
+            !targets.any(|id| unavailable(id).is_some())
         });
-        // Include unavailable regions, because their key ranges must not count as gaps.
         let lost = latest.values().filter(|latest| latest.expected_unavailable.is_some());
         // Replicas from before a recovery are removed peers too, even if their region's ID is gone.
         peers.retain(|ReportedPeer { shape, .. }| {
-            let replaces = |it: &LatestRegion| it.region.supersedes(shape.epoch, &shape.start);
-            shape.peers.is_empty() || !lost.clone().any(replaces)
+            shape.peers.is_empty()
+                || !lost.clone().any(|latest| latest.region.supersedes(shape.epoch, &shape.start))
         });
+        // Include unavailable regions, because their key ranges must not count as gaps.
         peers.extend(lost.filter_map(|latest| {
             let peer = latest.region.peers.first()?;
             Some(ReportedPeer {
@@ -197,8 +203,7 @@ impl SoakRun {
                 shape: latest.region.clone(),
             })
         }));
-        let result = self.checker.check_regions_converged(self.moment(), &peers);
-        result.map_err(Reason::Violation)
+        self.checker.check_regions_converged(self.moment(), &peers).map_err(Reason::Violation)
     }
 
     /// Checks that the scheduler's view of each available region is up to date. It may be stale for
@@ -207,8 +212,7 @@ impl SoakRun {
         &self,
         latest: &BTreeMap<RegionId, LatestRegion>,
     ) -> Result<(), Reason> {
-        let node = self.sim.node(StoreId::SCHEDULER);
-        let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
+        let Some(scheduler) = self.scheduler() else {
             return Err(stuck_reason(None, StuckCause::Scheduler, "there is no scheduler"));
         };
         let cluster = scheduler.cluster();
@@ -250,8 +254,8 @@ impl SoakRun {
     fn read_available_keys(&mut self) -> Result<(), Reason> {
         for key in self.client_keys() {
             let latest = self.latest_regions();
-            let mut available = available_regions(&latest);
-            let Some((region, _)) = available.find(|(_, latest)| latest.region.contains(&key))
+            let Some((region, _)) =
+                available_regions(&latest).find(|(_, latest)| latest.region.contains(&key))
             else {
                 continue;
             };
@@ -265,9 +269,12 @@ impl SoakRun {
 
     /// Audits the disks of the healed stores, individually and against each other.
     fn audit_disks(&self) -> Result<(), Reason> {
-        let disks = self.plan.core.iter();
-        let image = |store: &StoreId| Some((*store, self.sim.disk(*store)?.image()));
-        let disks: Vec<_> = disks.filter_map(image).collect();
+        let disks: Vec<_> = self
+            .plan
+            .core
+            .iter()
+            .filter_map(|store| Some((*store, self.sim.disk(*store)?.image())))
+            .collect();
         let report = audit::check(&disks);
         match report.findings.first() {
             None => Ok(()),
@@ -288,6 +295,5 @@ fn available_regions(
 }
 
 fn stuck_reason(region: Option<RegionId>, cause: StuckCause, what: impl Into<String>) -> Reason {
-    let what = what.into();
-    Reason::Stuck { region, cause, what }
+    Reason::Stuck { region, cause, what: what.into() }
 }

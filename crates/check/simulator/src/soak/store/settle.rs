@@ -44,51 +44,56 @@ impl SoakRun {
         if self.is_multi_region() {
             self.act(Action::Start { store: StoreId::SCHEDULER });
             self.stop_region_changes();
-            let replacements = self.store_ids().into_iter();
-            let replacements = replacements.filter(|store| store.get() > initial.stores);
+            let replacements =
+                self.store_ids().into_iter().filter(|store| store.get() > initial.stores);
             self.plan.core.extend(replacements);
         }
         let others = self.stores_outside_core();
         self.scheduler_changes.on_heal(&others, self.now());
         if !others.is_empty() {
-            match self.plan.lasting_fault {
-                LastingFault::Crashed => {
-                    for store in others {
-                        self.act(Action::Crash { store });
-                    }
-                }
-                LastingFault::CutOff => {
-                    let groups = vec![self.plan.core.clone(), others];
-                    self.act(Action::Partition { groups });
-                }
-                LastingFault::DiskFull => {
-                    for store in others {
-                        let full = true;
-                        self.act(Action::FillDisk { store, full });
-                        self.act(Action::Start { store });
-                    }
-                }
-                LastingFault::CannotSend => {
-                    let core = self.plan.core.clone().into_iter();
-                    let ways = core.flat_map(|to| others.iter().map(move |from| (*from, to)));
-                    let ways = ways.collect();
-                    self.act(Action::Block { ways });
-                    for store in others {
-                        self.act(Action::Start { store });
-                    }
-                }
-            }
+            self.inject_lasting_fault(others);
         }
         for store in self.plan.core.clone() {
             self.act(Action::Start { store });
         }
     }
 
+    /// Makes the stores outside the core unusable for the rest of the run.
+    fn inject_lasting_fault(&mut self, others: Vec<StoreId>) {
+        match self.plan.lasting_fault {
+            LastingFault::Crashed => {
+                for store in others {
+                    self.act(Action::Crash { store });
+                }
+            }
+            LastingFault::CutOff => {
+                self.act(Action::Partition { groups: vec![self.plan.core.clone(), others] });
+            }
+            LastingFault::DiskFull => {
+                for store in others {
+                    self.act(Action::FillDisk { store, full: true });
+                    self.act(Action::Start { store });
+                }
+            }
+            LastingFault::CannotSend => {
+                let ways = self
+                    .plan
+                    .core
+                    .iter()
+                    .flat_map(|to| others.iter().map(move |from| (*from, *to)))
+                    .collect();
+                self.act(Action::Block { ways });
+                for store in others {
+                    self.act(Action::Start { store });
+                }
+            }
+        }
+    }
+
     /// Returns the stores that were not chosen for healing, including wiped ones that rejoined with
     /// a new ID.
     fn stores_outside_core(&self) -> Vec<StoreId> {
-        let stores = self.store_ids().into_iter();
-        stores.filter(|id| !self.plan.core.contains(id)).collect()
+        self.store_ids().into_iter().filter(|id| !self.plan.core.contains(id)).collect()
     }
 
     /// Waits until the core has converged and accepted a final write, then reads every key. Failing
@@ -121,8 +126,9 @@ impl SoakRun {
         let region = self.sim.conductor().region().id;
         for key in self.client_keys() {
             if !self.read_key(region, &key, end)? {
-                let reason = self.check_converged(LogIndex::new(MAX_SAFE));
-                let reason = reason.expect_err("no log reaches the maximum index");
+                let reason = self
+                    .check_converged(LogIndex::new(MAX_SAFE))
+                    .expect_err("no log reaches the maximum index");
                 return self.fail_unless_quorum_lost(reason);
             }
         }
@@ -151,8 +157,7 @@ impl SoakRun {
 
     /// The keys that clients use.
     pub(super) fn client_keys(&self) -> Vec<Bytes> {
-        let keys = 0..self.plan.clients.keys;
-        keys.map(|key| Bytes::from(format!("k{key:03}"))).collect()
+        (0..self.plan.clients.keys).map(|key| Bytes::from(format!("k{key:03}"))).collect()
     }
 
     pub(super) fn advance_one_poll(&mut self) -> Result<(), Reason> {
@@ -198,8 +203,7 @@ impl SoakRun {
     }
 
     fn submit_as_verifier(&mut self, region: RegionId, command: Command) -> OperationId {
-        let conductor = self.sim.conductor_mut();
-        conductor.submit_as_client(verification_client(region), command)
+        self.sim.conductor_mut().submit_as_client(verification_client(region), command)
     }
 
     fn has_operation_in_state(
@@ -209,9 +213,9 @@ impl SoakRun {
         is_wanted: impl Fn(&OperationState) -> bool,
     ) -> bool {
         let conductor = self.sim.conductor();
-        let mut states =
-            ids.iter().filter_map(|id| conductor.operation_state(verification_client(region), *id));
-        states.any(is_wanted)
+        ids.iter()
+            .filter_map(|id| conductor.operation_state(verification_client(region), *id))
+            .any(is_wanted)
     }
 
     fn has_completed_operation(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
@@ -228,15 +232,13 @@ impl SoakRun {
         let conductor = self.sim.conductor();
         let input =
             ConvergenceInput { region: conductor.region().id, stores: &self.plan.core, written };
-        let result = self.checker.check_converged(self.moment(), &input);
-        result.map_err(Reason::Violation)
+        self.checker.check_converged(self.moment(), &input).map_err(Reason::Violation)
     }
 
     /// Ends the run as [`End::Unavailable`] if faults destroyed the quorum, and fails with `reason`
     /// otherwise.
     fn fail_unless_quorum_lost(&self, reason: Reason) -> Result<End, Reason> {
-        expected_unavailable(&self.voter_conditions())
-            .map_or(Err(reason), |expected_unavailable| Ok(End::Unavailable(expected_unavailable)))
+        expected_unavailable(&self.voter_conditions()).map(End::Unavailable).ok_or(reason)
     }
 
     /// Returns the condition of each voter in a single-region cluster.

@@ -35,11 +35,10 @@ pub(in super::super) fn shrink(
     let before = soak_run.failure(seed, &reason);
     let events = soak_run.moment().event.seq;
     let mut search = ClusterSearch { plan, bug, reason, events, failed_at: None, tries: 0, budget };
-    let run = search.shrink(soak_run.to_reproduction())?;
-    let run = search.remove_useless_steps(run);
-    let (tries, events) = (search.tries, (events, search.events));
+    let shrunk = search.shrink(soak_run.to_reproduction())?;
+    let run = search.remove_useless_steps(shrunk);
     let rerun = Rerun::Stores(Box::new(search.plan), run);
-    ShrunkFailure::new(before, events, tries, rerun, bug)
+    ShrunkFailure::new(before, (events, search.events), search.tries, rerun, bug)
 }
 
 /// Repeats a shrunk run.
@@ -50,8 +49,9 @@ pub(in super::super) fn run_again(
     bug: Option<InjectedBug>,
 ) -> Result<(), Failure> {
     let mut soak_run = SoakRun::new(plan.with_faults(run), bug);
-    let result = soak_run.run_and_check(&mut SeedReport::new(seed));
-    result.map_err(|reason| soak_run.failure(seed, &reason))
+    soak_run
+        .run_and_check(&mut SeedReport::new(seed))
+        .map_err(|reason| soak_run.failure(seed, &reason))
 }
 
 struct ClusterSearch {
@@ -106,8 +106,7 @@ impl ClusterSearch {
             return None;
         }
         // A run that also fails with the correct rules does not demonstrate the injected bug.
-        let passes_without_bug = |_| SoakRun::new(plan, None).run_and_check(&mut report).is_ok();
-        if !self.bug.is_none_or(passes_without_bug) {
+        if self.bug.is_some() && SoakRun::new(plan, None).run_and_check(&mut report).is_err() {
             return None;
         }
         self.events = events;
@@ -140,8 +139,7 @@ impl ClusterSearch {
         for step in &run.steps {
             let pause_us = step.pause_us.unwrap_or_default();
             if pause_us > remaining_us {
-                let (pause_us, script_step) = (Some(remaining_us), None);
-                short.steps.push(Step { pause_us, script_step });
+                short.steps.push(Step { pause_us: Some(remaining_us), script_step: None });
                 return self.choose_candidate_if_failing(short, run);
             }
             remaining_us -= pause_us;
@@ -212,21 +210,25 @@ const SIMPLIFICATIONS: [fn(&mut Plan); 22] = [
     |plan| plan.clients.clients = plan.clients.clients.div_ceil(2),
     |plan| {
         let settings = &mut plan.config.cluster.settings;
-        (settings.heartbeat_ticks, settings.election_ticks) = (4, 8);
+        settings.heartbeat_ticks = 4;
+        settings.election_ticks = 8;
     },
     |plan| {
         change_multiraft_settings(plan, |settings| {
-            (settings.region_heartbeat_ticks, settings.store_heartbeat_ticks) = (4, 10);
+            settings.region_heartbeat_ticks = 4;
+            settings.store_heartbeat_ticks = 10;
         });
     },
     |plan| {
         change_multiraft_settings(plan, |settings| {
-            (settings.balance_region, settings.balance_leader) = (false, false);
+            settings.balance_region = false;
+            settings.balance_leader = false;
         });
     },
     |plan| {
         change_multiraft_settings(plan, |settings| {
-            (settings.repair, settings.replicas) = (false, 3);
+            settings.repair = false;
+            settings.replicas = 3;
         });
     },
     |plan| change_multiraft_settings(plan, |settings| settings.merge_max_bytes = 0),

@@ -162,7 +162,8 @@ fn replay_keeps_the_delay_of_a_crash_during_recovery() {
             && steps[2].pause_us.is_none()
     };
     let plans = (0..1_000).map(|seed| Plan::for_seed(seed, Profile::Store, None));
-    let mut runs = (plans.filter(|plan| plan.recovers)).map(|it| (hash_and_steps(it.clone()), it));
+    let mut runs =
+        plans.filter(|plan| plan.recovers).map(|plan| (hash_and_steps(plan.clone()), plan));
     // A single run may have a delay of zero.
     for _ in 0..2 {
         let found = runs.find(|((_, run), _)| run.steps.windows(3).any(crashes_survivor));
@@ -270,7 +271,8 @@ fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
     assert_eq!(soak_run.wait_for_all_regions(), Ok(End::Converged));
     let voters = region_availability(&soak_run);
     let both = |pair: &[StoreId; 2]| {
-        let has_both = |(voters, _): &&(Vec<StoreId>, _)| pair.iter().all(|it| voters.contains(it));
+        let has_both =
+            |(voters, _): &&(Vec<StoreId>, _)| pair.iter().all(|store| voters.contains(store));
         (1..voters.len()).contains(&voters.iter().filter(has_both).count())
     };
     let stores = 1..=7;

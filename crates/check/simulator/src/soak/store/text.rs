@@ -24,15 +24,15 @@ fn format_action(action: &Action) -> String {
         Append { value } => format!("append {}", text(value)),
         Delete => "delete".to_owned(),
         CompareAndSet { expected, value, ok } => {
-            let (expected, value) = (formatted(expected), text(value));
-            format!("compare-and-set {expected} to {value}: {ok}")
+            format!("compare-and-set {} to {}: {ok}", formatted(expected), text(value))
         }
     }
 }
 
 /// Returns a suffix for the peer's membership role, or an empty string for a plain voter.
 fn role_suffix(members: &ConfState, peer: PeerId) -> &'static str {
-    let [incoming, outgoing] = [&members.voters, &members.outgoing].map(|it| it.contains(&peer));
+    let incoming = members.voters.contains(&peer);
+    let outgoing = members.outgoing.contains(&peer);
     match (incoming, outgoing) {
         (false, false) => " (learner)",
         (false, true) => " (outgoing)",
@@ -44,11 +44,12 @@ fn role_suffix(members: &ConfState, peer: PeerId) -> &'static str {
 /// Formats a peer's current state as one line.
 pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) -> String {
     let epoch = view.region.epoch;
-    let formatted = view.region.peers.iter().map(|peer| {
-        let vote = role_suffix(members, peer.id);
-        format!("{} on {}{vote}", peer.id, peer.store)
-    });
-    let formatted: Vec<String> = formatted.collect();
+    let peers: Vec<String> = view
+        .region
+        .peers
+        .iter()
+        .map(|peer| format!("{} on {}{}", peer.id, peer.store, role_suffix(members, peer.id)))
+        .collect();
     let leader = match (view.role, view.leader) {
         (Role::Leader, _) => String::new(),
         (_, None) => " without a leader".to_owned(),
@@ -66,7 +67,7 @@ pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) 
         view.last,
         view.hard_state.commit,
         view.applied,
-        formatted.join(", "),
+        peers.join(", "),
         view.snapshot,
     )
 }
