@@ -58,9 +58,11 @@ fn print_report(report: &Report) {
 fn describe_replica_comparison(report: &Report) -> &'static str {
     let mut seen = BTreeSet::new();
     let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
-    match replicas.any(|replica| !seen.insert(replica.region)) {
-        true => "the disks agree",
-        false => "agreement was not checked because no two disks share a region",
+    let has_shared_region = replicas.any(|replica| !seen.insert(replica.region));
+    if has_shared_region {
+        "the disks agree"
+    } else {
+        "agreement was not checked because no two disks share a region"
     }
 }
 
@@ -68,13 +70,12 @@ fn print_store(summary: &StoreSummary) {
     let StoreSummary { store, rows, cycle, pairs, .. } = summary;
     println!("  {store}: {rows} rows after cycle {cycle}, {pairs} keys");
     for region in &summary.regions {
-        let (hard, last) = (&region.hard_state, &region.last);
         println!(
             "      {}: term {}, commit {}, last {}, applied {}; {} entries in {} runs",
             region.region,
-            hard.term.get(),
-            hard.commit.get(),
-            last.index.get(),
+            region.hard_state.term.get(),
+            region.hard_state.commit.get(),
+            region.last.index.get(),
             region.applied.get(),
             region.entries,
             region.runs

@@ -81,27 +81,39 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let list = submissions::parse_submission_list(&String::from_utf8_lossy(&bytes));
     let has_link = list.iter().any(|entry| !entry.runs.is_empty());
     ensure!(has_link, "{name} has no link with #run=");
+    let rows = check_in_parallel(&exercise, &list, locale);
+    Ok(report::build_report(&exercise, rows, locale))
+}
+
+/// Checks the submissions on all cores, and returns their rows in the order of `list`.
+fn check_in_parallel(exercise: &Exercise, list: &[Submission], locale: &Locale) -> Vec<Row> {
     let next = AtomicUsize::new(0);
     let work = || {
-        let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        let row = |index| Some((index, check_submission(&exercise, list.get(index)?, locale)));
-        indexes.map_while(row).collect::<Vec<(usize, Row)>>()
+        let mut rows = Vec::new();
+        loop {
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            let Some(submission) = list.get(index) else {
+                return rows;
+            };
+            rows.push((index, check_submission(exercise, submission, locale)));
+        }
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let mut rows: Vec<(usize, Row)> = thread::scope(|scope| {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
-        let rows = threads.into_iter().map(thread::ScopedJoinHandle::join);
-        rows.flat_map(|rows| rows.expect("worker thread panicked")).collect()
+        threads
+            .into_iter()
+            .flat_map(|worker| worker.join().expect("worker thread panicked"))
+            .collect()
     });
     rows.sort_by_key(|(index, _)| *index);
-    let rows = rows.into_iter().map(|(_, row)| row).collect();
-    Ok(report::build_report(&exercise, rows, locale))
+    rows.into_iter().map(|(_, row)| row).collect()
 }
 
 fn check_submission(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
     let start = Instant::now();
     let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
-    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
-    let outcome = outcome.unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
+    let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)))
+        .unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
     report::build_result_row(submission, &outcome, locale)
 }

@@ -4,12 +4,12 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 /// Tracks progress through a known number of work items.
 #[derive(Debug)]
-pub(crate) struct Progress {
+pub(crate) struct ProgressReporter {
     bar: ProgressBar,
     total: u64,
 }
 
-impl Progress {
+impl ProgressReporter {
     /// Starts at 0 of `total` items.
     pub(crate) fn new(total: u64) -> Self {
         let bar = ProgressBar::new(total);

@@ -72,13 +72,15 @@ fn check_totals(totals: &Totals) -> Result<()> {
 
 fn parse_seed_range(text: &str) -> Result<Range<u64>> {
     let (from, to) = text.split_once("..").context("expected a range such as 0..100")?;
-    let number =
-        |text: &str| text.parse::<u64>().with_context(|| format!("`{text}` is not a valid seed"));
-    let (from, to) = (number(from)?, number(to)?);
-    if from >= to {
+    let seeds = parse_seed(from)?..parse_seed(to)?;
+    if seeds.is_empty() {
         bail!("the seed range {text} is empty");
     }
-    Ok(from..to)
+    Ok(seeds)
+}
+
+fn parse_seed(text: &str) -> Result<u64> {
+    text.parse::<u64>().with_context(|| format!("`{text}` is not a valid seed"))
 }
 
 fn parse_bug_name(name: &str) -> Result<&'static str> {
@@ -95,9 +97,13 @@ fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
     if bug.can_run_in(profile) {
         return Ok(());
     }
-    let supported = Profile::VARIANTS.iter().filter(|it| bug.can_run_in(**it));
-    let supported: Vec<String> = supported.map(Profile::to_string).collect();
-    let (name, supported) = (bug.name, supported.join(", "));
+    let profiles: Vec<String> = Profile::VARIANTS
+        .iter()
+        .filter(|other| bug.can_run_in(**other))
+        .map(Profile::to_string)
+        .collect();
+    let name = bug.name;
+    let supported = profiles.join(", ");
     bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {supported}")
 }
 

@@ -10,9 +10,9 @@ pub(super) fn shrink_and_describe(failure: &Failure, bug: Option<InjectedBug>) -
     let Some(shrunk) = shrink(failure.seed, failure.profile, bug, MAX_RUNS) else {
         return "  cannot be shrunk".to_owned();
     };
-    let ((before, after), tries) = (shrunk.events, shrunk.tries);
+    let (before, after) = shrunk.events;
     let mut lines = vec![
-        format!("  shrunk from {before} to {after} events in {tries} runs"),
+        format!("  shrunk from {before} to {after} events in {} runs", shrunk.tries),
         shrunk.after.what.clone(),
         shrunk.describe_cluster(),
     ];

@@ -34,7 +34,7 @@ pub(super) enum Goal {
 impl Goal {
     pub(super) fn is_met(&self, frame: &Frame) -> bool {
         if let Self::Merged(id) = self {
-            return frame.regions.iter().all(|it| it.region.id != *id);
+            return frame.regions.iter().all(|region_frame| region_frame.region.id != *id);
         }
         frame.regions.iter().any(|region_frame| {
             let RegionFrame { region, .. } = region_frame;
@@ -59,8 +59,7 @@ impl Goal {
 /// Checks that every pending admin request eventually finishes.
 pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
     let has_ended = run_until(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
-        let mut requests = session.frame().admin.iter();
-        requests.all(|request| request.state != AdminState::Pending)
+        session.frame().admin.iter().all(|request| request.state != AdminState::Pending)
     })?;
     ensure!(has_ended, "a request never completed: {:?}", session.frame().admin);
     Ok(())
@@ -88,8 +87,7 @@ pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal
 /// lost their quorum.
 pub(super) fn has_lost_data(session: &Session) -> bool {
     use Action::{CorruptRow, RemoveStore, Wipe};
-    let mut actions = session.actions.iter();
-    actions.any(|(_, action)| {
+    session.actions.iter().any(|(_, action)| {
         matches!(action, Some(Wipe { .. } | CorruptRow { .. } | RemoveStore { .. }))
     })
 }
@@ -180,7 +178,7 @@ fn is_range_blocked(session: &Session, region: &Region) -> bool {
 /// Writes to the first key of `region`, retrying until the write succeeds. Returns `false` on
 /// timeout, or if the region has no quorum.
 pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<bool> {
-    let key = [&region.start[..], &[0][..usize::from(region.start.is_empty())]].concat();
+    let key = if region.start.is_empty() { vec![0] } else { region.start.to_vec() };
     let deadline = session.sim.conductor().now().plus(RECOVERY_TIMEOUT_MS * 1_000);
     while session.sim.conductor().now() < deadline && has_quorum(session, region.id) {
         let command = Command::put(key.clone(), "check");
@@ -191,8 +189,9 @@ pub(super) fn write_to_region(session: &mut Session, region: &Region) -> Result<
         };
         let mut state = OperationState::Open;
         run_until(session, RECOVERY_TIMEOUT_MS, |session| {
-            let mut operations = session.frame().operations.iter();
-            if let Some(operation) = operations.find(|operation| operation.id == id) {
+            if let Some(operation) =
+                session.frame().operations.iter().find(|operation| operation.id == id)
+            {
                 state = operation.state.clone();
             }
             state != OperationState::Open
@@ -243,18 +242,16 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
     };
     let members = leader.conf_state();
     let is_running = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
+    let has_caught_up = |voter: PeerId| {
+        groups().any(|(_, raft)| raft.id() == voter && raft.applied_index() >= leader.commit())
+    };
     let mut voters =
         region.peers.iter().filter(|peer| members.is_voter(peer.id) && is_running(peer.store));
-    !members.is_joint()
-        && voters.all(|voter| {
-            groups()
-                .any(|(_, raft)| raft.id() == voter.id && raft.applied_index() >= leader.commit())
-        })
+    !members.is_joint() && voters.all(|voter| has_caught_up(voter.id))
 }
 
 fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> {
-    let stores = session.sim.conductor().stores();
-    stores.filter_map(|store| session.sim.node(store)?.store())
+    session.sim.conductor().stores().filter_map(|store| session.sim.node(store)?.store())
 }
 
 /// Runs the cluster until `is_done` returns true. Returns false if that takes more than

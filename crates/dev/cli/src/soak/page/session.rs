@@ -125,9 +125,10 @@ impl Session {
     }
 
     fn has_corrupted(&self, disk: StoreId) -> bool {
-        self.actions
-            .iter()
-            .any(|(_, action)| matches!(action, Some(Action::CorruptRow { store, .. }) if *store == disk))
+        self.actions.iter().any(|(_, action)| match action {
+            Some(Action::CorruptRow { store, .. }) => *store == disk,
+            _ => false,
+        })
     }
 
     /// Runs a command as if the user clicked and confirmed it. Returns whether it sent an action.
@@ -140,16 +141,17 @@ impl Session {
     /// open and the timeline is not left rewound.
     pub(super) fn send_inputs(&mut self, msgs: impl IntoIterator<Item = Msg>) -> bool {
         let mut page = self.page.clone();
-        let msgs = msgs.into_iter();
-        let effects = msgs.flat_map(|msg| page.update(Event::Msg(msg), 0.0));
-        let actions = effects.filter_map(|effect| match effect {
-            Effect::Send(message) => match *message {
-                ToConductor::Act { id, action } => Some((id, action)),
+        let actions: Vec<_> = msgs
+            .into_iter()
+            .flat_map(|msg| page.update(Event::Msg(msg), 0.0))
+            .filter_map(|effect| match effect {
+                Effect::Send(message) => match *message {
+                    ToConductor::Act { id, action } => Some((id, action)),
+                    _ => None,
+                },
                 _ => None,
-            },
-            _ => None,
-        });
-        let actions: Vec<_> = actions.collect();
+            })
+            .collect();
         if actions.is_empty() {
             return false;
         }
@@ -211,8 +213,11 @@ impl Session {
         for store in self.sim.conductor().stores() {
             let node = self.sim.node(store).and_then(|node| node.store());
             for (region, raft) in node.into_iter().flat_map(raftstore::Store::groups) {
-                let (role, term, applied) = (raft.role(), raft.term(), raft.applied_index());
-                let (peer, members) = (raft.id(), raft.conf_state());
+                let peer = raft.id();
+                let role = raft.role();
+                let term = raft.term();
+                let applied = raft.applied_index();
+                let members = raft.conf_state();
                 lines.push(format!(
                     "{store} {peer}: {role:?} in {term}, applied {applied}, {region:?}, {members:?}"
                 ));

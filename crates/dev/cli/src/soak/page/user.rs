@@ -104,7 +104,8 @@ impl User {
         session.show_region(self.rng.index(session.frame().regions.len()));
         let region = session.frame().region.id;
         let stores = session.page.stores();
-        let (store, other) = (self.pick(&stores), self.pick(&stores));
+        let store = self.pick(&stores);
+        let other = self.pick(&stores);
         let (command, goal) = match self.rng.below(15) {
             0..=2 => return self.set_random_voters(session),
             3 | 11 => return self.split_at_random_key(session),
@@ -209,9 +210,13 @@ impl User {
     fn submit_client_command(&mut self, session: &mut Session) {
         use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
         let kind = self.pick(&[Put, Put, Put, Get, Get, Delete, Scan, Append, CompareAndSet]);
-        let replicas = session.page.stores().into_iter();
-        let replicas = replicas.flat_map(|store| Consistency::ALL.map(|kind| Some((store, kind))));
-        let replicas: Vec<_> = replicas.chain([None; 3]).collect();
+        let replicas: Vec<_> = session
+            .page
+            .stores()
+            .into_iter()
+            .flat_map(|store| Consistency::ALL.map(|consistency| Some((store, consistency))))
+            .chain([None; 3])
+            .collect();
         let inputs = [
             ClientMsg::Edit(Field::Replica, replica_option(self.pick(&replicas))),
             ClientMsg::Edit(Field::Key, self.random_key()),
