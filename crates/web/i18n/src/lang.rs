@@ -19,13 +19,19 @@ impl Lang {
     /// The BCP 47 tag, as used in file names, URLs and storage.
     #[must_use]
     pub const fn tag(self) -> &'static str {
-        ["en", "zh-CN"][self as usize]
+        match self {
+            Self::En => "en",
+            Self::Zh => "zh-CN",
+        }
     }
 
     /// The name of the language in the language itself.
     #[must_use]
     pub const fn native_name(self) -> &'static str {
-        ["English", "中文"][self as usize]
+        match self {
+            Self::En => "English",
+            Self::Zh => "中文",
+        }
     }
 
     /// The language code: the BCP 47 tag without its region subtag, such as `zh`.
@@ -37,8 +43,8 @@ impl Lang {
     /// The language of a tag such as `zh`, `zh-CN` or `en-GB`.
     #[must_use]
     pub fn from_tag(tag: &str) -> Option<Self> {
-        let matches = |lang: &Self| lang.code().eq_ignore_ascii_case(primary_subtag(tag));
-        Self::ALL.into_iter().find(matches)
+        let code = primary_subtag(tag);
+        Self::ALL.into_iter().find(|lang| lang.code().eq_ignore_ascii_case(code))
     }
 
     /// Returns the argument `zh` if this language is Chinese, and the argument `en` otherwise.

@@ -1,49 +1,55 @@
-//! Formats messages in one language, with a minimal parser for Project Fluent locale files.
-//!
-//! Our files use only variables and numeric selectors, so messages are parsed lazily here.
-//! `fluent-bundle` would make up a tenth of the WebAssembly binary, and even `fluent-syntax` slows
-//! startup. A test checks every message against `fluent-syntax`.
+//! Formats messages in one language, with Project Fluent.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, sync::Arc};
+
+use fluent_bundle::{
+    FluentArgs, FluentError, FluentResource, FluentValue,
+    concurrent::FluentBundle,
+    resolver::{ResolverError, errors::ReferenceKind},
+    types::{FluentNumber, FluentNumberOptions},
+};
 
 use crate::{Arg, Lang, Message};
+
+/// Fluent stores numbers as `f64`, which represents integers exactly up to this value.
+const MAX_EXACT_NUMBER: u64 = 1 << 53;
 
 /// The loaded Fluent files of one language.
 pub struct Locale {
     /// The language of the files.
     pub lang: Lang,
-    file: String,
-    /// Byte offset of each message, sorted by key.
-    offsets: Vec<usize>,
+    resources: Vec<Arc<FluentResource>>,
+    bundle: FluentBundle<Arc<FluentResource>>,
 }
 
 /// Variable names and their values.
 type Args = [(Cow<'static, str>, Arg)];
 
-/// The key of the message at the start of `text`.
-fn leading_key(text: &str) -> &str {
-    text.split(' ').next().unwrap_or_default()
-}
-
 impl Locale {
-    /// Indexes the messages in `text`, the content of a locale file.
+    /// Parses `text`, the content of a locale file. Malformed messages are skipped.
     #[must_use]
     pub fn parse(lang: Lang, text: &str) -> Self {
-        let (mut offsets, mut at) = (Vec::new(), 0);
-        for line in text.split_inclusive('\n') {
-            if line.starts_with(|ch: char| ch.is_ascii_lowercase()) {
-                let is_before = |other: &usize| leading_key(&text[*other..]) < leading_key(line);
-                offsets.insert(offsets.partition_point(is_before), at);
-            }
-            at += line.len();
-        }
-        Self { lang, file: text.to_owned(), offsets }
+        Self::from_resources(lang, vec![parse_resource(text)])
     }
 
     /// Returns a copy with the content of another locale file in the same language added.
     #[must_use]
     pub fn with_source(&self, text: &str) -> Self {
-        Self::parse(self.lang, &format!("{}{text}", self.file))
+        let mut resources = self.resources.clone();
+        resources.push(parse_resource(text));
+        Self::from_resources(self.lang, resources)
+    }
+
+    fn from_resources(lang: Lang, resources: Vec<Arc<FluentResource>>) -> Self {
+        let language_id = lang.tag().parse().expect("every language has a valid tag");
+        let mut bundle = FluentBundle::new_concurrent(vec![language_id]);
+        // All our languages run left to right, and isolation marks would end up in copied text.
+        bundle.set_use_isolating(false);
+        bundle.set_formatter(Some(|value, _| format_grouped_number(value)));
+        for resource in &resources {
+            bundle.add_resource_overriding(Arc::clone(resource));
+        }
+        Self { lang, resources, bundle }
     }
 
     /// Formats the message `key`, which has no variables.
@@ -76,124 +82,78 @@ impl Locale {
         }
     }
 
-    /// Returns the unparsed source of the message `name`: its value, followed by its attributes.
-    fn message_source(&self, name: &str) -> Option<&str> {
-        // The space after a key sorts before any character of a key, so it need not be found.
-        let is_before = |offset: &usize| &self.file.as_bytes()[*offset..] < name.as_bytes();
-        let offset = *self.offsets.get(self.offsets.partition_point(is_before))?;
-        let text = &self.file[offset..];
-        let value = text.strip_prefix(name)?.strip_prefix(" =")?;
-        let is_next =
-            |line: &str| line.starts_with(|ch: char| ch == '#' || ch.is_ascii_lowercase());
-        let mut lines = value.split_inclusive('\n');
-        let first = lines.next()?.len();
-        let rest = lines.take_while(|line| !is_next(line));
-        Some(&value[..first + rest.map(str::len).sum::<usize>()])
-    }
-
     /// Whether a loaded file defines `key`.
     #[must_use]
     pub fn has_message(&self, key: &str) -> bool {
-        self.message_source(key).is_some()
-    }
-
-    fn format_message(&self, key: &str, args: &Args) -> String {
-        let mut text = String::new();
-        match self.message_source(key) {
-            Some(source) => {
-                let pattern = source.split("\n    .").next().unwrap_or_default();
-                self.write_pattern(&mut text, pattern.trim(), args);
-            }
-            // In the browser, the locale file may still be loading, so show nothing. In native
-            // builds a missing key is a bug, so show the key itself.
-            None if cfg!(target_arch = "wasm32") => {}
-            None => text.push_str(key),
-        }
-        text
+        self.bundle.has_message(key)
     }
 
     /// The attribute `name` of the message `key`, or `None` if it has none.
     #[must_use]
     pub fn attribute(&self, key: &str, name: &str) -> Option<String> {
-        let mut attributes = self.message_source(key)?.split("\n    .").skip(1);
-        let pattern =
-            attributes.find_map(|attribute| attribute.strip_prefix(name)?.strip_prefix(" ="))?;
-        Some(pattern.trim().to_owned())
+        let pattern = self.bundle.get_message(key)?.get_attribute(name)?.value();
+        Some(self.bundle.format_pattern(pattern, None, &mut Vec::new()).into_owned())
     }
 
-    /// Formats a Fluent pattern with `args` and appends it to `out`. Supports plain text,
-    /// variables (`{ $name }`) and selectors (`{ $count -> [one] text *[other] text }`).
-    fn write_pattern(&self, out: &mut String, mut pattern: &str, args: &Args) {
-        while let Some((text, rest)) = pattern.split_once('{') {
-            out.push_str(text);
-            let inside;
-            (inside, pattern) = rest.split_at(find_closing_brace(rest));
-            pattern = &pattern[1..];
-            let (name, variants) = inside.split_once("->").unwrap_or((inside, ""));
-            let name = name.trim().trim_start_matches('$');
-            let arg = args.iter().find(|(known, _)| *known == name);
-            match arg.map(|(_, arg)| arg) {
-                Some(arg) if variants.is_empty() => out.push_str(&self.format_arg(arg)),
-                Some(Arg::Count(count) | Arg::Number(count)) => {
-                    self.write_pattern(out, self.select_variant(variants, Some(*count)), args);
-                }
-                _ => self.write_pattern(out, self.select_variant(variants, None), args),
-            }
+    fn format_message(&self, key: &str, args: &Args) -> String {
+        let Some(pattern) = self.bundle.get_message(key).and_then(|message| message.value()) else {
+            // In the browser, the locale file may still be loading, so show nothing. In native
+            // builds a missing key is a bug, so show the key itself.
+            return if cfg!(target_arch = "wasm32") { String::new() } else { key.to_owned() };
+        };
+        let mut values = FluentArgs::new();
+        // In reverse, so that the first value of a repeated variable wins.
+        for (name, arg) in args.iter().rev() {
+            values.set(name.as_ref(), self.to_fluent_value(arg));
         }
-        out.push_str(pattern);
+        let mut errors = Vec::new();
+        let text = self.bundle.format_pattern(pattern, Some(&values), &mut errors).into_owned();
+        if errors.is_empty() {
+            return text;
+        }
+        // Leave a variable without a value blank. Fluent would show `{$name}` to the user.
+        for name in errors.into_iter().filter_map(missing_variable) {
+            values.set(name, "");
+        }
+        self.bundle.format_pattern(pattern, Some(&values), &mut Vec::new()).into_owned()
     }
 
-    /// Selects the variant for `count`. Each variant starts on its own line, and `*` marks the
-    /// default.
-    fn select_variant<'a>(&self, variants: &'a str, count: Option<u64>) -> &'a str {
-        let (mut default, mut rest) = ("", variants.trim_start());
-        while let Some((star, tail)) = rest.split_once('[') {
-            let (key, after) = tail.split_once(']').unwrap_or_default();
-            let text;
-            (text, rest) = after.split_at(find_variant_end(after));
-            let is_match =
-                |count| key == plural_category(self.lang, count) || key == count.to_string();
-            if count.is_some_and(is_match) {
-                return text.trim();
+    fn to_fluent_value(&self, arg: &Arg) -> FluentValue<'static> {
+        match *arg {
+            Arg::Count(count) if count <= MAX_EXACT_NUMBER => count.into(),
+            // A number matches a variant such as `[0]` only if it has the default options.
+            Arg::Number(number) if number < 1_000 => number.into(),
+            Arg::Number(number) if number <= MAX_EXACT_NUMBER => {
+                let options = FluentNumberOptions { use_grouping: false, ..Default::default() };
+                FluentNumber::new(number as f64, options).into()
             }
-            if star.contains('*') {
-                default = text.trim();
-            }
+            _ => self.format_arg(arg).into(),
         }
-        default
     }
 }
 
-/// Returns the offset of the matching `}` in `text`, which starts just after a `{`.
-fn find_closing_brace(text: &str) -> usize {
-    let mut depth = 1;
-    let mut bytes = text.bytes();
-    let end = bytes.position(|byte| {
-        depth += i32::from(byte == b'{') - i32::from(byte == b'}');
-        depth == 0
-    });
-    end.expect("unclosed brace")
-}
-
-/// The offset of the next variant, skipping nested selectors.
-fn find_variant_end(text: &str) -> usize {
-    let (mut depth, mut at) = (0, 0);
-    for line in text.split_inclusive('\n') {
-        if depth == 0 && at > 0 && line.trim_start().starts_with(['[', '*']) {
-            break;
-        }
-        depth += line.matches('{').count();
-        depth -= line.matches('}').count();
-        at += line.len();
+fn parse_resource(text: &str) -> Arc<FluentResource> {
+    match FluentResource::try_new(text.to_owned()) {
+        Ok(resource) | Err((resource, _)) => Arc::new(resource),
     }
-    at
 }
 
-/// The plural category of a whole number, as Unicode defines it.
-const fn plural_category(lang: Lang, count: u64) -> &'static str {
-    match (lang, count) {
-        (Lang::En, 1) => "one",
-        _ => "other",
+/// Formats a number that needs thousands separators, which `fluent-bundle` does not implement.
+fn format_grouped_number(value: &FluentValue<'_>) -> Option<String> {
+    match value {
+        FluentValue::Number(number) if number.options.use_grouping => {
+            Some(group_digits(number.value as u64))
+        }
+        _ => None,
+    }
+}
+
+fn missing_variable(error: FluentError) -> Option<String> {
+    match error {
+        FluentError::ResolverError(ResolverError::Reference(ReferenceKind::Variable { id })) => {
+            Some(id)
+        }
+        _ => None,
     }
 }
 
@@ -213,11 +173,6 @@ pub fn group_digits(number: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use fluent_syntax::{
-        ast::{Entry, Expression, InlineExpression, Pattern, PatternElement, VariantKey},
-        parser,
-    };
-
     use super::*;
 
     const SAMPLE_LOCALE: &str = "\
@@ -251,73 +206,30 @@ named = { $store } leads, { $count ->
         assert_eq!(text, " leads, 1 stores follow.");
     }
 
-    /// Formats a pattern parsed by `fluent-syntax`, with every variable set to `count`. The result
-    /// is the expected output of our own parser.
-    fn format_expected_text(lang: Lang, pattern: &Pattern<&str>, count: u64) -> String {
-        let mut text = String::new();
-        for element in &pattern.elements {
-            let expression = match element {
-                PatternElement::TextElement { value } => {
-                    text.push_str(value);
-                    continue;
-                }
-                PatternElement::Placeable { expression } => expression,
-            };
-            let variable = match expression {
-                Expression::Inline(variable) => {
-                    text.push_str(&count.to_string());
-                    variable
-                }
-                Expression::Select { selector, variants } => {
-                    let is_match = |key: &VariantKey<&str>| match key {
-                        VariantKey::NumberLiteral { value } => *value == count.to_string(),
-                        VariantKey::Identifier { name } => *name == plural_category(lang, count),
-                    };
-                    let chosen = variants.iter().find(|variant| is_match(&variant.key));
-                    let default = || variants.iter().find(|variant| variant.default);
-                    let chosen = chosen.or_else(default).expect("a default");
-                    text.push_str(&format_expected_text(lang, &chosen.value, count));
-                    selector
-                }
-            };
-            let is_variable = matches!(variable, InlineExpression::VariableReference { .. });
-            assert!(is_variable, "only variables and selectors are supported: {expression:?}");
-        }
-        text
-    }
-
-    /// The names of all variables in a text.
-    fn variable_names(text: &str) -> Vec<&str> {
-        let named = text.split('$').skip(1);
-        named.filter_map(|rest| rest.split([' ', '}']).next()).collect()
+    #[test]
+    fn only_counts_have_thousands_separators() {
+        let locale = Locale::parse(Lang::En, "value = ({ $value })");
+        let format = |value| locale.tr("value", [("value", value)]);
+        assert_eq!(format(Arg::Count(12_345)), "(12\u{2009}345)");
+        assert_eq!(format(Arg::Number(12_345)), "(12345)");
+        assert_eq!(format(Arg::Number(u64::MAX)), "(18446744073709551615)");
     }
 
     #[test]
-    fn all_messages_match_fluent_parser() {
+    fn added_source_overrides_earlier_messages() {
+        let locale = Locale::parse(Lang::En, "a = One\nb = Two").with_source("b = Three");
+        assert_eq!(locale.t("a"), "One");
+        assert_eq!(locale.t("b"), "Three");
+    }
+
+    #[test]
+    fn all_locale_files_are_valid_fluent() {
         let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/locales");
         for entry in std::fs::read_dir(directory).expect("the directory exists") {
             let path = entry.expect("a readable entry").path();
-            let tag = path.to_str().and_then(|path| path.rsplit(['.', '/']).nth(1));
-            let lang = tag.and_then(Lang::from_tag).expect("a language tag");
-            let file = &*std::fs::read_to_string(&path).expect("a readable file");
-            let locale = Locale::parse(lang, file);
-            let messages = parser::parse_runtime(file).expect("valid Fluent syntax").body;
-            for message in messages {
-                let Entry::Message(message) = message else {
-                    continue;
-                };
-                let (key, value) = (message.id.name, message.value.expect("message has a value"));
-                for count in [0, 1, 2, 5] {
-                    let names = variable_names(file);
-                    let arg = |name: &str| (Cow::Owned(name.to_owned()), Arg::Number(count));
-                    let args: Vec<_> = names.into_iter().map(arg).collect();
-                    let text = locale.format_message(key, &args);
-                    assert_eq!(text, format_expected_text(lang, &value, count), "{key}");
-                }
-                for attribute in message.attributes {
-                    let text = Some(format_expected_text(lang, &attribute.value, 0));
-                    assert_eq!(locale.attribute(key, attribute.id.name), text, "{key}");
-                }
+            let text = std::fs::read_to_string(&path).expect("a readable file");
+            if let Err((_, errors)) = FluentResource::try_new(text) {
+                panic!("{}: {errors:?}", path.display());
             }
         }
     }

@@ -46,10 +46,13 @@ impl Arg {
     /// Joins `items` into a localized list. The message `key` defines how to join two items, for
     /// example `{ $head }, { $tail }`.
     pub fn join<T: Into<Self>>(key: &'static str, items: impl IntoIterator<Item = T>) -> Self {
-        let pair = |head, tail| Message::new(key).with("head", head).with("tail", tail);
-        let items = items.into_iter().map(Into::into);
-        let joined = items.reduce(|head: Self, tail: Self| pair(head, tail).into());
-        joined.unwrap_or_else(|| "".into())
+        items
+            .into_iter()
+            .map(Into::into)
+            .reduce(|head: Self, tail: Self| {
+                Message::new(key).with("head", head).with("tail", tail).into()
+            })
+            .unwrap_or_else(|| "".into())
     }
 }
 
