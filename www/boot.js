@@ -15,11 +15,7 @@ self.fetchFile = (url) =>
 addEventListener("hashchange", () => location.hash.startsWith("#kit=") && location.reload());
 
 const root = document.documentElement;
-const loadVersions = () => import("./versions.js").catch(console.warn);
-// Opens a recording in the engine version that recorded it. The Rust code also calls this.
-self.forwardRun = async (run) => (await loadVersions())?.forwardRun(run);
 if (!root.dataset.failed) {
-  if (location.hash.startsWith("#run=")) await forwardRun(location.hash);
   try {
     await init({ module_or_path: new URL("./app_bg.wasm", import.meta.url) });
   } catch (error) {
@@ -28,9 +24,6 @@ if (!root.dataset.failed) {
     root.dataset.failed ??= "no-module";
     document.getElementById("failed-detail").textContent = String(error);
     throw error;
-  }
-  if (location.pathname.includes(`/e${root.dataset.engine}/`)) {
-    loadVersions().then((module) => module?.showVersionNotice());
   }
   const query = new URLSearchParams(location.search);
   if (query.get("embed") === "1") import("./embed.frame.js");

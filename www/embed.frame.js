@@ -50,8 +50,7 @@ function neededHeight() {
     columns[isFullWidth ? 0 : box.offsetLeft < 2 ? 1 : 2] += height(box);
   }
   const zoom = Number(getComputedStyle(document.documentElement).getPropertyValue("--ui-zoom"));
-  const line = document.getElementById("engine-line")?.offsetHeight ?? 0;
-  return Math.ceil((columns[0] + Math.max(columns[1], columns[2])) * (zoom || 1)) + line;
+  return Math.ceil((columns[0] + Math.max(columns[1], columns[2])) * (zoom || 1));
 }
 
 let [reportedHeight, timer, isStale] = [0, 0, false];

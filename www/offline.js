@@ -1,5 +1,5 @@
 // Service worker that serves the page offline from a cached copy of one build. It is registered by
-// offline.start.js. Each engine version and the front page register one.
+// offline.start.js.
 //
 // files.json lists the files of the deployed build with their hashes. All open windows load from
 // the same build: from its cache, or from the host until the cache is complete. Caching is disabled
@@ -112,8 +112,6 @@ addEventListener("fetch", (event) => {
   const { request } = event;
   const url = baseUrl(request);
   if (request.method !== "GET" || !url.startsWith(PAGE)) return;
-  // Skip engine directories: each has its own service worker.
-  if (/^e\d+\//.test(url.slice(PAGE.length))) return;
   if (isPage(url) && request.mode === "navigate") event.respondWith(handleNavigation(request));
   if (request.mode === "navigate") return;
   // Firefox removes a service worker that answers several requests with a network error.

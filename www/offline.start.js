@@ -1,20 +1,15 @@
 // Registers `offline.js` to cache the page. boot.js loads this after a delay.
 
-async function requestCaching(directory) {
+async function requestCaching() {
   // The host can disable caching. See `offline.js`.
-  const { ok, headers } = await fetch(`${directory}files.json`, { method: "HEAD" });
+  const { ok, headers } = await fetch("./files.json", { method: "HEAD" });
   if (!ok || headers.get("Cache-Control")?.includes("no-store")) return;
-  const { active, waiting, installing } = await navigator.serviceWorker.register(
-    `${directory}offline.js`,
-  );
+  const { active, waiting, installing } = await navigator.serviceWorker.register("./offline.js");
   (active ?? waiting ?? installing).postMessage(null);
 }
 
 try {
-  await requestCaching("./");
-  // The newest engine also caches the release's front page, where visitors return.
-  const { ENGINE, newestEngine } = await import("./versions.js");
-  if ((await newestEngine()) === ENGINE) await requestCaching("../");
+  await requestCaching();
 } catch {
   // Caching is optional: ignore network and storage errors.
 }

@@ -1,4 +1,4 @@
-# Deploys the latest release, with all its engine versions, to GitHub Pages.
+# Deploys the latest release to GitHub Pages.
 name: Pages
 
 on:

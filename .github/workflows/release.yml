@@ -1,4 +1,4 @@
-# Publishes the tested build, together with the engine versions from the previous release.
+# Publishes the tested build.
 name: Release
 
 on:
@@ -7,9 +7,6 @@ on:
 
 permissions:
   contents: read
-
-# Each release builds on the previous release's archive, so run them one at a time.
-concurrency: release
 
 jobs:
   test:
@@ -29,17 +26,7 @@ jobs:
           name: page
           path: dist
       - run: rustup default 1.95
-      # This step fails if GitHub is unreachable, so a release never silently drops older engines.
-      - id: last
-        run: gh release list --exclude-drafts --limit 1 --json tagName --jq '.[] | "tag=" + .tagName' >> "$GITHUB_OUTPUT"
-      - if: steps.last.outputs.tag == ''
-        run: cargo xtask release --page dist --tag "$GITHUB_REF_NAME"
-      - if: steps.last.outputs.tag != ''
-        env:
-          LAST: ${{ steps.last.outputs.tag }}
-        run: |
-          gh release download "$LAST" --pattern '*.tar.gz' --output earlier.tar.gz
-          cargo xtask release --page dist --tag "$GITHUB_REF_NAME" --earlier earlier.tar.gz
+      - run: cargo xtask release --page dist --tag "$GITHUB_REF_NAME"
       - working-directory: target/release-files
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes ./*.tar.gz ./*.tgz SHA256SUMS
 

@@ -40,14 +40,14 @@ const START_FLOOR: &str = "
     window.relay = new Worker('floor.js');
     window.relay.postMessage({ perSecond: a[0] });";
 
-/// Script that returns the floor's [`Progress`].
-const GET_FLOOR_PROGRESS: &str = "
+/// Script that returns the floor's [`WriteCounters`].
+const GET_FLOOR_COUNTERS: &str = "
     window.relay.postMessage(null);
     const { data } = await new Promise((resolve) => { window.relay.onmessage = resolve; });
     return { real_ms: performance.now(), virtual_ms: 0, writes: data };";
 
-/// Script that returns the page's [`Progress`].
-pub(crate) const GET_PROGRESS: &str = "
+/// Script that returns the page's [`WriteCounters`].
+pub(crate) const GET_COUNTERS: &str = "
     const { now, load } = JSON.parse(window.playground.frame());
     return { real_ms: performance.now(), virtual_ms: now / 1000, writes: load.done };";
 
@@ -110,14 +110,14 @@ const GET_CLICK_LATENCIES: &str = "
 
 /// Cumulative counters at one instant.
 #[derive(Debug, Deserialize)]
-pub(crate) struct Progress {
+pub(crate) struct WriteCounters {
     real_ms: f64,
     virtual_ms: f64,
     /// The number of acknowledged writes.
     writes: f64,
 }
 
-impl Progress {
+impl WriteCounters {
     /// Acknowledged writes per second of real time.
     pub(crate) fn write_rate_since(&self, earlier: &Self) -> f64 {
         (self.writes - earlier.writes) * 1_000.0 / (self.real_ms - earlier.real_ms)
@@ -135,11 +135,11 @@ struct Sample {
 }
 
 impl Sample {
-    /// Measures for `window`. The script `get_progress` must return a [`Progress`].
-    async fn take(page: &Page, get_progress: &str, window: Duration) -> Result<Self> {
-        let before: Progress = page.eval_async(get_progress, &[]).await?;
+    /// Measures for `window`. The script `get_counters` must return a [`WriteCounters`].
+    async fn take(page: &Page, get_counters: &str, window: Duration) -> Result<Self> {
+        let before: WriteCounters = page.eval_async(get_counters, &[]).await?;
         let cpu = page.session.cpu_usage(window).await;
-        let after: Progress = page.eval_async(get_progress, &[]).await?;
+        let after: WriteCounters = page.eval_async(get_counters, &[]).await?;
         let virtual_ms = after.virtual_ms - before.virtual_ms;
         Ok(Self {
             cpu,
@@ -150,8 +150,9 @@ impl Sample {
 
     fn compare(&self, case: &str, floor: &Self) -> [Measurement; 2] {
         [
-            per_second(&format!("{case}, writes"), self.write_rate).with_floor(floor.write_rate),
-            cpu_percent(&format!("{case}, CPU"), self.cpu).with_floor(floor.cpu),
+            per_second(&format!("{case}, writes"), self.write_rate)
+                .with_reference(floor.write_rate),
+            cpu_percent(&format!("{case}, CPU"), self.cpu).with_reference(floor.cpu),
         ]
     }
 
@@ -160,12 +161,13 @@ impl Sample {
     }
 }
 
-async fn measure_floor((session, server): &Browser, rate: u32) -> Result<Sample> {
+async fn measure_floor(browser: &Browser, rate: u32) -> Result<Sample> {
+    let Browser { session, server } = browser;
     let page = Page::new(session.clone(), &server.url("/floor.html"));
     session.driver.goto(page.url.as_str()).await?;
     page.eval_async::<Value>(START_FLOOR, &[json!(rate)]).await?;
     sleep(WARM_UP).await;
-    let sample = Sample::take(&page, GET_FLOOR_PROGRESS, LONG_WINDOW).await?;
+    let sample = Sample::take(&page, GET_FLOOR_COUNTERS, LONG_WINDOW).await?;
     page.eval::<Value>("window.relay.terminate()", &[]).await?;
     Ok(sample)
 }
@@ -209,7 +211,8 @@ async fn stop_and_check(page: &Page) -> Result<bool> {
 async fn measure_clicks(page: &Page, case: &str, window: Duration) -> Result<Measurement> {
     let selectors = CLICKED_BUTTONS.map(|id| by(id).to_string());
     let centers: Vec<[i64; 2]> = page.eval_async(OBSERVE_CLICKS, &[json!(selectors)]).await?;
-    let (started, mut count) = (Instant::now(), 0);
+    let started = Instant::now();
+    let mut count = 0;
     while started.elapsed() < window {
         for [x, y] in &centers {
             let chain = page.session.action_chain();
@@ -225,18 +228,30 @@ async fn measure_clicks(page: &Page, case: &str, window: Duration) -> Result<Mea
     Ok(Measurement::new(&name, percentile_95(latencies), "ms, p95"))
 }
 
+/// A workload at [`FULL_RATE`].
+struct FullLoadCase {
+    name: &'static str,
+    keys: u32,
+    window: Duration,
+}
+
+const FULL_LOAD_CASES: [FullLoadCase; 2] = [
+    FullLoadCase { name: "full load", keys: 8, window: Duration::from_secs(60) },
+    FullLoadCase { name: "1,000 keys", keys: 1_000, window: Duration::from_secs(15) },
+];
+
 /// Measures a new cluster under full load while a user clicks. Also returns whether the result is
 /// valid, which requires that the checks passed unless the build cannot run at the full rate.
 async fn measure_full_load(
     page: &Page,
-    (case, keys, seconds): (&str, u32, u64),
+    case: FullLoadCase,
     floor: &Sample,
 ) -> Result<(Vec<Measurement>, bool)> {
+    let FullLoadCase { name: case, keys, window } = case;
     let rate = start_writes(page, FULL_RATE, keys).await?;
     sleep(WARM_UP).await;
-    let window = Duration::from_secs(seconds);
     let (sample, clicks) = tokio::try_join!(
-        Sample::take(page, GET_PROGRESS, window),
+        Sample::take(page, GET_COUNTERS, window),
         measure_clicks(page, case, window)
     )?;
     let passed = stop_and_check(page).await?;
@@ -252,7 +267,7 @@ async fn start_chromium_with_floor(fixture: &Fixture) -> Result<Browser> {
     let browser = start_chromium(fixture).await?;
     let files = [("/floor.html", "<!doctype html>"), ("/floor.js", include_str!("floor.js"))];
     let pages = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
-    browser.1.reconfigure(Hosting { pages: pages.into(), ..Hosting::default() });
+    browser.server.reconfigure(Hosting { pages: pages.into(), ..Hosting::default() });
     sleep(BROWSER_WARM_UP).await;
     Ok(browser)
 }
@@ -266,15 +281,15 @@ async fn measure_throughput() -> Result<()> {
 
         let page = open_cluster(&fixture, &browser, 3).await?;
         sleep(WARM_UP).await;
-        let idle = Sample::take(&page, GET_PROGRESS, WINDOW).await?;
+        let idle = Sample::take(&page, GET_COUNTERS, WINDOW).await?;
         let mut figures = vec![cpu_percent("idle, CPU", idle.cpu)];
         start_writes(&page, MODERATE_RATE, Workload::default().keys).await?;
         sleep(WARM_UP).await;
-        let moderate = Sample::take(&page, GET_PROGRESS, LONG_WINDOW).await?;
+        let moderate = Sample::take(&page, GET_COUNTERS, LONG_WINDOW).await?;
         figures.extend(moderate.compare("200/s", &moderate_floor));
 
         let mut is_valid = true;
-        for case in [("full load", 8, 60), ("1,000 keys", 1_000, 15)] {
+        for case in FULL_LOAD_CASES {
             // Save after each case, so that a later failure does not discard the results.
             save_measurements(&fixture, "-load", &figures)?;
             let page = open_cluster(&fixture, &browser, 3).await?;
@@ -305,7 +320,7 @@ async fn measure_scale() -> Result<()> {
             .await?;
             sleep(WARM_UP).await;
             let case = format!("9 stores, {case}");
-            let sample = Sample::take(&page, GET_PROGRESS, WINDOW).await?;
+            let sample = Sample::take(&page, GET_COUNTERS, WINDOW).await?;
             // Click afterward, so that the CPU usage is that of an untouched page.
             let clicks = measure_clicks(&page, &case, WINDOW).await?;
             let cpu = cpu_percent(&format!("{case}, CPU"), sample.cpu);

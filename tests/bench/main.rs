@@ -4,6 +4,8 @@
 mod load;
 mod memory;
 mod page;
+mod slow_link;
+mod startup;
 mod transfer;
 
 use anyhow::{Context, Result};
@@ -15,8 +17,8 @@ struct Measurement {
     name: String,
     value: f64,
     unit: &'static str,
-    /// The same measurement of the floor, if there is one.
-    floor: Option<f64>,
+    /// The same measurement of the floor or of another build, if there is one.
+    reference: Option<f64>,
 }
 
 impl Measurement {
@@ -25,11 +27,11 @@ impl Measurement {
     }
 
     fn new(name: &str, value: f64, unit: &'static str) -> Self {
-        Self { name: name.to_owned(), value, unit, floor: None }
+        Self { name: name.to_owned(), value, unit, reference: None }
     }
 
-    fn with_floor(mut self, floor: f64) -> Self {
-        self.floor = Some(floor);
+    fn with_reference(mut self, reference: f64) -> Self {
+        self.reference = Some(reference);
         self
     }
 
@@ -38,8 +40,8 @@ impl Measurement {
             "name": self.name,
             "value": (self.value * 10.0).round() / 10.0,
             "unit": self.unit,
-            "reference": self.floor,
-            "ratio": self.floor.map(|floor| self.value / floor),
+            "reference": self.reference,
+            "ratio": self.reference.map(|reference| self.value / reference),
         })
     }
 }

@@ -7,7 +7,7 @@ use tests::harness::{Session, log_line, run_exclusive};
 use tokio::time::sleep;
 use types::workload::Workload;
 
-use crate::load::{GET_PROGRESS, Progress, start_writes};
+use crate::load::{GET_COUNTERS, WriteCounters, start_writes};
 use crate::page::{open_cluster, per_second, start_chromium};
 use crate::{Measurement, save_measurements};
 
@@ -45,11 +45,12 @@ async fn measure_retained_memory(session: &Session) -> Result<f64> {
 async fn measure_fifteen_minute_workload() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
-        let (session, page) = (&browser.0, open_cluster(&fixture, &browser, 3).await?);
+        let session = &browser.session;
+        let page = open_cluster(&fixture, &browser, 3).await?;
         let rate = start_writes(&page, RATE, Workload::default().keys).await?;
         let mut figures = vec![per_second("15 minutes, requested", f64::from(rate))];
         let (started, mut compared) = (Instant::now(), Vec::new());
-        let first: Progress = page.eval_async(GET_PROGRESS, &[]).await?;
+        let first: WriteCounters = page.eval_async(GET_COUNTERS, &[]).await?;
         for minute in 1..=LAST_MINUTE {
             let due = Duration::from_secs(minute * 60 - MEMORY_SAMPLES);
             sleep(due.saturating_sub(started.elapsed())).await;
@@ -64,7 +65,7 @@ async fn measure_fifteen_minute_workload() -> Result<()> {
                 compared.push((used, retained));
             }
         }
-        let last: Progress = page.eval_async(GET_PROGRESS, &[]).await?;
+        let last: WriteCounters = page.eval_async(GET_COUNTERS, &[]).await?;
         let (early, late) = (compared[0], compared[1]);
         figures.extend([
             Measurement::new("memory growth", late.0 - early.0, "MB"),

@@ -141,7 +141,7 @@ struct LoadTimings {
     leader: f64,
 }
 
-fn median(times: impl Iterator<Item = f64>) -> f64 {
+pub(crate) fn median(times: impl Iterator<Item = f64>) -> f64 {
     let mut times: Vec<f64> = times.collect();
     times.sort_by(f64::total_cmp);
     let middle = times.len() / 2;
@@ -200,11 +200,11 @@ struct PageCost {
 
 impl PageCost {
     async fn sample(page: &Page, session: &Session) -> Result<Self> {
-        let (before, first): (_, f64) =
-            (session.metrics().await?, page.eval(GET_FRAME_COUNT, &[]).await?);
+        let before = session.metrics().await?;
+        let first: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
         tokio::time::sleep(SAMPLE_WINDOW).await;
-        let (after, last): (_, f64) =
-            (session.metrics().await?, page.eval(GET_FRAME_COUNT, &[]).await?);
+        let after = session.metrics().await?;
+        let last: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
         let value = |name: &str| {
             let get = |metrics: &BTreeMap<String, f64>| metrics.get(name).copied();
             get(&after).unwrap_or_default() - get(&before).unwrap_or_default()
@@ -220,22 +220,27 @@ impl PageCost {
 }
 
 /// A browser and the server that it loads the page from.
-pub(crate) type Browser = (Arc<Session>, Server);
+pub(crate) struct Browser {
+    pub(crate) session: Arc<Session>,
+    pub(crate) server: Server,
+}
 
 /// Starts Chromium with background throttling enabled, and a dedicated HTTP server.
 pub(crate) async fn start_chromium(fixture: &Fixture) -> Result<Browser> {
     let options = Options { throttle_background: true, ..Options::default() };
     let session = fixture.browser(&options).await?;
-    Ok((session, fixture.serve(Hosting::default()).await?))
+    let server = fixture.serve(Hosting::default()).await?;
+    Ok(Browser { session, server })
 }
 
 /// Opens a new cluster with the default settings, and waits for its leader.
 pub(crate) async fn open_cluster(
     fixture: &Fixture,
-    (session, server): &Browser,
+    browser: &Browser,
     stores: u32,
 ) -> Result<Page> {
     static OPENED: AtomicU32 = AtomicU32::new(0);
+    let Browser { session, server } = browser;
     let number = OPENED.fetch_add(1, Ordering::Relaxed);
     let cluster = fixture.cluster_name(&format!("n{number}"));
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
@@ -257,7 +262,7 @@ pub(crate) fn per_second(name: &str, value: f64) -> Measurement {
 async fn measure_idle_cost_memory_and_seeks() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
-        let session = &browser.0;
+        let session = &browser.session;
         let page = open_cluster(&fixture, &browser, 5).await?;
         let mut figures = measure_idle_page(&page, session).await?;
         let memory = || session.page_memory().unwrap_or_default();
@@ -333,7 +338,7 @@ async fn run_write_workload(page: &Page, time: Duration) -> Result<()> {
 async fn measure_paused_and_hidden_cost() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
-        let session = &browser.0;
+        let session = &browser.session;
         let page = open_cluster(&fixture, &browser, 5).await?;
         page.pause().await?;
         tokio::time::sleep(Duration::from_secs(2)).await;
@@ -403,7 +408,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
 /// Returns the page and the milliseconds until the run is drawn.
 async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
-    let (session, _) = start_chromium(fixture).await?;
+    let session = start_chromium(fixture).await?.session;
     let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1")));
     page.open().await?;
     page.find(&by("own-file")).await?;

@@ -114,7 +114,7 @@ async fn split_and_removal_report_ranges_and_voters() {
 
     let store = page.followers()[0];
     let text = perform(&mut page, Msg::Run(commands::REMOVE_PEER.on(store))).await;
-    let others = ["S1", "S2", "S3"].into_iter().filter(|it| *it != store.to_string());
+    let others = ["S1", "S2", "S3"].into_iter().filter(|name| *name != store.to_string());
     let others = Vec::from_iter(others).join(" ");
     let expected = format!("The voters of R1 changed from S1 S2 S3 to {others}.");
     assert!(text.starts_with(&expected), "{text}");

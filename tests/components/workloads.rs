@@ -44,7 +44,7 @@ async fn workload_survives_election_and_can_be_stopped() {
 /// Returns the number in a graph's label.
 fn graph_value(page: &Page, id: &str, unit: &str) -> u64 {
     let text = page.text(&by(id));
-    let number = text.strip_suffix(unit).and_then(|it| it.parse().ok());
+    let number = text.strip_suffix(unit).and_then(|digits| digits.parse().ok());
     number.unwrap_or_else(|| panic!("{id} shows {text:?}"))
 }
 

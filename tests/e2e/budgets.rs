@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use serde_json::json;
 use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target_dir};
 
 /// How long to keep counting requests after the first leader is elected.
@@ -15,36 +14,26 @@ const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
 /// Maximum layouts and style recalculations per second on a paused page.
 const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
 
-/// Script that waits until the stage is drawn, and returns the paths that the page had fetched by
-/// then.
-const WAIT_FOR_STAGE: &str = "
-    while (!document.getElementById('stage')) {
-        if (performance.now() > 30000) throw new Error('the stage was not drawn');
-        await new Promise((resolve) => setTimeout(resolve, 4));
-    }
-    const fetched = performance.getEntriesByType('resource').filter((entry) => entry.responseEnd);
-    return fetched.map((entry) => new URL(entry.name).pathname);";
-
-/// Opens the default cluster in a new browser. Returns the paths that were fetched until the stage
-/// was drawn.
-async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<String>)> {
+/// Opens the default cluster in a new browser, and waits until it has a leader.
+async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<Page> {
     let options = Options { throttle_background: true, ..Options::default() };
     let session = fixture.browser(&options).await?;
     let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster_name("c")));
-    session.driver.goto(url.as_str()).await?;
     let page = Page::new(session, &url);
-    let mut fetched: Vec<String> = page.eval_async(WAIT_FOR_STAGE, &[]).await?;
-    fetched.retain(|path| is_production_path(path));
-    page.wait_until_open().await?;
+    page.open().await?;
     page.wait_for_frame("a leader is elected", crate::rows::find_leader).await?;
-    Ok((page, fetched))
+    Ok(page)
 }
 
 /// Returns the paths requested from `server`, excluding test hooks. Fails if there are more than
 /// `MAX_REQUESTS`.
 fn check_request_budget(server: &Server) -> Result<Vec<String>> {
-    let all = server.requests().into_iter().map(|request| request.path);
-    let all: Vec<String> = all.filter(|path| is_production_path(path)).collect();
+    let all: Vec<String> = server
+        .requests()
+        .into_iter()
+        .map(|request| request.path)
+        .filter(|path| is_production_path(path))
+        .collect();
     ensure!(all.len() <= MAX_REQUESTS, "{} requests: {all:?}", all.len());
     Ok(all)
 }
@@ -67,17 +56,17 @@ async fn initial_load_makes_few_requests() -> Result<()> {
 }
 
 /// Checks the number of requests during a first visit. Also saves the requested paths, so that
-/// `cargo xtask figures --check` can compare the file sizes with their limits.
+/// `cargo xtask figures --check` can add up the file sizes.
 #[tokio::test]
 #[ignore = "slow: takes 30 seconds"]
 async fn first_visit_makes_few_requests() -> Result<()> {
     run_parallel(|fixture| async move {
         let server = fixture.serve(Hosting::default()).await?;
-        let (_page, until_stage) = open_as_first_visit(&fixture, &server).await?;
+        let _page = open_as_first_visit(&fixture, &server).await?;
         tokio::time::sleep(REQUEST_WINDOW).await;
-        let fetched = json!({ "until_stage": until_stage, "all": check_request_budget(&server)? });
+        let fetched = check_request_budget(&server)?;
         let file = target_dir("bench")?.join("fetched.json");
-        Ok(std::fs::write(file, fetched.to_string())?)
+        Ok(std::fs::write(file, serde_json::to_string(&fetched)?)?)
     })
     .await
 }
@@ -86,7 +75,7 @@ async fn first_visit_makes_few_requests() -> Result<()> {
 async fn paused_page_does_not_recompute_layout() -> Result<()> {
     run_parallel(|fixture| async move {
         let server = fixture.serve(Hosting::default()).await?;
-        let (page, _) = open_as_first_visit(&fixture, &server).await?;
+        let page = open_as_first_visit(&fixture, &server).await?;
         page.pause().await?;
         // Transitions that have already started must finish first.
         tokio::time::sleep(LAYOUT_WINDOW).await;

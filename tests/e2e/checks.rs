@@ -239,9 +239,10 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
         // Load the recording first. A job that is still waiting for it survives the worker.
         page.run_replay_job(job()).await??;
         for panics in [false, true] {
-            let result = match panics {
-                true => panic_worker_during_job(&page, job()).await?,
-                false => terminate_worker_during_job(&page, job()).await?,
+            let result = if panics {
+                panic_worker_during_job(&page, job()).await?
+            } else {
+                terminate_worker_during_job(&page, job()).await?
             };
             ensure!(matches!(result, Err(ReplayError::Ended { .. })), "{result:?}");
             page.put("key", "2").await?;

@@ -183,7 +183,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
 }
 
 /// Script that makes every write in a worker fail as if browser storage were full.
-pub(crate) const SIMULATE_FULL_STORAGE: &str = "
+const SIMULATE_FULL_STORAGE: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
         const { transaction } = this;

@@ -15,7 +15,8 @@ async fn wait_for_animations(page: &Page) -> Result<()> {
     let body = "const painted = () => new Promise(requestAnimationFrame);
         await painted();
         await painted();
-        return document.getAnimations().some((it) => it.transitionProperty === 'transform');";
+        return document.getAnimations()
+            .some((animation) => animation.transitionProperty === 'transform');";
     until("all animations have ended", TIMEOUT, || async {
         let is_moving: bool = page.eval_async(body, &[]).await?;
         Ok((!is_moving).then_some(()))

@@ -24,7 +24,7 @@ const ANSWERS_BY_INDEX: (&str, &str) = (" && request.Command == string(entry.Dat
 
 const SELECT_TEST: &str = "
     const list = document.querySelector('[data-testid=own-select]');
-    list.value = [...list.options].find((it) => it.text === 'TestGeneratedFaults3C').value;
+    list.value = [...list.options].find((option) => option.text === 'TestGeneratedFaults3C').value;
     list.dispatchEvent(new Event('change', { bubbles: true }));
     return null;";
 
@@ -100,7 +100,7 @@ async fn no_shrink_keeps_all_steps() -> Result<()> {
         let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
         let report = check_raft(&program, &["--test=3C", "--generated=8", "--no-shrink"]).await?;
         let ReportedBug { steps, .. } = report.bugs.first().context("no bug was found")?;
-        ensure!(steps.as_ref().is_some_and(|it| it.len() > 5), "{steps:#?}");
+        ensure!(steps.as_ref().is_some_and(|steps| steps.len() > 5), "{steps:#?}");
         Ok(())
     })
     .await
@@ -158,7 +158,7 @@ async fn tinykv_wrong_response_is_found_and_shrunk() -> Result<()> {
         let report = run_generated(&program, "2B", 4).await?;
         let ReportedBug { line, steps } = report.bugs.first().context("no bug was found")?;
         ensure!(line.starts_with("peer.go:"), "{line}");
-        ensure!(steps.as_ref().is_some_and(|it| it.len() <= 12), "{steps:#?}");
+        ensure!(steps.as_ref().is_some_and(|steps| steps.len() <= 12), "{steps:#?}");
         Ok(())
     })
     .await

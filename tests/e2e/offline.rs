@@ -13,7 +13,7 @@ const FILL_CACHE_NOW: &str = "
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
 /// Script that waits until the service worker is active and has cached the deployed build.
-pub(crate) const WAIT_FOR_CACHE: &str = "
+const WAIT_FOR_CACHE: &str = "
     await navigator.serviceWorker.ready;
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {

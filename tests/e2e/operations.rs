@@ -27,7 +27,8 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         let page = &fixture.page("&scheduler=on").await?;
         let first = wait_for_stable_leader(page).await?.truncated.index;
         let is_compacted = |store: &StoreFrame| store.truncated.index > first;
-        let compacted = |frame: &Frame| frame.stores.iter().filter(|it| is_compacted(it)).count();
+        let compacted =
+            |frame: &Frame| frame.stores.iter().filter(|store| is_compacted(store)).count();
         click_operation(page, "snapshot", "Snapshot").await?;
         wait_until(page, "one log is replaced", |frame| compacted(frame) == 1).await?;
         click_operation(page, "compact", "Compact").await?;
@@ -41,9 +42,10 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         let removed = find_follower(page).await?;
         click_operation(page, "membership", "Membership").await?;
         page.click(&by(&format!("menu-remove-peer-{removed}")).enabled()).await?;
-        wait_until(page, "a peer is removed", |it| it.region.peers.len() == 4).await?;
+        wait_until(page, "a peer is removed", |frame| frame.region.peers.len() == 4).await?;
 
-        let all_up = |frame: &Frame| frame.stores.iter().all(|it| it.life == ProcessStatus::Up);
+        let all_up =
+            |frame: &Frame| frame.stores.iter().all(|store| store.life == ProcessStatus::Up);
         click_operation(page, "crash", "Crash").await?;
         wait_until(page, "a store is down", |frame| !all_up(frame)).await?;
         click_operation(page, "start", "Restart").await?;

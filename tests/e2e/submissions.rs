@@ -283,11 +283,8 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         [submission_line(0, PANICKING_COMMANDS)].into_iter().chain(list).collect::<Result<_>>()?;
     run_parallel(|fixture| async move {
         let page = Page::new(fixture.browser(&Options::default()).await?, "");
-        let bookmark = fixture.server.url("/handins.html?lang=zh#top");
-        page.session.driver.goto(bookmark).await?;
+        page.session.driver.goto(fixture.server.url("/?lang=zh&view=submissions")).await?;
         page.find(&by("check")).await?;
-        let url: String = page.eval("return location.href", &[]).await?;
-        ensure!(url.ends_with("/?lang=zh&view=submissions#top"), "{url}");
         let has_cluster: bool = page.eval("return 'conductor' in window", &[]).await?;
         ensure!(!has_cluster);
         let files = json!({ "list.csv": list, "week5.toml": format!("{EXERCISE_PREFIX}]") });

@@ -74,8 +74,8 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let reason = by("late").with("store", &store.get().to_string());
         page.find(&reason).await?;
         page.wait_for_frame("another store is the leader", |frame| {
-            let mut leaders = frame.stores.iter().filter(|it| it.role == Role::Leader);
-            leaders.any(|it| it.term > old.term).then_some(())
+            let mut leaders = frame.stores.iter().filter(|store| store.role == Role::Leader);
+            leaders.any(|leader| leader.term > old.term).then_some(())
         })
         .await?;
         page.put("meanwhile", "2").await?;
@@ -118,7 +118,8 @@ async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
         // If the test stalls, the loop may be over already, but then its marker row exists.
         until("the busy loop has started", TIMEOUT, || async {
             let mut stores = page.frame().await?.stores.into_iter();
-            let is_late = stores.any(|it| it.id == store && it.life == ProcessStatus::Late);
+            let is_late =
+                stores.any(|shown| shown.id == store && shown.life == ProcessStatus::Late);
             Ok((is_late || database.has_marker_row(&page).await?).then_some(()))
         })
         .await?;

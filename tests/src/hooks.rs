@@ -137,7 +137,8 @@ fn decode(bytes: &ArrayBuffer) -> Option<FromConductor> {
 }
 
 fn to_json<T: Serialize>(value: &T) -> String {
-    serde_json::to_string(value).unwrap_or_else(|error| format!("{{\"json\":\"{error}\"}}"))
+    serde_json::to_string(value)
+        .unwrap_or_else(|error| serde_json::json!({ "json": error.to_string() }).to_string())
 }
 
 fn get_property(object: &Object, name: &str) -> JsValue {

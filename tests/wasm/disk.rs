@@ -197,6 +197,7 @@ async fn malformed_rows_return_errors() {
         (Table::RaftState, js_sys::Array::of1(&JsValue::from(-1)).into(), valid.clone()),
         (Table::RaftState, js_sys::Array::of1(&JsValue::from(0.5)).into(), valid.clone()),
         (Table::RaftState, js_sys::Array::of1(&JsValue::from(1e300)).into(), valid.clone()),
+        (Table::RaftState, js_sys::Array::of2(&1.into(), &2.into()).into(), valid.clone()),
         (Table::RaftLog, region, valid.clone()),
         (
             Table::Data,

@@ -118,7 +118,7 @@ async fn panicked_leader_stops_with_message_and_restarts() {
 async fn scheduled_crash_before_vote_leaves_hard_state_unchanged() {
     let cluster = LiveCluster::start("vote", three_replica_settings(3)).await;
     let paused = cluster.pause_when_converged().await;
-    let follower = paused.stores.iter().find(|it| it.role == Role::Follower);
+    let follower = paused.stores.iter().find(|store| store.role == Role::Follower);
     let follower = follower.expect("there is a follower");
     let store = follower.id;
     let before = cluster.rows(store).await.raft_state().hard_state;
@@ -267,7 +267,7 @@ async fn restarted_scheduler_persists_new_region() {
     cluster.act(Action::Operator { request }).await;
     let right_region = |frame: &Frame| {
         let mut regions = frame.regions.iter().map(|entry| &entry.region);
-        regions.find(|it| it.start == "m".as_bytes()).cloned()
+        regions.find(|region| region.start == "m".as_bytes()).cloned()
     };
     let right = cluster.wait_for_frame("split", right_region).await;
     let has_right_region = |rows: &Rows| {

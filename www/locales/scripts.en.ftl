@@ -1,28 +1,5 @@
 ### Texts of scripts that run without the app. `www/texts.js` reads only single-line messages.
 
-## The banner about engine versions (versions.js)
-
-version-made = Using engine { $current }, which recorded this run. The latest is { $engine }.
-version-made-by-newest = Using engine { $current }, which recorded this run.
-version-older = You are using engine { $current }, which stores its clusters separately. The latest is { $engine }.
-version-missing = This run needs engine { $engine }, but this site does not have it. Using engine { $current }.
-version-unreachable = This run needs engine { $engine }, which failed to load.
-version-drop-there = This run needs engine { $engine }. Open the file in that version.
-version-clusters = To use your previously saved clusters, open engine { $engine }.
-version-all = All versions
-version-close = Close
-
-## The front pages of a release (front/front.js)
-
-front-title = Versions of Raft Playground
-front-intro = Links, recordings and saved clusters open in the engine that created them.
-front-gone = This URL needs engine { $engine }, which this site does not have.
-front-gone-help = Ask the site owner to deploy a release that includes the directory e{ $engine }.
-front-engine = Engine { $engine }
-front-newest = (latest)
-front-missing = (not on this site)
-front-saved = Saved in this browser:
-
 ## The embed builder (examples/build.html)
 
 builder-title = Create an embed

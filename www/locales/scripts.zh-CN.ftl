@@ -1,28 +1,5 @@
 ### Texts of scripts that run without the app. `www/texts.js` reads only single-line messages.
 
-## The banner about engine versions (versions.js)
-
-version-made = 这次运行由引擎 { $current } 生成，因此在这里打开。最新版本是 { $engine }。
-version-made-by-newest = 这次运行由引擎 { $current } 生成，因此在这里打开。
-version-older = 这是引擎 { $current }，它有自己的集群。最新版本是 { $engine }。
-version-missing = 这次运行需要引擎 { $engine }，但本站没有该版本。这里是引擎 { $current }。
-version-unreachable = 这次运行需要引擎 { $engine }，但现在无法加载它。
-version-drop-there = 这次运行需要引擎 { $engine }。请在那里打开该文件。
-version-clusters = 你用引擎 { $engine } 保存的集群仍然保留着。
-version-all = 所有版本
-version-close = 关闭
-
-## The front pages of a release (front/front.js)
-
-front-title = Raft Playground 的版本
-front-intro = 链接、录制和已保存的集群都在生成它们的引擎中打开。
-front-gone = 此地址需要引擎 { $engine }，但本站没有该版本。
-front-gone-help = 请联系本站的维护者，部署包含 e{ $engine } 文件夹的发行版。
-front-engine = 引擎 { $engine }
-front-newest = （最新）
-front-missing = （本站没有）
-front-saved = 保存在此浏览器中：
-
 ## The embed builder (examples/build.html)
 
 builder-title = 制作嵌入代码

@@ -1,6 +1,6 @@
 //! The entry point for Node.js.
 
-use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::prelude::{JsError, wasm_bindgen};
 
 #[wasm_bindgen]
 extern "C" {
@@ -13,10 +13,11 @@ extern "C" {
 ///
 /// # Errors
 ///
-/// Returns a message if the case or the reference is unknown.
+/// Returns an error if the case or the reference is unknown.
 #[wasm_bindgen]
-pub fn run(name: &str, reference: &str, rounds: usize) -> Result<String, String> {
+pub fn run(name: &str, reference: &str, rounds: usize) -> Result<String, JsError> {
     let now = || now_ms() / 1_000.0;
-    let samples = crate::sample::run(name, reference, rounds, now)?;
-    serde_json::to_string(&samples).map_err(|error| error.to_string())
+    let samples = crate::sample::run(name, reference, rounds, now)
+        .map_err(|error| JsError::new(&error.to_string()))?;
+    Ok(serde_json::to_string(&samples)?)
 }

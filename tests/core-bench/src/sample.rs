@@ -1,5 +1,6 @@
 //! Runs benchmark cases and collects samples.
 
+use anyhow::{Context, Result};
 use raft::Instrumented;
 use serde::Serialize;
 
@@ -36,12 +37,15 @@ impl Setup {
         ("raft_rs_lean", Self::RaftRsLean),
     ];
 
-    fn parse_reference(name: &str) -> Result<Self, String> {
-        let found = Self::REFERENCES.iter().find(|(known, _)| *known == name);
-        found.map(|(_, setup)| *setup).ok_or_else(|| {
-            let names = Self::REFERENCES.map(|(known, _)| known).join(", ");
-            format!("unknown reference `{name}`, expected one of: {names}")
-        })
+    fn parse_reference(name: &str) -> Result<Self> {
+        Self::REFERENCES
+            .iter()
+            .find(|(known, _)| *known == name)
+            .map(|(_, setup)| *setup)
+            .with_context(|| {
+                let names = Self::REFERENCES.map(|(known, _)| known).join(", ");
+                format!("unknown reference `{name}`, expected one of: {names}")
+            })
     }
 }
 
@@ -70,14 +74,9 @@ pub struct Sample {
 ///
 /// # Errors
 ///
-/// Returns a message that lists the valid names if the case or the reference is unknown.
-pub fn run(
-    name: &str,
-    reference: &str,
-    rounds: usize,
-    now: fn() -> f64,
-) -> Result<Vec<Sample>, String> {
-    let case = Case::by_name(name).ok_or_else(|| {
+/// Returns an error that lists the valid names if the case or the reference is unknown.
+pub fn run(name: &str, reference: &str, rounds: usize, now: fn() -> f64) -> Result<Vec<Sample>> {
+    let case = Case::by_name(name).with_context(|| {
         let names: Vec<&str> = CASES.iter().map(|case| case.name).collect();
         format!("unknown case `{name}`, expected one of: {}", names.join(", "))
     })?;

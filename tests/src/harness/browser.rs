@@ -154,15 +154,15 @@ fn find_executable(variable: &str, names: &[&str]) -> Result<PathBuf> {
     }
     let paths = std::env::var_os("PATH").unwrap_or_default();
     let dirs: Vec<PathBuf> = std::env::split_paths(&paths).collect();
-    let found = names
+    names
         .iter()
-        .find_map(|name| dirs.iter().map(|dir| dir.join(name)).find(|path| path.is_file()));
-    found.ok_or_else(|| {
-        anyhow!(
-            "no {} on PATH; `cargo xtask test` installs it, or set {variable}",
-            names.join(" or ")
-        )
-    })
+        .find_map(|name| dirs.iter().map(|dir| dir.join(name)).find(|path| path.is_file()))
+        .ok_or_else(|| {
+            anyhow!(
+                "no {} on PATH; `cargo xtask test` installs it, or set {variable}",
+                names.join(" or ")
+            )
+        })
 }
 
 impl Profile {
@@ -172,8 +172,10 @@ impl Profile {
     ///
     /// Fails if the directory cannot be created.
     pub fn new() -> Result<Self> {
-        let dir = tempfile::Builder::new().prefix("rp-e2e-").tempdir();
-        let dir = dir.context("failed to create a profile")?;
+        let dir = tempfile::Builder::new()
+            .prefix("rp-e2e-")
+            .tempdir()
+            .context("failed to create a profile")?;
         Ok(Self(dir))
     }
 
@@ -337,8 +339,8 @@ impl Session {
     ///
     /// Fails if the browser is not Chromium or does not respond.
     pub async fn collect_garbage(&self) -> Result<()> {
-        let (cdp, level) = (self.driver.cdp(), json!({ "level": "critical" }));
-        cdp.send_raw("Memory.simulatePressureNotification", level).await?;
+        let cdp = self.driver.cdp();
+        cdp.send_raw("Memory.simulatePressureNotification", json!({ "level": "critical" })).await?;
         cdp.send_raw("HeapProfiler.collectGarbage", json!({})).await?;
         Ok(())
     }
@@ -400,9 +402,9 @@ impl Session {
     /// Fails if the browser does not respond.
     pub async fn last_frame(&self) -> Result<String> {
         let script = "return window.playground ? window.playground.frame() : null";
-        let frame =
-            tokio::time::timeout(COMMAND_TIMEOUT, self.driver.execute(script, Vec::new())).await;
-        let frame = frame.context("timed out reading the last frame")??;
+        let frame = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.execute(script, Vec::new()))
+            .await
+            .context("timed out reading the last frame")??;
         Ok(frame.json().as_str().unwrap_or("none").to_owned())
     }
 }
@@ -437,8 +439,8 @@ async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
             }
             Ok(parse_port(&text?, prefix))
         }
-    });
-    let port = port.await?;
+    })
+    .await?;
     Ok((child, port))
 }
 
@@ -469,10 +471,9 @@ fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabiliti
     // The headless shell uses the same engine without the browser UI, but it supports neither
     // preferences nor background tabs.
     let shell = find_executable("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
+    let can_use_shell = options.low_cpu && !options.no_site_data && !options.throttle_background;
     let (name, binary) = match shell {
-        Some(shell) if options.low_cpu && !options.no_site_data && !options.throttle_background => {
-            ("chrome-headless-shell", shell)
-        }
+        Some(shell) if can_use_shell => ("chrome-headless-shell", shell),
         _ => ("chrome", Kind::Chromium.browser_path()?),
     };
     let mut capabilities = Capabilities::new();

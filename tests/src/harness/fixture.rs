@@ -98,13 +98,15 @@ async fn run_with_fixture(exclusive: bool, body: Body<'_>) -> Result<()> {
     }
     let started = Instant::now();
     let fixture = Arc::new(Fixture::new(exclusive).await?);
-    let outcome = AssertUnwindSafe(body(Arc::clone(&fixture))).catch_unwind().await;
-    let outcome = outcome.unwrap_or_else(|panic| Err(anyhow!("{}", panic_message(&*panic))));
-    fixture.tear_down(outcome.is_err()).await;
+    let result = AssertUnwindSafe(body(Arc::clone(&fixture)))
+        .catch_unwind()
+        .await
+        .unwrap_or_else(|panic| Err(anyhow!("{}", panic_message(&*panic))));
+    fixture.tear_down(result.is_err()).await;
     pool::shut_down_if_unused().await;
     let seconds = started.elapsed().as_secs_f32();
     log_line(&format!("{} in {}: {seconds:.1} s", fixture.name, fixture.kind.name()));
-    outcome
+    result
 }
 
 /// Prints a line to the test log.
@@ -285,6 +287,7 @@ fn save_artifact(path: &Path, bytes: Result<Vec<u8>>) -> String {
 }
 
 /// Returns the directory that contains the built page.
-fn dist_dir() -> PathBuf {
+#[must_use]
+pub fn dist_dir() -> PathBuf {
     std::env::var_os("E2E_DIST").map_or_else(|| super::repo_root().join("dist"), PathBuf::from)
 }

@@ -17,7 +17,9 @@ mod wait;
 
 pub use browser::{Kind, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};
-pub use fixture::{Fixture, ONE_REGION, SIMULATED_DISKS, log_line, run_exclusive, run_parallel};
+pub use fixture::{
+    Fixture, ONE_REGION, SIMULATED_DISKS, dist_dir, log_line, run_exclusive, run_parallel,
+};
 pub use lab::{build_lab, build_patched_lab, choose_file, copy_dir, run_raftkit};
 pub use page::Page;
 pub use server::{CSP_REPORT_PATH, Hosting, Request, SUB_PATH, Server};

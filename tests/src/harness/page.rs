@@ -56,10 +56,10 @@ impl Page {
     /// Fails on timeout.
     pub async fn wait_until_open(&self) -> Result<()> {
         self.wait_for_phase("open").await?;
-        let rendered = until("the first frame is rendered", TIMEOUT, || async {
+        until("the first frame is rendered", TIMEOUT, || async {
             Ok(self.try_latest_frame().await?.map(drop))
-        });
-        rendered.await
+        })
+        .await
     }
 
     /// Waits until the page's `data-phase` attribute equals `expected`.
@@ -101,8 +101,12 @@ impl Page {
                  (ok) => done({{ ok: ok ?? null }}),
                  (error) => done({{ error: String(error) + '\\n' + (error?.stack ?? '') }}));"
         );
-        let returned = self.session.driver.execute_async(script, args.to_vec()).await;
-        let returned = returned.with_context(|| format!("task: {body}"))?;
+        let returned = self
+            .session
+            .driver
+            .execute_async(script, args.to_vec())
+            .await
+            .with_context(|| format!("task: {body}"))?;
         let value = returned.json();
         if let Some(error) = value.get("error") {
             bail!("the page threw {error} in: {body}");
@@ -191,8 +195,8 @@ impl Page {
     /// Fails on timeout, or if the operation does not succeed.
     pub async fn wait_for_result(&self, id: OperationId) -> Result<CommandResult> {
         until(format!("{id} completes"), TIMEOUT, || async {
-            let mut operations = self.frame().await?.operations.into_iter();
-            let found = operations.find(|operation| operation.id == id);
+            let found =
+                self.frame().await?.operations.into_iter().find(|operation| operation.id == id);
             match found.map(|operation| operation.state) {
                 None | Some(OperationState::Open | OperationState::Unknown { .. }) => Ok(None),
                 Some(OperationState::Done { result, .. }) => Ok(Some(result)),
@@ -586,12 +590,10 @@ impl Page {
 fn converged_frame(frame: &Frame) -> Option<Frame> {
     let leader = majority_leader(frame)?;
     let is_caught_up = |store: &StoreFrame| {
-        store.life == ProcessStatus::Up
-            && store.term == leader.term
-            && store.last == leader.last
-            && store.flushed == leader.last.index
-            && store.commit == leader.last.index
-            && store.writing.is_none()
+        let is_in_term = store.life == ProcessStatus::Up && store.term == leader.term;
+        let has_log = store.last == leader.last && store.commit == leader.last.index;
+        let is_flushed = store.flushed == leader.last.index && store.writing.is_none();
+        is_in_term && has_log && is_flushed
     };
     frame.stores.iter().all(is_caught_up).then(|| frame.clone())
 }

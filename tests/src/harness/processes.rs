@@ -28,15 +28,21 @@ pub(crate) async fn descendant_cpu_usage(ancestor: u32, duration: Duration) -> f
 /// closing the tab. The largest renderer is assumed to be ours. Returns `None` if the system does
 /// not report it.
 pub(crate) fn renderer_memory_mb(ancestor: u32) -> Option<f64> {
-    let private_mb = map_descendants(ancestor, |process| {
-        let read = |name| std::fs::read_to_string(format!("/proc/{}/{name}", process.pid())).ok();
-        let is_renderer = read("cmdline")?.contains("--type=renderer");
-        let memory = read("smaps_rollup").filter(|_| is_renderer)?;
-        let lines = memory.lines().filter(|line| line.starts_with("Private_"));
-        let sizes = lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<f64>().ok());
-        Some(sizes.sum::<f64>() / 1_024.0)
-    });
-    private_mb.into_values().flatten().max_by(f64::total_cmp)
+    map_descendants(ancestor, private_renderer_mb).into_values().flatten().max_by(f64::total_cmp)
+}
+
+/// Returns the private memory of `process` in MB, or `None` if it is not a renderer.
+fn private_renderer_mb(process: &Process) -> Option<f64> {
+    let read = |name| std::fs::read_to_string(format!("/proc/{}/{name}", process.pid())).ok();
+    if !read("cmdline")?.contains("--type=renderer") {
+        return None;
+    }
+    let kilobytes: f64 = read("smaps_rollup")?
+        .lines()
+        .filter(|line| line.starts_with("Private_"))
+        .filter_map(|line| line.split_whitespace().nth(1)?.parse::<f64>().ok())
+        .sum();
+    Some(kilobytes / 1_024.0)
 }
 
 /// Calls `f` for each descendant of the process `ancestor`, and returns the results by PID.
@@ -49,11 +55,9 @@ fn map_descendants<T>(ancestor: u32, f: impl Fn(&Process) -> T) -> BTreeMap<Pid,
     let mut pids = vec![Pid::from_u32(ancestor)];
     let mut next = 0;
     while let Some(parent) = pids.get(next).copied() {
-        let processes = system.processes().values();
-        let children = processes.filter(|child| child.parent() == Some(parent));
+        let children = system.processes().values().filter(|child| child.parent() == Some(parent));
         pids.extend(children.map(Process::pid));
         next += 1;
     }
-    let pids = pids.into_iter().skip(1);
-    pids.filter_map(|pid| Some((pid, f(system.process(pid)?)))).collect()
+    pids.into_iter().skip(1).filter_map(|pid| Some((pid, f(system.process(pid)?)))).collect()
 }

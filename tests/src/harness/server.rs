@@ -1,12 +1,14 @@
 //! A small static file server for the built page, which records all requests.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
+use flate2::{Compression, write::GzEncoder};
 use http_body_util::Full;
 use hyper::{
     Method, Response, StatusCode, body::Incoming, header, server::conn::http1, service::service_fn,
@@ -36,6 +38,8 @@ pub struct Hosting {
     pub cacheable: bool,
     /// Send `Cache-Control: no-cache`, so that only a service worker can serve the page offline.
     pub no_cache: bool,
+    /// Compress all responses with gzip, as static hosts do.
+    pub gzip: bool,
     /// Close all connections without responding, to simulate a network outage.
     pub is_down: bool,
 }
@@ -63,6 +67,8 @@ struct Site {
     dist: PathBuf,
     hosting: Mutex<Arc<Hosting>>,
     requests: Mutex<Vec<Request>>,
+    /// The compressed responses by path, so that compression does not count as load time.
+    compressed: Mutex<BTreeMap<String, Bytes>>,
 }
 
 impl Server {
@@ -82,6 +88,7 @@ impl Server {
             dist: dist.to_owned(),
             hosting: Mutex::new(Arc::new(hosting)),
             requests: Mutex::default(),
+            compressed: Mutex::default(),
         });
         let shared = Arc::clone(&site);
         let task = tokio::spawn(async move {
@@ -96,6 +103,7 @@ impl Server {
     /// Replaces the configuration for subsequent requests.
     pub fn reconfigure(&self, hosting: Hosting) {
         *lock_ignoring_poison(&self.site.hosting) = Arc::new(hosting);
+        lock_ignoring_poison(&self.site.compressed).clear();
     }
 
     /// Returns the URL of `path`, which must start with a slash.
@@ -167,10 +175,12 @@ impl Site {
         };
         lock_ignoring_poison(&self.requests)
             .push(Request { path: path.to_owned(), status: status.as_u16() });
-        let caching = match (hosting.no_cache, hosting.cacheable) {
-            (true, _) => "no-cache",
-            (false, true) => "max-age=600",
-            (false, false) => "no-store",
+        let caching = if hosting.no_cache {
+            "no-cache"
+        } else if hosting.cacheable {
+            "max-age=600"
+        } else {
+            "no-store"
         };
         let mut response = Response::builder()
             .status(status)
@@ -183,7 +193,25 @@ impl Site {
         if hosting.cors {
             response = response.header(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
         }
+        if hosting.gzip {
+            let compressed = self.compress(path, &body)?;
+            return Ok(response
+                .header(header::CONTENT_ENCODING, "gzip")
+                .body(compressed.into())?);
+        }
         Ok(response.body(body.into())?)
+    }
+
+    fn compress(&self, path: &str, body: &[u8]) -> Result<Bytes> {
+        let mut cache = lock_ignoring_poison(&self.compressed);
+        if let Some(compressed) = cache.get(path) {
+            return Ok(compressed.clone());
+        }
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(body)?;
+        let compressed = Bytes::from(encoder.finish()?);
+        cache.insert(path.to_owned(), compressed.clone());
+        Ok(compressed)
     }
 
     fn read_file(&self, hosting: &Hosting, path: &str) -> Option<Vec<u8>> {
@@ -218,8 +246,9 @@ const PRELUDE_FILE: &str = "e2e-prelude.js";
 
 fn inject_prelude(page: &[u8]) -> Vec<u8> {
     let page = String::from_utf8_lossy(page);
-    let tag = format!("<head><script src=\"./{PRELUDE_FILE}\"></script>");
-    page.replacen("<head>", &tag, 1).into_bytes()
+    // A minified page has no `<head>` tag, so insert the script before the head's first element.
+    let tags = format!("<script src=\"./{PRELUDE_FILE}\"></script><meta");
+    page.replacen("<meta", &tags, 1).into_bytes()
 }
 
 /// Returns the MIME type of `path`. Paths without an extension are HTML, and all text is UTF-8.

@@ -94,11 +94,11 @@ impl Page {
     /// Fails on timeout.
     pub async fn find_within(&self, selector: &Selector, timeout: Duration) -> Result<WebElement> {
         let Selector(css) = selector;
-        let found = until(format!("{css} exists"), timeout, || async {
+        until(format!("{css} exists"), timeout, || async {
             let all = self.session.driver.find_all(By::Css(css.as_str())).await?;
             Ok(all.into_iter().next())
-        });
-        found.await
+        })
+        .await
     }
 
     /// Clicks an element, first expanding its `<details>` ancestor if that is collapsed. The
@@ -170,9 +170,10 @@ impl Page {
             const summary = found && document.evaluate(fold, found, null, first).singleNodeValue;
             return [found, summary].filter(Boolean);";
         let driver = &self.session.driver;
-        let found = driver.execute(script, [json!(selector.0)]).await?;
-        let mut found = found.elements().unwrap_or_default().into_iter();
-        let (element, summary) = (found.next(), found.next());
+        let returned = driver.execute(script, [json!(selector.0)]).await?;
+        let mut elements = returned.elements().unwrap_or_default().into_iter();
+        let element = elements.next();
+        let summary = elements.next();
         if let Some(summary) = &summary {
             // If the page has replaced the element, the next attempt finds the new one.
             let _ = summary.click().await;
@@ -188,14 +189,14 @@ impl Page {
     pub async fn open_menu(&self, selector: &Selector, name: &str) -> Result<()> {
         let opened = format!("[data-testid=\"menu\"][aria-label=\"{name}\"]");
         let driver = &self.session.driver;
-        let open = until(format!("the menu of {selector} is open"), TIMEOUT, || async {
+        until(format!("the menu of {selector} is open"), TIMEOUT, || async {
             let element = self.find(selector).await?;
             let chain = self.session.action_chain().move_to_element_center(&element);
             chain.context_click().perform().await?;
             let menus = driver.find_all(By::Css(opened.as_str())).await?;
             Ok((!menus.is_empty()).then_some(()))
-        });
-        open.await
+        })
+        .await
     }
 
     /// Replaces the text of an input, first expanding any collapsed `<details>` ancestors.

@@ -10,10 +10,9 @@ use anyhow::{Context, Result, bail};
 /// browsers share two cores.
 pub const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Initial and maximum poll intervals. The initial one is short because most conditions hold
-/// quickly.
-const POLL_INTERVALS: (Duration, Duration) =
-    (Duration::from_millis(10), Duration::from_millis(100));
+/// The first poll interval is short, because most conditions hold quickly.
+const FIRST_POLL_INTERVAL: Duration = Duration::from_millis(10);
+const MAX_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Calls `probe` until it returns a value.
 ///
@@ -30,7 +29,7 @@ where
     Fut: Future<Output = Result<Option<T>>>,
 {
     let started = Instant::now();
-    let (mut interval, max_interval) = POLL_INTERVALS;
+    let mut interval = FIRST_POLL_INTERVAL;
     loop {
         let found = probe().await.with_context(|| format!("while waiting until {description}"))?;
         if let Some(found) = found {
@@ -40,6 +39,6 @@ where
             bail!("timed out after {timeout:?} waiting until {description}");
         }
         tokio::time::sleep(interval).await;
-        interval = max_interval.min(interval * 2);
+        interval = MAX_POLL_INTERVAL.min(interval * 2);
     }
 }

@@ -8,10 +8,6 @@
 //! A recording is a sequence of chunks, each `magic | version | segment | number | length | hash |
 //! postcard records`. Integers are little-endian. The chunks of a segment are numbered from 0. The
 //! end of a segment may be missing, because a browser may close at any time.
-//!
-//! The engine version is always at the same position: after the header, the record count and the
-//! first record's variant tag. Every release of the web app reads it from there (`www/versions.js`)
-//! to find the engine for a recording that it cannot decode.
 
 use serde::{Deserialize, Serialize};
 use types::{
@@ -33,7 +29,7 @@ mod link;
 
 /// Incremented whenever engine behavior changes. A recording replays only on the version that made
 /// it.
-pub const ENGINE_VERSION: u32 = 17 + cfg!(feature = "next-engine") as u32;
+pub const ENGINE_VERSION: u32 = 17;
 /// The version of the recording format.
 pub const RECORDING_VERSION: u16 = 7;
 /// The maximum size of a chunk's payload, in bytes.

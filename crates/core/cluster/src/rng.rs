@@ -12,7 +12,7 @@ pub struct Rng(Xoshiro256PlusPlus);
 impl Rng {
     /// Creates a generator seeded with a hash of `parts`, typically a name and a seed.
     pub fn new<T: Serialize>(parts: &T) -> Self {
-        let seed = codec::hash_of(parts) ^ u64::from(cfg!(feature = "next-engine"));
+        let seed = codec::hash_of(parts);
         Self(Xoshiro256PlusPlus::seed_from_u64(seed))
     }
 

@@ -30,9 +30,11 @@ pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
     let build_status = cargo_build_command().status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
     // Keep the working directory, because file arguments are relative to it.
-    let mut program = Command::new(binary_path());
-    let status = program.arg(command).args(&arguments.args).status();
-    let status = status.context("cannot start the CLI")?;
+    let status = Command::new(binary_path())
+        .arg(command)
+        .args(&arguments.args)
+        .status()
+        .context("cannot start the CLI")?;
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
 }

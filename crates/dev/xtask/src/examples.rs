@@ -20,7 +20,8 @@ const REVEAL_FILES: [&str; 3] = ["reveal.js", "reveal.css", "theme/white.css"];
 pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> Result<PathBuf> {
     let dir = exec::report_dir("examples")?;
     exec::remove_dir(&dir)?;
-    let (mut site, mut book) = (Files::default(), Files::default());
+    let mut site = Files::default();
+    let mut book = Files::default();
     for (name, bytes) in Files::from_dir(&dist.join("examples"))?.iter() {
         if let Some(name) = name.strip_prefix("book/") {
             book.add(name, bytes.to_vec());

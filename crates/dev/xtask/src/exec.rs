@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
 
-use crate::steps::Progress;
+use crate::steps::StepDisplay;
 
 /// Minimum interval between progress lines during a long step.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
@@ -69,13 +69,13 @@ pub(crate) fn cargo() -> Command {
 /// Formats a command for display.
 pub(crate) fn format_command(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name();
-    let parts = program.into_iter().chain(command.get_args());
-    let parts: Vec<_> = parts.map(OsStr::to_string_lossy).collect();
+    let parts: Vec<_> =
+        program.into_iter().chain(command.get_args()).map(OsStr::to_string_lossy).collect();
     parts.join(" ")
 }
 
 /// Runs a command and writes its output to `log`. On failure, prints the end of the log.
-pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress) -> Result<()> {
+pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &StepDisplay) -> Result<()> {
     let command_line = format_command(command);
     let mut file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
     let (reader, writer) = std::io::pipe().context("cannot create a pipe")?;
@@ -123,10 +123,9 @@ pub(crate) fn remove_dir(dir: &Path) -> Result<()> {
 /// Runs a command and returns its stdout. If the command fails, the error includes its stderr.
 pub(crate) fn run(command: &mut Command) -> Result<Vec<u8>> {
     let command_line = format_command(command);
-    let output = command.output();
-    let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
-    let (status, stderr) = (output.status, String::from_utf8_lossy(&output.stderr));
-    ensure!(status.success(), "`{command_line}` failed ({status}): {stderr}");
+    let output = command.output().with_context(|| format!("cannot start `{command_line}`"))?;
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "`{command_line}` failed ({}): {stderr}", output.status);
     Ok(output.stdout)
 }
 

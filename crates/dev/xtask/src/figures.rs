@@ -1,16 +1,15 @@
-//! `cargo xtask figures`: measures the page's download size, latency and resource usage.
+//! `cargo xtask figures`: measures the page's load time, latency and resource usage.
 //!
 //! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
-//! one file per source. `tests/bench` measures the page in Chromium, and this module measures
-//! sizes. `--check` enforces the size limits, and `tests/e2e/budgets.rs` enforces limits on counts.
-//! Timings have no limits because they depend on the machine.
+//! one file per source. `tests/bench` measures the page in Chromium. This module adds the size of a
+//! first visit, which `--check` limits to catch accidents. Timings have no limits because they
+//! depend on the machine.
 
 use std::collections::BTreeSet;
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use serde::{Deserialize, Serialize};
 
@@ -20,16 +19,13 @@ use crate::steps::Steps;
 use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
 
-/// A Node script that prints each file's size after Brotli compression at maximum quality, which is
-/// Node's default.
-const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
-    const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
+/// A Node script that prints each file's size after gzip compression.
+const COMPRESS_SCRIPT: &str = "const { gzipSync } = require('zlib'); \
+    const size = (file) => gzipSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
 /// The target values of the measurements that have one.
 const GOALS: &[(&str, f64)] = &[
-    (INITIAL_DOWNLOAD_LABEL, 480.0),
-    (DEFERRED_DOWNLOAD_LABEL, 378.0),
     (REQUEST_COUNT_LABEL, 40.0),
     ("stage drawn", 350.0),
     ("cluster open", 700.0),
@@ -72,17 +68,17 @@ const GOALS: &[(&str, f64)] = &[
 /// The targets that are multiples of the floor.
 const RELATIVE_GOALS: &[(&str, f64)] = &[("200/s, CPU", 2.0)];
 
-/// The measurements whose goals are also hard limits.
-const LIMITED: [&str; 2] = [INITIAL_DOWNLOAD_LABEL, DEFERRED_DOWNLOAD_LABEL];
+/// The most that a first visit may download, in KB of gzip. This is not a budget to optimize for:
+/// it only catches accidents, such as a release that contains debug information.
+const MAX_FIRST_VISIT_KB: f64 = 2_048.0;
 
-const DEFERRED_DOWNLOAD_LABEL: &str = "fetched afterward, with Brotli";
-const INITIAL_DOWNLOAD_LABEL: &str = "fetched until the stage is drawn, with Brotli";
+const FIRST_VISIT_LABEL: &str = "first visit, with gzip";
 const REQUEST_COUNT_LABEL: &str = "requests";
 
 /// Options of `figures`.
 #[derive(Debug, Args)]
 pub(crate) struct Figures {
-    /// Run only these benchmarks: a module of `tests/bench`, such as `load` or `memory`, or a
+    /// Run only these benchmarks: a module of `tests/bench`, such as `startup` or `load`, or a
     /// single benchmark, such as `load::measure_scale`.
     filter: Option<String>,
     /// Measure the `quick` build instead of the release build.
@@ -91,8 +87,11 @@ pub(crate) struct Figures {
     /// Measure the existing build. To measure a build in another directory, set `E2E_DIST`.
     #[arg(long)]
     no_build: bool,
-    /// Check the measurements from the last test run against their limits.
-    #[arg(long, conflicts_with = "filter")]
+    /// Also measure the load time of the build in this directory, and print the ratio.
+    #[arg(long, value_name = "DIR")]
+    baseline: Option<PathBuf>,
+    /// Only check that the first visit in the last test run downloaded at most 2 MB of gzip.
+    #[arg(long, conflicts_with_all = ["filter", "baseline"])]
     check: bool,
 }
 
@@ -102,48 +101,41 @@ pub(crate) struct Figure {
     pub(crate) name: String,
     pub(crate) value: f64,
     pub(crate) unit: String,
-    /// The same measurement of the baseline, which is raft-rs or the floor.
+    /// The same measurement of the baseline, which is raft-rs, the floor or another build.
     pub(crate) reference: Option<f64>,
     /// For the core, the improvement factor over raft-rs. For the page, `value / reference`.
     pub(crate) ratio: Option<f64>,
 }
 
-/// The paths that a browser requested.
-#[derive(Debug, Deserialize)]
-struct FetchedPaths {
-    until_stage: BTreeSet<String>,
-    all: Vec<String>,
-}
-
-/// Measures the page, prints the results with their targets, and saves them. With `--check`, skips
-/// the benchmarks and fails if a size exceeds its limit.
+/// Measures the page, prints the results with their targets, and saves them.
 pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
-    let mut figures: Vec<Figure> = Vec::new();
-    let mut outcome: Result<()> = Ok(());
-    let mut site = page::dist_dir();
-    // `--check` uses the results of a normal test run, which include no timings.
-    if !options.check {
-        site = build_site(options, steps)?;
-        let mut command = benchmark_command(options.filter.as_deref(), steps)?;
-        for file in saved_benchmark_files()? {
-            std::fs::remove_file(file)?;
-        }
-        // If one benchmark fails, the results of the others are still printed.
-        outcome = steps.run_command("measure", command.env("E2E_DIST", &site));
-        for file in saved_benchmark_files()? {
-            figures.extend(load_saved_json::<Vec<Figure>>(&file)?);
-        }
+    if options.check {
+        let figures = measure_first_visit(&page::dist_dir())?;
+        save_and_print("figures", &figures)?;
+        return check_first_visit_size(&figures);
     }
-    if options.filter.is_none() && outcome.is_ok() {
-        figures.extend(steps.run("sizes", |_| measure_sizes(&site))?);
+    let site = build_site(options, steps)?;
+    let mut command = benchmark_command(options.filter.as_deref(), steps)?;
+    command.env("E2E_DIST", &site);
+    if let Some(baseline) = &options.baseline {
+        command.env("E2E_BASELINE", std::path::absolute(baseline)?);
+    }
+    for file in saved_benchmark_files()? {
+        std::fs::remove_file(file)?;
+    }
+
+    // If one benchmark fails, the results of the others are still printed.
+    let benchmark_result = steps.run_command("measure", &mut command);
+    let mut figures = Vec::new();
+    for file in saved_benchmark_files()? {
+        figures.extend(load_saved_json::<Vec<Figure>>(&file)?);
+    }
+    if options.filter.is_none() && benchmark_result.is_ok() {
+        figures.extend(measure_first_visit(&site)?);
     }
     save_and_print("figures", &figures)?;
-    outcome?;
+    benchmark_result?;
     ensure!(!figures.is_empty(), "no benchmark matches the filter");
-    let exceeded = describe_exceeded_limits(&figures);
-    if options.check && !exceeded.is_empty() {
-        bail!("limits exceeded: {}", exceeded.join(", "));
-    }
     Ok(())
 }
 
@@ -190,9 +182,10 @@ fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command>
 
 /// Returns the files in which the page's benchmarks have saved their measurements.
 fn saved_benchmark_files() -> Result<Vec<PathBuf>> {
-    let is_saved = |name: &OsStr| name.to_string_lossy().starts_with("chromium");
     let mut files = find_sources(&exec::report_dir("bench")?, "json")?;
-    files.retain(|file| file.file_name().is_some_and(is_saved));
+    files.retain(|file| {
+        file.file_name().is_some_and(|name| name.to_string_lossy().starts_with("chromium"))
+    });
     Ok(files)
 }
 
@@ -213,23 +206,34 @@ fn load_saved_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
     serde_json::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))
 }
 
-/// Measures the download sizes of a first visit.
-fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
-    let fetched: FetchedPaths = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
-    let size = |paths: &BTreeSet<String>| -> Result<f64> {
-        let files = paths.iter().map(|path| url_path_to_file(dist, path));
-        let files: Vec<PathBuf> = files.filter(|file| file.is_file()).collect();
-        Ok(compressed_sizes(&files)?.iter().sum::<usize>() as f64 / 1_024.0)
-    };
-    let mut until_stage = fetched.until_stage;
-    until_stage.insert("/".to_owned());
-    let all: BTreeSet<String> = fetched.all.iter().cloned().collect();
-    ensure!(!all.is_empty(), "no browser requests were recorded");
+/// Measures the requests that the end-to-end test of a first visit has recorded.
+fn measure_first_visit(dist: &Path) -> Result<Vec<Figure>> {
+    let paths: Vec<String> = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
+    ensure!(!paths.is_empty(), "no browser requests were recorded");
+    let files: BTreeSet<PathBuf> = paths
+        .iter()
+        .map(|path| url_path_to_file(dist, path))
+        .filter(|file| file.is_file())
+        .collect();
+    let bytes: usize = compressed_sizes(&Vec::from_iter(files))?.iter().sum();
     Ok(vec![
-        Figure::new(DEFERRED_DOWNLOAD_LABEL, size(&(&all - &until_stage))?, "KB"),
-        Figure::new(INITIAL_DOWNLOAD_LABEL, size(&until_stage)?, "KB"),
-        Figure::new(REQUEST_COUNT_LABEL, fetched.all.len() as f64, "in 30 s"),
+        Figure::new(FIRST_VISIT_LABEL, bytes as f64 / 1_024.0, "KB"),
+        Figure::new(REQUEST_COUNT_LABEL, paths.len() as f64, "in 30 s"),
     ])
+}
+
+fn check_first_visit_size(figures: &[Figure]) -> Result<()> {
+    let size = figures
+        .iter()
+        .find(|figure| figure.name == FIRST_VISIT_LABEL)
+        .context("the first visit was not measured")?;
+    ensure!(
+        size.value <= MAX_FIRST_VISIT_KB,
+        "a first visit downloads {:.0} KB, more than {MAX_FIRST_VISIT_KB} KB: look for a file or \
+         a dependency that was added by accident",
+        size.value
+    );
+    Ok(())
 }
 
 fn url_path_to_file(dist: &Path, path: &str) -> PathBuf {
@@ -239,7 +243,7 @@ fn url_path_to_file(dist: &Path, path: &str) -> PathBuf {
     }
 }
 
-/// Returns the Brotli-compressed size of each file. Uses Node, which is already required.
+/// Returns the gzip-compressed size of each file. Uses Node, which is already required.
 fn compressed_sizes(files: &[PathBuf]) -> Result<Vec<usize>> {
     let stdout = exec::run(exec::node()?.args(["-e", COMPRESS_SCRIPT]).args(files))?;
     serde_json::from_slice(&stdout).context("cannot parse the sizes printed by Node")
@@ -252,48 +256,37 @@ impl Figure {
 }
 
 fn find_goal(goals: &[(&str, f64)], name: &str) -> Option<f64> {
-    let found = goals.iter().find(|(known, _)| *known == name);
-    found.map(|(_, goal)| *goal)
+    goals.iter().find(|(known, _)| *known == name).map(|(_, goal)| *goal)
 }
 
-fn find_limit(name: &str) -> Option<f64> {
-    find_goal(GOALS, name).filter(|_| LIMITED.contains(&name))
-}
-
-/// Describes the measurements that exceed their limits.
-fn describe_exceeded_limits(figures: &[Figure]) -> Vec<String> {
-    let describe = |figure: &Figure| {
-        let limit = find_limit(&figure.name)?;
-        let Figure { name, value, unit, .. } = figure;
-        (*value > limit).then(|| format!("{name} {value:.0} {unit} (limit: {limit})"))
-    };
-    figures.iter().filter_map(describe).collect()
+/// Returns the target value of `figure`, which is either fixed or a multiple of its reference.
+fn goal_of(figure: &Figure) -> Option<f64> {
+    find_goal(GOALS, &figure.name)
+        .or_else(|| Some(find_goal(RELATIVE_GOALS, &figure.name)? * figure.reference?))
 }
 
 fn format_table(figures: &[Figure]) -> String {
-    let row = |name: &str, cells: [String; 5], unit: &str| {
-        let cells = cells.map(|cell| format!("{cell:>12}")).concat();
-        format!("{name:46}{cells}  {unit}")
-    };
-    let cell = |value: Option<f64>, decimals: usize| {
-        value.map_or_else(String::new, |value| format!("{value:.decimals$}"))
-    };
-    let headings = ["value", "reference", "ratio", "goal", "limit"];
-    let mut lines = vec![row("", headings.map(str::to_owned), "")];
+    let headings = ["value", "reference", "ratio", "goal"].map(str::to_owned);
+    let mut lines = vec![format_row("", headings, "")];
     for figure in figures {
-        let name = figure.name.as_str();
-        let relative = find_goal(RELATIVE_GOALS, name).zip(figure.reference);
-        let relative = relative.map(|(factor, floor)| factor * floor);
         let cells = [
-            cell(Some(figure.value), 2),
-            cell(figure.reference, 2),
-            cell(figure.ratio, 2),
-            cell(find_goal(GOALS, name).or(relative), 0),
-            cell(find_limit(name), 0),
+            format_cell(Some(figure.value), 2),
+            format_cell(figure.reference, 2),
+            format_cell(figure.ratio, 2),
+            format_cell(goal_of(figure), 0),
         ];
-        lines.push(row(name, cells, &figure.unit));
+        lines.push(format_row(&figure.name, cells, &figure.unit));
     }
     lines.join("\n")
+}
+
+fn format_row(name: &str, cells: [String; 4], unit: &str) -> String {
+    let columns = cells.map(|cell| format!("{cell:>12}")).concat();
+    format!("{name:46}{columns}  {unit}")
+}
+
+fn format_cell(value: Option<f64>, decimals: usize) -> String {
+    value.map_or_else(String::new, |value| format!("{value:.decimals$}"))
 }
 
 #[cfg(test)]
@@ -301,15 +294,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn size_limits_are_enforced_but_timing_goals_are_not() {
-        let figures = [
-            Figure::new(DEFERRED_DOWNLOAD_LABEL, 9_999.0, "KB"),
-            Figure::new(INITIAL_DOWNLOAD_LABEL, 1.0, "KB"),
-            Figure::new("stage drawn", 9_999.0, "ms"),
-        ];
-        let exceeded = describe_exceeded_limits(&figures);
-        assert_eq!(exceeded.len(), 1, "{exceeded:?}");
-        assert!(exceeded[0].starts_with(DEFERRED_DOWNLOAD_LABEL), "{exceeded:?}");
+    fn first_visit_may_download_two_megabytes() {
+        let check = |kb| check_first_visit_size(&[Figure::new(FIRST_VISIT_LABEL, kb, "KB")]);
+        assert!(check(2_048.0).is_ok());
+        assert!(check(2_049.0).is_err());
     }
 
     #[test]

@@ -19,29 +19,52 @@ pub(crate) struct Link<'a> {
 
 /// Returns the relative links in `markdown`, ignoring code blocks and code spans.
 pub(crate) fn relative_links(markdown: &str) -> impl Iterator<Item = Link<'_>> {
-    markdown.match_indices("](").filter_map(|(middle, _)| {
-        let (before, after) = (&markdown[..middle], &markdown[middle + 2..]);
-        let (start, (target, _)) = (before.rfind('[')?, after.split_once(')')?);
-        let paragraph = before.rsplit("\n\n").next()?;
-        let in_code =
-            before.matches("```").count() % 2 == 1 || paragraph.matches('`').count() % 2 == 1;
-        let (path, anchor) = target.split_once('#').unwrap_or((target, ""));
-        (!in_code && !path.contains(':')).then(|| Link {
-            span: start..middle + target.len() + 3,
-            text: &before[start + 1..],
-            path,
-            anchor,
-        })
-    })
+    markdown
+        .match_indices("](")
+        .filter_map(|(middle, _)| parse_link(markdown, middle))
+        .filter(|link| !link.path.contains(':'))
+}
+
+/// Parses the link whose `](` is at the offset `middle`. Returns `None` if it is part of code.
+fn parse_link(markdown: &str, middle: usize) -> Option<Link<'_>> {
+    let before = &markdown[..middle];
+    if ends_inside_code(before) {
+        return None;
+    }
+    let start = before.rfind('[')?;
+    let target_start = middle + "](".len();
+    let (target, _) = markdown[target_start..].split_once(')')?;
+    let (path, anchor) = target.split_once('#').unwrap_or((target, ""));
+    let end = target_start + target.len() + ")".len();
+    Some(Link { span: start..end, text: &before[start + 1..], path, anchor })
+}
+
+/// Whether `markdown` leaves a code block or a code span open.
+fn ends_inside_code(markdown: &str) -> bool {
+    let paragraph = markdown.rsplit("\n\n").next().unwrap_or_default();
+    markdown.matches("```").count() % 2 == 1 || paragraph.matches('`').count() % 2 == 1
+}
+
+/// Whether the target of a link in `file` exists, including its anchor.
+fn has_target(file: &Path, link: &Link<'_>) -> bool {
+    let target =
+        if link.path.is_empty() { file.to_owned() } else { file.with_file_name(link.path) };
+    if link.anchor.is_empty() {
+        return target.exists();
+    }
+    std::fs::read_to_string(target)
+        .is_ok_and(|text| heading_anchors(&text).any(|anchor| anchor == link.anchor))
 }
 
 /// Returns the anchors that GitHub and mdBook generate for the headings.
 fn heading_anchors(markdown: &str) -> impl Iterator<Item = String> {
     let lines = markdown.split("```").step_by(2).flat_map(str::lines);
     lines.filter(|line| line.starts_with('#')).map(|line| {
-        let title = line.trim_start_matches('#').trim().to_lowercase();
-        let title = title.replace(' ', "-");
-        title.replace(|c: char| !c.is_alphanumeric() && !"-_".contains(c), "")
+        line.trim_start_matches('#')
+            .trim()
+            .to_lowercase()
+            .replace(' ', "-")
+            .replace(|c: char| !c.is_alphanumeric() && !"-_".contains(c), "")
     })
 }
 
@@ -53,17 +76,7 @@ pub(crate) fn find_problems(root: &Path) -> Result<Vec<String>> {
         let name = file.strip_prefix(root)?;
         let markdown = std::fs::read_to_string(&file)?;
         for link in relative_links(&markdown) {
-            let target = match link.path {
-                "" => file.clone(),
-                path => file.with_file_name(path),
-            };
-            let has_anchor =
-                |text: String| heading_anchors(&text).any(|anchor| anchor == link.anchor);
-            let is_valid = match link.anchor {
-                "" => target.exists(),
-                _ => std::fs::read_to_string(target).is_ok_and(has_anchor),
-            };
-            if !is_valid {
+            if !has_target(&file, &link) {
                 let link = &markdown[link.span];
                 problems.push(format!("{}: broken link {link}", name.display()));
             }

@@ -60,8 +60,7 @@ enum Command {
     Test(test::Test),
     /// Install the missing tools, then build the release page and the documentation into `dist/`.
     Build,
-    /// Build a release in `target/release-files/`: a site with all engine versions, as an archive
-    /// and as an npm package.
+    /// Pack the page as an archive and an npm package in `target/release-files/`.
     Release(release::Release),
     /// Check formatting, clippy, documentation and the repository's style rules.
     Lint(lint::Lint),
@@ -94,7 +93,7 @@ enum Command {
     /// Cargo's runner for WebAssembly tests.
     #[command(hide = true)]
     WasmRunner(wasm_runner::WasmRunner),
-    /// Measure the page's download size, latency and resource usage.
+    /// Measure the page's load time, latency and resource usage.
     Figures(figures::Figures),
 }
 

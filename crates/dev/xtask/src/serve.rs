@@ -28,15 +28,14 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
     // Fail early, because Trunk only reports a port conflict after the build.
     TcpListener::bind((Ipv4Addr::LOCALHOST, port))
         .with_context(|| format!("port {port} is in use: choose another with --port"))?;
-    let profile = match options.release {
-        true => Profile::Release,
-        false => Profile::Quick,
-    };
+    let profile = if options.release { Profile::Release } else { Profile::Quick };
     println!("Building the playground. The first build takes a few minutes.");
     let mut trunk = Trunk::prepare(profile, steps)?.command("serve")?;
     steps.print_times();
     trunk.args(["--port", &port.to_string()]);
-    trunk.args((!options.no_open && has_display()).then_some("--open"));
+    if !options.no_open && has_display() {
+        trunk.arg("--open");
+    }
     let status = trunk.status().context("cannot start Trunk")?;
     ensure!(status.success(), "`trunk serve` failed ({status})");
     Ok(())

@@ -14,8 +14,15 @@ use crate::exec;
 #[derive(Debug)]
 pub(crate) struct Steps {
     start: Instant,
-    completed: Vec<(String, Duration, bool)>,
+    completed: Vec<CompletedStep>,
     is_terminal: bool,
+}
+
+#[derive(Debug)]
+struct CompletedStep {
+    name: String,
+    elapsed: Duration,
+    succeeded: bool,
 }
 
 impl Steps {
@@ -30,16 +37,20 @@ impl Steps {
     pub(crate) fn run<T>(
         &mut self,
         name: &str,
-        work: impl FnOnce(&Progress) -> Result<T>,
+        work: impl FnOnce(&StepDisplay) -> Result<T>,
     ) -> Result<T> {
-        let progress = Progress::start(name, self.is_terminal);
+        let progress = StepDisplay::start(name, self.is_terminal);
         let start = Instant::now();
         let result = work(&progress);
         let elapsed = start.elapsed();
         progress.bar.finish_and_clear();
         let status = if result.is_ok() { "done" } else { "FAILED" };
         println!("{name} {status} in {}", format_duration(elapsed));
-        self.completed.push((name.to_owned(), elapsed, result.is_ok()));
+        self.completed.push(CompletedStep {
+            name: name.to_owned(),
+            elapsed,
+            succeeded: result.is_ok(),
+        });
         result
     }
 
@@ -55,8 +66,10 @@ impl Steps {
             let handle = scope.spawn(|| second(&mut background));
             (first(self), handle.join())
         });
-        let mark_concurrent = |(name, elapsed, ok)| (format!("{name} (concurrent)"), elapsed, ok);
-        self.completed.extend(background.completed.into_iter().map(mark_concurrent));
+        for mut step in background.completed {
+            step.name.push_str(" (concurrent)");
+            self.completed.push(step);
+        }
         Ok((first_result, second_result.map_err(|_| anyhow!("a thread panicked"))?))
     }
 
@@ -71,12 +84,15 @@ impl Steps {
         if self.completed.is_empty() {
             return;
         }
-        let widths = self.completed.iter().map(|(name, ..)| name.len());
-        let width = widths.fold("total".len(), usize::max);
-        let total = ("total".to_owned(), self.start.elapsed(), true);
+        self.completed.push(CompletedStep {
+            name: "total".to_owned(),
+            elapsed: self.start.elapsed(),
+            succeeded: true,
+        });
+        let width = self.completed.iter().map(|step| step.name.len()).max().unwrap_or_default();
         println!("\ntime per step");
-        for (name, elapsed, ok) in self.completed.drain(..).chain([total]) {
-            let mark = if ok { "" } else { "  failed" };
+        for CompletedStep { name, elapsed, succeeded } in self.completed.drain(..) {
+            let mark = if succeeded { "" } else { "  failed" };
             println!("  {name:width$}  {:>8}{mark}", format_duration(elapsed));
         }
     }
@@ -92,12 +108,12 @@ pub(crate) fn format_duration(time: Duration) -> String {
 
 /// The progress display of a running step: a spinner with the latest output, or plain lines.
 #[derive(Debug)]
-pub(crate) struct Progress {
+pub(crate) struct StepDisplay {
     /// Hidden if progress is shown as plain lines.
     bar: ProgressBar,
 }
 
-impl Progress {
+impl StepDisplay {
     fn start(name: &str, is_terminal: bool) -> Self {
         let bar = if is_terminal {
             let style = ProgressStyle::with_template("{spinner} {prefix}  {elapsed}  {wide_msg}")

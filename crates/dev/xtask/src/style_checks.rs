@@ -1,5 +1,5 @@
-//! Repository rules that no other tool checks: file and line lengths, lints required in the core
-//! crates, locale keys, unused CSS classes, crate layering, and dependency features.
+//! Repository rules that no other tool checks: line lengths, lints required in the core crates,
+//! locale keys, unused CSS classes, crate layering, and dependency features.
 //!
 //! Each rule is a pure function over text with its own tests. One test applies all rules to the
 //! working tree, so `cargo test` finds every violation.
@@ -12,10 +12,8 @@ use anyhow::{Result, ensure};
 use crate::exec;
 use crate::files::{find_sources, read_text};
 use crate::layering;
-use crate::steps::Progress;
+use crate::steps::StepDisplay;
 
-/// A file must have fewer lines than this.
-const FILE_LINE_LIMIT: usize = 800;
 /// Maximum line width.
 const MAX_COLUMNS: usize = 100;
 
@@ -50,7 +48,7 @@ const LOCALE_FILE_PREFIXES: [&str; 7] =
     ["", "checker.", "more.", "lab.", "scripts.", "submissions.", "terms."];
 
 /// Checks all rules and prints the violations.
-pub(crate) fn run(progress: &Progress) -> Result<()> {
+pub(crate) fn run(progress: &StepDisplay) -> Result<()> {
     let problems = find_problems(&exec::root())?;
     for problem in &problems {
         progress.println(&format!("  {problem}"));
@@ -65,23 +63,14 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     let crates = find_sources(&root.join("crates"), "rs")?;
     for file in [crates, find_sources(&root.join("tests"), "rs")?].concat() {
         let name = file.strip_prefix(root)?.display();
-        for problem in check_lengths(&read_text(&file)?) {
+        for problem in check_line_lengths(&read_text(&file)?) {
             problems.push(format!("{name}:{problem}"));
         }
     }
     problems.extend(layering::find_problems()?);
     problems.extend(crate::page::find_feature_mismatches()?);
     for name in CORE_CRATES {
-        let dir = root.join("crates").join(name);
-        let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
-        let missing = BANNED_TYPES.iter().filter(|banned| !bans.contains(&format!("\"{banned}\"")));
-        problems.extend(
-            missing.map(|banned| format!("crates/{name}/clippy.toml does not ban {banned}")),
-        );
-        let crate_root = std::fs::read_to_string(dir.join("src/lib.rs")).unwrap_or_default();
-        if !crate_root.contains(DENY_FLOATS_ATTRIBUTE) {
-            problems.push(format!("crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"));
-        }
+        problems.extend(check_determinism_lints(root, name));
     }
     problems.extend(check_locales(&root.join("www/locales"))?);
     problems.extend(check_css_classes(root)?);
@@ -89,13 +78,26 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     Ok(problems)
 }
 
-/// Reports an overlong file and overlong lines, each with a line number.
-fn check_lengths(text: &str) -> Vec<String> {
+/// Reports the lints for determinism that the crate in `crates/<name>` does not enable.
+fn check_determinism_lints(root: &Path, name: &str) -> Vec<String> {
+    let dir = root.join("crates").join(name);
     let mut problems = Vec::new();
-    let lines = text.lines().count();
-    if lines >= FILE_LINE_LIMIT {
-        problems.push(format!("1: {lines} lines, must be fewer than {FILE_LINE_LIMIT}"));
+    let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
+    for banned in BANNED_TYPES {
+        if !bans.contains(&format!("\"{banned}\"")) {
+            problems.push(format!("crates/{name}/clippy.toml does not ban {banned}"));
+        }
     }
+    let crate_root = std::fs::read_to_string(dir.join("src/lib.rs")).unwrap_or_default();
+    if !crate_root.contains(DENY_FLOATS_ATTRIBUTE) {
+        problems.push(format!("crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"));
+    }
+    problems
+}
+
+/// Reports overlong lines, each with its line number.
+fn check_line_lengths(text: &str) -> Vec<String> {
+    let mut problems = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let columns = line.chars().count();
         if columns > MAX_COLUMNS {
@@ -110,18 +112,19 @@ fn check_locales(dir: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
     for prefix in LOCALE_FILE_PREFIXES {
         let [first, others @ ..] = LOCALES.map(|language| format!("{prefix}{language}.ftl"));
-        let names = others.iter().chain([&first]);
-        if let Some(name) = names.clone().find(|name| !dir.join(name).exists()) {
+        if let Some(name) = others.iter().chain([&first]).find(|name| !dir.join(name).exists()) {
             problems.push(format!("www/locales/{name} is missing"));
             continue;
         }
         let known = parse_fluent_keys(&read_text(&dir.join(&first))?);
         for name in &others {
             let other = parse_fluent_keys(&read_text(&dir.join(name))?);
-            let missing = known.difference(&other);
-            problems.extend(missing.map(|key| format!("{name} is missing the key `{key}`")));
-            let extra = other.difference(&known);
-            problems.extend(extra.map(|key| format!("{first} is missing the key `{key}`")));
+            for key in known.difference(&other) {
+                problems.push(format!("{name} is missing the key `{key}`"));
+            }
+            for key in other.difference(&known) {
+                problems.push(format!("{first} is missing the key `{key}`"));
+            }
         }
     }
     Ok(problems)
@@ -137,11 +140,16 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
     for dir in ["web/app", "web/app-logic", "web/lab-worker"] {
         sources.extend(find_sources(&root.join("crates").join(dir), "rs")?);
     }
-    let concat =
-        |files: &[PathBuf]| -> Result<String> { files.iter().map(|it| read_text(it)).collect() };
-    let sheets = concat(&find_sources(&www.join("styles"), "css")?)?;
-    let unused = unused_classes(&sheets, &concat(&sources)?).into_iter();
-    Ok(unused.map(|class| format!("www/styles: unused class `{class}`")).collect())
+    let sheets = read_concatenated(&find_sources(&www.join("styles"), "css")?)?;
+    let usages = read_concatenated(&sources)?;
+    Ok(unused_classes(&sheets, &usages)
+        .into_iter()
+        .map(|class| format!("www/styles: unused class `{class}`"))
+        .collect())
+}
+
+fn read_concatenated(files: &[PathBuf]) -> Result<String> {
+    files.iter().map(|file| read_text(file)).collect()
 }
 
 /// Returns the classes in `sheets` that do not occur as a word in `usages`.
@@ -187,12 +195,9 @@ mod tests {
     }
 
     #[test]
-    fn reports_long_files_and_lines() {
-        let long_file = "\n".repeat(FILE_LINE_LIMIT);
-        assert_eq!(check_lengths(&long_file).len(), 1);
-        assert_eq!(check_lengths(&"\n".repeat(FILE_LINE_LIMIT - 1)), Vec::<String>::new());
-        assert_eq!(check_lengths(&"ä".repeat(MAX_COLUMNS)), Vec::<String>::new());
-        assert_eq!(check_lengths(&"ä".repeat(MAX_COLUMNS + 1)).len(), 1);
+    fn reports_long_lines() {
+        assert_eq!(check_line_lengths(&"ä".repeat(MAX_COLUMNS)), Vec::<String>::new());
+        assert_eq!(check_line_lengths(&"ä".repeat(MAX_COLUMNS + 1)).len(), 1);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use anyhow::{Context, Result, bail};
 
 use crate::exec;
-use crate::steps::{Progress, Steps};
+use crate::steps::{StepDisplay, Steps};
 
 /// A required program and the packages that provide it.
 #[derive(Clone, Copy, Debug)]
@@ -20,23 +20,34 @@ pub(crate) struct SystemPackage {
 
 /// Returns the paths of the `needed` programs, installing any that are missing.
 pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
-    let find =
-        |needed: &SystemPackage| needed.programs.iter().find_map(|name| exec::find_program(name));
     steps.run("packages", |progress| {
-        let missing = needed.iter().filter(|needed| find(needed).is_none());
-        let missing: Vec<&str> = missing.flat_map(|needed| needed.packages).copied().collect();
+        let missing: Vec<&str> = needed
+            .iter()
+            .filter(|package| package.find_program().is_none())
+            .flat_map(|package| package.packages)
+            .copied()
+            .collect();
         if !missing.is_empty() {
             install(&missing, progress)?;
         }
-        let found = needed.iter().map(|needed| {
-            let name = needed.programs[0];
-            find(needed).with_context(|| format!("{name} is still missing after installing it"))
-        });
-        found.collect()
+        needed
+            .iter()
+            .map(|package| {
+                package.find_program().with_context(|| {
+                    format!("{} is still missing after installing it", package.programs[0])
+                })
+            })
+            .collect()
     })
 }
 
-fn install(packages: &[&str], progress: &Progress) -> Result<()> {
+impl SystemPackage {
+    fn find_program(&self) -> Option<PathBuf> {
+        self.programs.iter().find_map(|name| exec::find_program(name))
+    }
+}
+
+fn install(packages: &[&str], progress: &StepDisplay) -> Result<()> {
     let names = packages.join(" ");
     let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
     let is_root = exec::capture_stdout("id", &["-u"]).is_some_and(|id| id == "0");

@@ -2,12 +2,12 @@
 //!
 //! Later groups run even if an earlier one fails, so that one run reports all failures.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use clap::{Args, ValueEnum};
 
 use crate::browsers::{Browser, InstalledBrowser};
@@ -18,7 +18,7 @@ use crate::page::{self, Profile, Trunk};
 use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
 use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
-use crate::{examples, release, wasm_runner};
+use crate::{examples, wasm_runner};
 
 /// The main user journeys: the end-to-end tests that run without `--all` or a filter.
 const JOURNEYS: &[&str] = &[
@@ -70,10 +70,7 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "past::",
     "recording::worker_runs_match_native_runs_on_many",
     "registry::",
-    "releases::dropped_recording_opens",
-    "releases::golden_hash_is",
-    "releases::single_engine_page",
-    "releases::removed_engine_is",
+    "other_engines::",
     "scenarios::",
     "screens::axe_finds",
     "screens::chinese_text_fits",
@@ -124,8 +121,7 @@ const DEFAULT_GROUPS: [Group; 4] = [Group::Native, Group::Go, Group::Chromium, G
 
 impl Group {
     fn name(self) -> String {
-        let value = self.to_possible_value();
-        value.map_or_else(String::new, |value| value.get_name().to_owned())
+        self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
     fn browser(self) -> Option<Browser> {
@@ -153,12 +149,12 @@ impl Group {
 
 /// The result of a test group, or of one test command in it.
 #[derive(Default)]
-struct Outcome {
+struct TestReport {
     results: Results,
     error: Option<anyhow::Error>,
 }
 
-impl Outcome {
+impl TestReport {
     fn merge(&mut self, other: Self) {
         self.results.passed += other.results.passed;
         self.results.ignored += other.results.ignored;
@@ -166,6 +162,9 @@ impl Outcome {
         self.error = self.error.take().or(other.error);
     }
 }
+
+/// The report of each group, or the error that kept the group from running.
+type Reports = BTreeMap<Group, Result<TestReport>>;
 
 /// The tools, browsers and site that the test groups need.
 struct TestEnvironment {
@@ -189,18 +188,15 @@ struct TestSite {
 }
 
 impl TestSite {
-    fn build(options: &Test, tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
+    fn build(tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
         let trunk = Trunk::prepare(Profile::Quick, steps)?;
         let page = exec::report_dir("page/quick")?;
         trunk.build(&page, steps)?;
         trunk.build_test_hooks(steps)?;
-        let mut asset_paths = vec![
+        let asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
             ("E2E_AXE", tools.program_path(AXE.program)?),
         ];
-        if options.all {
-            asset_paths.push(("E2E_RELEASES", release::build_test_sites(&page, &trunk, steps)?));
-        }
         Ok(Self { page, asset_paths, trunk_path: trunk.search_path()? })
     }
 }
@@ -214,38 +210,40 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     };
     let needs_go = [Group::Native, Group::Go, Group::E2eChromium, Group::E2eFirefox];
     // Install Go before spawning threads, because system packages cannot be installed concurrently.
-    let go = match needs_go.iter().any(|group| groups.contains(group)) {
-        true => go_tests::prepare(steps)?,
-        false => None,
+    let go = if needs_go.iter().any(|group| groups.contains(group)) {
+        go_tests::prepare(steps)?
+    } else {
+        None
     };
     let go = go.as_deref();
-    let has = |group| groups.contains(&group);
-    let ((), (go_outcome, environment)) = steps.run_concurrently(
+    let mut reports = Reports::new();
+    let ((), environment) = steps.run_concurrently(
         |steps| compile_native_tests(&groups, steps),
         |steps| {
             // Test name filters apply only to Rust tests, so skip the Go tests if one is given.
-            let is_wanted = has(Group::Go) && options.rest.is_empty();
-            let go_outcome = is_wanted.then(|| (Group::Go, run_go_tests(go, steps)));
-            (go_outcome, prepare_environment(options, &groups, go, steps))
+            if groups.contains(&Group::Go) && options.rest.is_empty() {
+                reports.insert(Group::Go, run_go_tests(go, steps));
+            }
+            prepare_environment(options, &groups, go, steps)
         },
     )?;
-    let run = |batch: &[Group], steps: &mut Steps| {
+    let run_batch = |batch: &[Group], steps: &mut Steps| {
         run_groups(batch, &environment, &groups, options, steps)
     };
     // End-to-end tests are often idle, so run the other groups alongside them.
-    let (e2e_outcomes, others) = steps.run_concurrently(
-        |steps| run(&[Group::E2eChromium, Group::E2eFirefox], steps),
+    let (e2e_reports, other_reports) = steps.run_concurrently(
+        |steps| run_batch(&[Group::E2eChromium, Group::E2eFirefox], steps),
         |steps| {
-            let mut others = run(&[Group::Chromium, Group::Core, Group::Firefox], steps);
-            others.extend(
-                has(Group::Native).then(|| (Group::Native, run_native_tests(options, go, steps))),
-            );
-            others
+            let mut reports = run_batch(&[Group::Chromium, Group::Core, Group::Firefox], steps);
+            if groups.contains(&Group::Native) {
+                reports.insert(Group::Native, run_native_tests(options, go, steps));
+            }
+            reports
         },
     )?;
-    let mut outcomes: Vec<_> = go_outcome.into_iter().chain(e2e_outcomes).chain(others).collect();
-    outcomes.sort_by_key(|(group, _)| *group);
-    print_summary(options, outcomes, steps)
+    reports.extend(e2e_reports);
+    reports.extend(other_reports);
+    print_summary(options, reports, steps)
 }
 
 /// Precompiles the native tests. Errors are reported later, when the group runs.
@@ -264,13 +262,16 @@ fn run_groups(
     selected: &BTreeSet<Group>,
     options: &Test,
     steps: &mut Steps,
-) -> Vec<(Group, Result<Outcome>)> {
-    let run = |group: &Group| match environment {
-        Ok(environment) => (*group, environment.run(*group, options, steps)),
-        Err(error) => (*group, Err(anyhow!("{error:#}"))),
-    };
-    let batch = batch.iter().filter(|group| selected.contains(group));
-    batch.map(run).collect()
+) -> Reports {
+    let mut reports = Reports::new();
+    for &group in batch.iter().filter(|group| selected.contains(group)) {
+        let report = match environment {
+            Ok(environment) => environment.run(group, options, steps),
+            Err(error) => Err(anyhow!("{error:#}")),
+        };
+        reports.insert(group, report);
+    }
+    reports
 }
 
 /// Builds the page and installs the tools that the groups need.
@@ -285,7 +286,9 @@ fn prepare_environment(
     let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
     if needs_page {
         needed.extend([AXE, REVEAL]);
-        needed.extend(options.all.then_some(MDBOOK));
+        if options.all {
+            needed.push(MDBOOK);
+        }
     }
     if has(&[Group::Firefox, Group::E2eFirefox]) {
         needed.push(GECKODRIVER);
@@ -308,8 +311,7 @@ fn prepare_environment(
     if has(&[Group::Chromium, Group::Core, Group::Firefox]) {
         tools = tools.with_test_runner(steps)?;
     }
-    let site = needs_page.then(|| TestSite::build(options, &tools, steps));
-    let site = site.transpose()?;
+    let site = if needs_page { Some(TestSite::build(&tools, steps)?) } else { None };
     if has(&[Group::E2eFirefox]) {
         page::build_release(steps)?;
     }
@@ -317,7 +319,7 @@ fn prepare_environment(
 }
 
 /// Runs the native workspace tests.
-fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = workspace_test_command();
     go_tests::add_to_path(go, &mut command)?;
     if cfg!(unix) && exec::find_program("nice").is_some() {
@@ -330,19 +332,19 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
 }
 
 /// Runs the Go tests.
-fn run_go_tests(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+fn run_go_tests(go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = go_tests::command();
     go_tests::add_to_path(go, &mut command)?;
     let log = exec::report_dir("logs")?.join("go.log");
     let result = steps.run("go", |progress| exec::run_logged(&mut command, &log, progress));
-    Ok(Outcome {
+    Ok(TestReport {
         results: go_tests::parse_results(&std::fs::read_to_string(&log)?),
         error: result.err(),
     })
 }
 
 impl TestEnvironment {
-    fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+    fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         match group {
             Group::Native => run_native_tests(options, self.go.as_deref(), steps),
             Group::Go => run_go_tests(self.go.as_deref(), steps),
@@ -362,19 +364,20 @@ impl TestEnvironment {
             // run natively.
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
-                let mut outcome = run_test_command("core", core.args(&options.rest), steps)?;
+                let mut report = run_test_command("core", core.args(&options.rest), steps)?;
                 let mut course = self.wasm_test_command(group, "-p scenario --test course")?;
-                outcome.merge(run_test_command("course", course.args(&options.rest), steps)?);
-                Ok(outcome)
+                report.merge(run_test_command("course", course.args(&options.rest), steps)?);
+                Ok(report)
             }
             Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
         }
     }
 
     fn browser(&self, group: Group) -> Result<&InstalledBrowser> {
-        let mut browsers = self.browsers.iter();
-        let browser = browsers.find(|installed| Some(installed.browser) == group.browser());
-        browser.context("the browser was not installed")
+        self.browsers
+            .iter()
+            .find(|installed| Some(installed.browser) == group.browser())
+            .context("the browser was not installed")
     }
 
     /// Returns the command that runs the `selection` of targets under `wasm-bindgen-test`.
@@ -389,7 +392,7 @@ impl TestEnvironment {
     }
 
     /// Runs the end-to-end suite.
-    fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+    fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = match group {
             Group::E2eFirefox => page::dist_dir(),
@@ -412,12 +415,14 @@ impl TestEnvironment {
         if runs_journeys {
             command.arg("--exact").args(JOURNEYS);
         }
-        let outcome = run_test_command(&group.name(), &mut command, steps)?;
-        ensure!(
-            !runs_journeys || outcome.error.is_some() || outcome.results.passed == JOURNEYS.len(),
-            "`JOURNEYS` names a test that does not exist or is ignored"
-        );
-        Ok(outcome)
+        let report = run_test_command(&group.name(), &mut command, steps)?;
+        if runs_journeys && report.error.is_none() {
+            ensure!(
+                report.results.passed == JOURNEYS.len(),
+                "`JOURNEYS` names a test that does not exist or is ignored"
+            );
+        }
+        Ok(report)
     }
 }
 
@@ -450,49 +455,52 @@ pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
 }
 
 /// Runs a test command and parses its results, even if it fails.
-fn run_test_command(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
+fn run_test_command(name: &str, command: &mut Command, steps: &mut Steps) -> Result<TestReport> {
     let log = exec::report_dir("logs")?.join(format!("{name}.log"));
     // Disable backtraces, so that the log ends with the failure message.
     command.env("RUST_BACKTRACE", "0");
     let result = steps.run(name, |progress| exec::run_logged(command, &log, progress));
     let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
-    Ok(Outcome { results: Results::parse(&String::from_utf8_lossy(&text)), error: result.err() })
+    Ok(TestReport { results: Results::parse(&String::from_utf8_lossy(&text)), error: result.err() })
 }
 
 /// Prints the failed tests and a summary table. A group in which no test ran counts as failed.
-fn print_summary(
-    options: &Test,
-    outcomes: Vec<(Group, Result<Outcome>)>,
-    steps: &mut Steps,
-) -> Result<()> {
+fn print_summary(options: &Test, reports: Reports, steps: &mut Steps) -> Result<()> {
     steps.print_times();
     let mut table = format!("\n{:14}{:>8}{:>8}{:>9}\n", "group", "passed", "failed", "ignored");
-    let (mut passed, mut failed, mut errors) = (0, 0, Vec::new());
-    for (group, outcome) in outcomes {
+    let mut total_passed = 0;
+    let mut total_failed = 0;
+    let mut errors = Vec::new();
+    for (group, report) in reports {
         let name = group.name();
-        let error = |error| Outcome { error: Some(error), ..Outcome::default() };
-        let Outcome { results, error } = outcome.unwrap_or_else(error);
-        for test in &results.failed {
-            println!("\n{} failed in {name}", test.name);
-            for line in &test.output {
-                println!("  {line}");
-            }
-            println!("to run only this test: {}", group.rerun_command(test, options.all));
+        let mut report = report
+            .unwrap_or_else(|error| TestReport { error: Some(error), ..TestReport::default() });
+        let Results { passed, ignored, .. } = report.results;
+        for test in &report.results.failed {
+            print_failure(group, test, options);
         }
-        let is_empty = results.passed == 0 && options.rest.is_empty();
-        let error = error.map(|error| format!("{error:#}"));
-        let error = error.or_else(|| is_empty.then(|| "no test ran".to_owned()));
-        // An aborted test binary counts as a failure even if no test failed.
-        let failures = results.failed.len().max(usize::from(error.is_some()));
-        errors.extend(error.map(|error| format!("{name}: {error}")));
-        passed += results.passed;
-        failed += failures;
-        let (passed, ignored) = (results.passed, results.ignored);
-        table += &format!("{name:14}{passed:>8}{failures:>8}{ignored:>9}\n");
+        if passed == 0 && options.rest.is_empty() {
+            report.error.get_or_insert_with(|| anyhow!("no test ran"));
+        }
+        let mut failed = report.results.failed.len();
+        if let Some(error) = report.error {
+            errors.push(format!("{name}: {error:#}"));
+            // An aborted test binary counts as a failure even if no test failed.
+            failed = failed.max(1);
+        }
+        total_passed += passed;
+        total_failed += failed;
+        table += &format!("{name:14}{passed:>8}{failed:>8}{ignored:>9}\n");
     }
-    println!("{table}\n{passed} passed, {failed} failed");
-    match errors.is_empty() {
-        true => Ok(()),
-        false => bail!("{}", errors.join("\n       ")),
+    println!("{table}\n{total_passed} passed, {total_failed} failed");
+    ensure!(errors.is_empty(), "{}", errors.join("\n       "));
+    Ok(())
+}
+
+fn print_failure(group: Group, test: &FailedTest, options: &Test) {
+    println!("\n{} failed in {}", test.name, group.name());
+    for line in &test.output {
+        println!("  {line}");
     }
+    println!("to run only this test: {}", group.rerun_command(test, options.all));
 }

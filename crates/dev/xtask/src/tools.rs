@@ -13,7 +13,7 @@ use std::process::Command;
 use anyhow::{Context, Result, anyhow, bail, ensure};
 
 use crate::exec;
-use crate::steps::{Progress, Steps};
+use crate::steps::{StepDisplay, Steps};
 
 /// The target that the page is compiled for.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -174,7 +174,7 @@ pub(crate) fn cache_dir() -> Result<PathBuf> {
 
 impl Tool {
     /// Installs the tool if it is missing and returns the directory that contains its program.
-    pub(crate) fn ensure_installed(&self, progress: &Progress) -> Result<PathBuf> {
+    pub(crate) fn ensure_installed(&self, progress: &StepDisplay) -> Result<PathBuf> {
         if let Some(program) = exec::find_program(self.program)
             && self.has_pinned_version(&program)
             && let Some(dir) = program.parent()
@@ -206,7 +206,7 @@ impl Tool {
         self.name.rsplit('/').next().unwrap_or(self.name)
     }
 
-    fn install(&self, dir: &Path, progress: &Progress) -> Result<()> {
+    fn install(&self, dir: &Path, progress: &StepDisplay) -> Result<()> {
         let Self { name, version, .. } = self;
         progress.set_detail(&format!("installing {name} {version}"));
         let partial = dir.with_extension("partial");
@@ -237,7 +237,8 @@ impl Tool {
     fn download(&self, pattern: &str, dir: &Path) -> Result<()> {
         let url =
             release_url(pattern, self.version).context("there is no release for this system")?;
-        let (archive, bin_dir) = (dir.join("release.tar.gz"), dir.join("bin"));
+        let archive = dir.join("release.tar.gz");
+        let bin_dir = dir.join("bin");
         let mut curl = exec::command("curl");
         curl.args(["--fail", "--location", "--create-dirs", "--connect-timeout", "5"]);
         curl.args(["--speed-limit", "10000", "--speed-time", "15", &url, "--output"]);
@@ -300,14 +301,15 @@ impl Tool {
     }
 
     fn pip_install_command(&self, dir: &Path) -> Result<Command> {
-        let python = exec::find_program("python3").or_else(|| exec::find_program("python"));
-        let python = python.with_context(|| {
-            format!(
-                "Python with pip is needed for {} and is not on PATH: install it \
+        let python = exec::find_program("python3")
+            .or_else(|| exec::find_program("python"))
+            .with_context(|| {
+                format!(
+                    "Python with pip is needed for {} and is not on PATH: install it \
                  (`sudo apt-get install python3-pip`) and run this again",
-                self.name
-            )
-        })?;
+                    self.name
+                )
+            })?;
         let mut command = exec::command(python);
         command.args(["-m", "pip", "install", "--no-deps", "--only-binary", ":all:"]);
         command.arg("--target").arg(dir);
@@ -353,6 +355,11 @@ pub(crate) fn add_wasm_target() -> Result<()> {
     Ok(())
 }
 
+/// Whether `dir` has the program `name` of the pinned `wasm-bindgen` version.
+fn has_bindgen_program(dir: &Path, name: &str) -> bool {
+    dir.join(name).exists() && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
+}
+
 impl InstalledTools {
     /// Adds `wasm-bindgen` to the installed tools. If no prebuilt binary is available, compiles
     /// `crates/dev/bindgen` instead.
@@ -375,23 +382,22 @@ impl InstalledTools {
         steps: &mut Steps,
     ) -> Result<Self> {
         let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        self.dirs.push(steps.run(name, |progress| {
-            let has_program = |dir: &PathBuf| {
-                dir.join(name).exists()
-                    && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
-            };
+        let dir = steps.run(name, |progress| {
             let compiled = exec::target_dir().join("debug");
-            let found = Some(compiled.clone()).filter(has_program);
-            let found =
-                found.or_else(|| WASM_BINDGEN.ensure_installed(progress).ok().filter(has_program));
-            if let Some(dir) = found {
-                return Ok(dir);
+            if has_bindgen_program(&compiled, name) {
+                return Ok(compiled);
+            }
+            if let Ok(installed) = WASM_BINDGEN.ensure_installed(progress)
+                && has_bindgen_program(&installed, name)
+            {
+                return Ok(installed);
             }
             let mut cargo = exec::cargo();
             cargo.arg("build").args(selection).args(["--bin", name]);
             exec::run_logged(&mut cargo, &log, progress)?;
             Ok(compiled)
-        })?);
+        })?;
+        self.dirs.push(dir);
         Ok(self)
     }
 
@@ -417,9 +423,11 @@ impl InstalledTools {
 
     /// Returns the full path of an installed program.
     pub(crate) fn program_path(&self, name: &str) -> Result<PathBuf> {
-        let mut paths = self.dirs.iter().map(|dir| dir.join(name));
-        let found = paths.find(|path| path.exists());
-        found.with_context(|| format!("{name} was not found in any tool directory"))
+        self.dirs
+            .iter()
+            .map(|dir| dir.join(name))
+            .find(|path| path.exists())
+            .with_context(|| format!("{name} was not found in any tool directory"))
     }
 }
 

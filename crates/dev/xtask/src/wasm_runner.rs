@@ -39,11 +39,9 @@ pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
     // there.
     command.current_dir(std::env::current_dir()?);
     configure(&mut command, &tools, &browser)?;
-    let status = command.args(&options.arguments).status();
-    match status.context("cannot start the test runner")?.success() {
-        true => Ok(ExitCode::SUCCESS),
-        false => Ok(ExitCode::FAILURE),
-    }
+    let status =
+        command.args(&options.arguments).status().context("cannot start the test runner")?;
+    Ok(if status.success() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Sets the environment variables for `wasm-bindgen-test-runner` on `command`, which is either the

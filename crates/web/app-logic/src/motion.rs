@@ -8,8 +8,7 @@
 //! Redrawing the window is most of the cost of an idle page. While the stage shows nothing that a
 //! person could follow, the cluster is *steady*, and each frame is drawn once without animation.
 
-use std::{collections::HashMap, rc::Rc};
-use types::sorted::SortedMap;
+use std::{collections::BTreeMap, collections::HashMap, rc::Rc};
 
 use types::{
     event::OutputId,
@@ -97,7 +96,7 @@ impl Flight {
 #[derive(Debug, Default)]
 pub struct Motion {
     newest: Option<Rc<Frame>>,
-    flights: SortedMap<MessageKey, Flight>,
+    flights: BTreeMap<MessageKey, Flight>,
     /// The election timers of the previous frame.
     timers: HashMap<StoreId, Timer>,
     play: Play,
@@ -221,8 +220,6 @@ impl Motion {
     /// The interval that remains to be played at real time `real_ms`.
     #[must_use]
     pub fn remaining_interval(&self, real_ms: f64) -> Play {
-        // Avoid `clamp`, because its panic message would add the float formatting code to the
-        // binary.
         let elapsed = (real_ms - self.started_ms).max(0.0).min(self.play.ms);
         Play { from: self.play.time_after(elapsed), to: self.play.to, ms: self.play.ms - elapsed }
     }

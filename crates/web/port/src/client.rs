@@ -25,7 +25,9 @@ thread_local! {
 /// A handle to a worker that receives `Req` and responds with `Resp`. Dropping the client
 /// terminates the worker.
 pub struct Client<Req, Resp> {
-    connection: Connection,
+    worker: Worker,
+    _on_message: Closure<dyn Fn(MessageEvent)>,
+    _on_error: Closure<dyn Fn(Event)>,
     types: PhantomData<fn(Req) -> Resp>,
 }
 
@@ -49,7 +51,31 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
     }
 
     fn connect(worker: Worker, on_data: impl Fn(Result<JsValue, Error>) + 'static) -> Self {
-        Self { connection: Connection::new(worker, Rc::new(on_data)), types: PhantomData }
+        let on_data = Rc::new(on_data);
+        let on_crash = Rc::clone(&on_data);
+        let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
+            if !accept_message() {
+                return;
+            }
+            let data = event.data();
+            match data.as_string() {
+                Some(reason) => on_data(Err(Error::Failed(reason))),
+                None => on_data(Ok(data)),
+            }
+        });
+        let on_error = Closure::<dyn Fn(Event)>::new(move |event: Event| {
+            // Stop the browser from also reporting the error in the worker's owner.
+            event.prevent_default();
+            if accept_message() {
+                let message = error_message(&event)
+                    .unwrap_or_else(|| "worker.js could not be loaded".to_owned());
+                on_crash(Err(Error::Crashed(message)));
+            }
+        });
+        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onmessageerror(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        Self { worker, _on_message: on_message, _on_error: on_error, types: PhantomData }
     }
 
     pub fn send(&self, request: &Req) {
@@ -58,50 +84,19 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
 
     /// Forwards a request that is already encoded.
     pub fn send_encoded(&self, request: &[u8]) {
-        let worker = &self.connection.worker;
-        post_bytes(request, |buffer, transfer| worker.post_message_with_transfer(buffer, transfer));
+        post_bytes(request, |buffer, transfer| {
+            self.worker.post_message_with_transfer(buffer, transfer)
+        });
     }
 
     /// Sends a JavaScript value that cannot be serialized. The worker must receive it with
     /// [`listen`](crate::listen).
     pub fn send_value(&self, value: &JsValue) {
-        log_post_error(self.connection.worker.post_message(value));
+        log_post_error(self.worker.post_message(value));
     }
 }
 
-/// The part of [`Client`] that is not generic.
-struct Connection {
-    worker: Worker,
-    _on_message: Closure<dyn Fn(MessageEvent)>,
-    _on_error: Closure<dyn Fn(Event)>,
-}
-
-impl Connection {
-    fn new(worker: Worker, on_data: Rc<dyn Fn(Result<JsValue, Error>)>) -> Self {
-        let on_crash = Rc::clone(&on_data);
-        let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
-            if accept_message() {
-                let data = event.data();
-                on_data(data.as_string().map(Error::Failed).map_or(Ok(data), Err));
-            }
-        });
-        let on_error = Closure::<dyn Fn(Event)>::new(move |event: Event| {
-            // Stop the browser from also reporting the error in the worker's owner.
-            event.prevent_default();
-            if accept_message() {
-                let message = error_message(&event);
-                let message = message.unwrap_or_else(|| "worker.js could not be loaded".to_owned());
-                on_crash(Err(Error::Crashed(message)));
-            }
-        });
-        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onmessageerror(Some(on_message.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Self { worker, _on_message: on_message, _on_error: on_error }
-    }
-}
-
-impl Drop for Connection {
+impl<Req, Resp> Drop for Client<Req, Resp> {
     fn drop(&mut self) {
         self.worker.terminate();
         self.worker.set_onmessage(None);

@@ -7,6 +7,10 @@
 //! | string, from a worker | the worker failed: see [`Error::Failed`] |
 //! | anything else | a value that cannot be encoded, such as a file or a compiled module |
 //!
+//! Messages use postcard rather than JSON or structured cloning, because both ends are Rust. An
+//! encoded message is one buffer, which the browser copies or transfers without inspecting it and
+//! which can be forwarded without decoding. It also keeps 64-bit hashes and binary keys exact.
+//!
 //! Decoding failures are never silent. If a request or a response cannot be decoded, the client
 //! receives an [`Error`].
 
@@ -53,15 +57,15 @@ impl From<JsValue> for Error {
 
 /// The `message` of an exception or of an `error` event, unless it is empty.
 fn error_message(error: &JsValue) -> Option<String> {
-    let message = Reflect::get(error, &"message".into()).ok()?.as_string();
-    message.filter(|message| !message.is_empty())
+    Reflect::get(error, &"message".into()).ok()?.as_string().filter(|message| !message.is_empty())
 }
 
 fn decode<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
-    let buffer = data.dyn_ref::<ArrayBuffer>();
-    let buffer = buffer.ok_or_else(|| Error::Unreadable("not an ArrayBuffer".to_owned()))?;
-    let message = codec::decode(&Uint8Array::new(buffer).to_vec());
-    message.map_err(|error| Error::Unreadable(error.to_string()))
+    let buffer = data
+        .dyn_ref::<ArrayBuffer>()
+        .ok_or_else(|| Error::Unreadable("not an ArrayBuffer".to_owned()))?;
+    let bytes = Uint8Array::new(buffer).to_vec();
+    codec::decode(&bytes).map_err(|error| Error::Unreadable(error.to_string()))
 }
 
 /// Decodes a message and frees its buffer.

@@ -17,8 +17,11 @@ use crate::{Error, global_scope};
 /// Returns an error if the browser refuses to start the worker.
 pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
     let is_opaque = Reflect::get(&js_sys::global(), &"origin".into())? == "null";
-    let worker = (!is_opaque).then(|| spawn_by_url(role, script).ok()).flatten();
-    let worker = worker.map_or_else(|| spawn_from_blob(role, script), Ok)?;
+    let worker = if is_opaque {
+        spawn_from_blob(role, script)?
+    } else {
+        spawn_by_url(role, script).or_else(|_| spawn_from_blob(role, script))?
+    };
     send_module(worker, &JsValue::NULL)
 }
 
@@ -39,9 +42,10 @@ pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
 /// Returns the absolute URL of `worker.js`, even if this worker runs from a blob.
 #[must_use]
 pub fn script_url() -> String {
-    let name = global_scope().name();
-    let script = name.split_once('|').map(|(_, script)| script.to_owned());
-    script.unwrap_or_else(|| global_scope().location().href())
+    match global_scope().name().split_once('|') {
+        Some((_, script)) => script.to_owned(),
+        None => global_scope().location().href(),
+    }
 }
 
 /// The role that this worker was started with.
@@ -68,8 +72,9 @@ fn spawn_by_url(role: &str, script: &str) -> Result<Worker, JsValue> {
 fn spawn_from_blob(role: &str, script: &str) -> Result<Worker, JsValue> {
     let quoted = js_sys::JSON::stringify(&JsValue::from_str(script))?;
     let code = format!(
-        "kept=[];onmessage=(event)=>kept.push(event);import({quoted})\
-         .catch((error)=>postMessage(String(error)));"
+        "self.kept = [];
+        self.onmessage = (event) => self.kept.push(event);
+        import({quoted}).catch((error) => postMessage(String(error)));"
     );
     let blob_options = BlobPropertyBag::new();
     blob_options.set_type("text/javascript");

@@ -60,8 +60,9 @@ impl ClusterName {
     /// and persisted as a recording instead of disks. `early.js` has the same check.
     #[must_use]
     pub fn is_branch(&self) -> bool {
-        let number = self.0.strip_prefix(BRANCH_PREFIX).and_then(|it| it.strip_prefix('-'));
-        number.is_some_and(|number| number.parse::<u32>().is_ok())
+        self.0.split_once('-').is_some_and(|(prefix, number)| {
+            prefix == BRANCH_PREFIX && number.parse::<u32>().is_ok()
+        })
     }
 }
 
@@ -379,6 +380,17 @@ pub enum ReplayError {
         /// A description of where and how the replay diverged.
         reason: String,
     },
+    /// Another version of the engine made the recording, so this version would not reproduce it.
+    #[error(
+        "it needs engine {found}, but this page has engine {known}; open it in the release that \
+         recorded it"
+    )]
+    OtherEngine {
+        /// The engine version of the recording.
+        found: u32,
+        /// The engine version of this page.
+        known: u32,
+    },
     /// The recording has no such event.
     #[error("the recording has no event {event}")]
     NoSuchEvent {
@@ -643,6 +655,12 @@ pub enum Notice {
     Unsaved {
         /// The browser's error.
         reason: String,
+    },
+    /// A new cluster was created, although another engine version has saved one with the same name.
+    /// That cluster is left unchanged.
+    SavedByOtherEngine {
+        /// The version of the other engine.
+        engine: u32,
     },
     /// A store stopped itself.
     StoreStopped {

@@ -49,3 +49,11 @@ pub fn start_replay() {
         role => port::report_failure(&format!("unknown role {role:?}")),
     }
 }
+
+/// Test hook: blocks this worker, as a long task would.
+fn spin_for_ms(ms: u32) {
+    let end_us = port::real_us() + u64::from(ms) * 1_000;
+    while port::real_us() < end_us {
+        std::hint::spin_loop();
+    }
+}

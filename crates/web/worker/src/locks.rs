@@ -14,11 +14,19 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 use crate::js::{self, LockManager};
 
-/// Returns the prefix of all lock and database names. It includes the engine version, because all
-/// versions of a site share one origin and must not touch each other's clusters. `www/versions.js`
-/// also relies on these names.
+/// The start of all lock and database names. The engine version follows, because releases that
+/// share an origin must not touch each other's clusters.
+const NAME_START: &str = "rp-e";
+
+/// Returns the prefix of the lock and database names of this engine version.
 pub(crate) fn name_prefix() -> String {
-    format!("rp-e{}/", cluster::ENGINE_VERSION)
+    format!("{NAME_START}{}/", cluster::ENGINE_VERSION)
+}
+
+/// Returns the engine version in `name`, if `name` is the database of `cluster` in any version.
+pub(crate) fn engine_of_database(cluster: &ClusterName, name: &str) -> Option<u32> {
+    let (engine, rest) = name.strip_prefix(NAME_START)?.split_once('/')?;
+    if rest == cluster.as_str() { engine.parse().ok() } else { None }
 }
 
 /// Returns the name of a cluster's lock and database. The conductor holds this lock.
@@ -82,20 +90,22 @@ pub async fn acquire(
 ) -> Result<Option<Lock>, LockError> {
     let to_lock_error = |error: &JsValue| LockError { reason: js::error_message(error) };
     let manager = lock_manager()?;
-    let (held, release, _) = new_promise();
-    let (granted, grant, deny) = new_promise();
+    let held = Deferred::new();
+    let granted = Deferred::new();
     let callback = Closure::once_into_js(move |lock: JsValue| -> JsValue {
         let is_unavailable = lock.is_null();
-        let _ = grant.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!is_unavailable));
-        if is_unavailable { JsValue::UNDEFINED } else { held.into() }
+        let _ = granted.resolve.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!is_unavailable));
+        if is_unavailable { JsValue::UNDEFINED } else { held.promise.into() }
     });
     let ended = manager
         .request(name, &build_request_options(mode), callback.unchecked_ref())
         .map_err(|error| to_lock_error(&error))?;
     let released = Rc::new(Cell::new(false));
-    handle_lock_rejection(ended, deny, Rc::clone(&released), on_stolen);
-    match JsFuture::from(granted).await {
-        Ok(granted) if granted.is_truthy() => Ok(Some(Lock { release, released })),
+    handle_lock_rejection(ended, granted.reject, Rc::clone(&released), on_stolen);
+    match JsFuture::from(granted.promise).await {
+        Ok(is_granted) if is_granted.is_truthy() => {
+            Ok(Some(Lock { release: held.resolve, released }))
+        }
         Ok(_) => Ok(None),
         Err(error) if is_timeout(mode, &error) => Ok(None),
         Err(error) => Err(to_lock_error(&error)),
@@ -133,12 +143,20 @@ fn is_timeout(mode: LockMode, error: &JsValue) -> bool {
         && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
 }
 
-/// Creates a promise and returns it with its resolve and reject functions.
-fn new_promise() -> (Promise, Function, Function) {
-    let mut ends = None;
-    let promise = Promise::new(&mut |resolve, reject| ends = Some((resolve, reject)));
-    let (resolve, reject) = ends.expect("the executor runs synchronously");
-    (promise, resolve, reject)
+/// A promise with the functions that settle it.
+struct Deferred {
+    promise: Promise,
+    resolve: Function,
+    reject: Function,
+}
+
+impl Deferred {
+    fn new() -> Self {
+        let mut functions = None;
+        let promise = Promise::new(&mut |resolve, reject| functions = Some((resolve, reject)));
+        let (resolve, reject) = functions.expect("the executor runs synchronously");
+        Self { promise, resolve, reject }
+    }
 }
 
 /// Handles a rejected lock request: either it was never granted, or the lock was later stolen.

@@ -5,7 +5,7 @@ use std::{cell::Cell, fmt::Display};
 
 use cluster::{
     HistoryChecker, HistoryEvent, Recording, Server,
-    replay::{Goal, Playback, SeekError, SegmentEnd},
+    replay::{Divergence, Goal, Playback, SeekError, SegmentEnd},
 };
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
@@ -56,13 +56,15 @@ fn report_progress(now: VirtualTime) {
 /// Starts the replay worker.
 pub(crate) fn run() {
     port::set_panic_hook(port::report_failure);
-    let (mut checker, mut playback, mut memory) = (HistoryChecker::new(true), None, u32::MAX);
+    let mut checker = HistoryChecker::new(true);
+    let mut playback = None;
+    let mut memory_limit = u32::MAX;
     CONDUCTOR.serve(move |message| {
         if let ToReplay::Begin { max_memory, .. } = message {
-            memory = max_memory;
+            memory_limit = max_memory;
         }
         on_message(message, &mut checker, &mut playback);
-        enforce_memory_limit(&mut memory, &mut playback);
+        enforce_memory_limit(&mut memory_limit, &mut playback);
     });
     CONDUCTOR.send(&FromReplay::Announce { build: crate::BUILD.to_owned() });
 }
@@ -74,7 +76,9 @@ fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback<Server>>
     let bytes = memory.buffer().unchecked_into::<ArrayBuffer>().byte_length();
     if bytes > *limit {
         *limit = bytes.saturating_add(bytes / 4);
-        playback.as_mut().map(Playback::thin_keyframes);
+        if let Some(playback) = playback {
+            playback.thin_keyframes();
+        }
     }
 }
 
@@ -100,12 +104,7 @@ fn on_message(
             };
         }
         ToReplay::History(events) => CONDUCTOR.send(&check_history(checker, &events)),
-        ToReplay::BusyLoop { ms } => {
-            let end = port::real_us() + u64::from(ms) * 1_000;
-            while port::real_us() < end {
-                std::hint::spin_loop();
-            }
-        }
+        ToReplay::BusyLoop { ms } => crate::spin_for_ms(ms),
         ToReplay::Panic => panic!("a test asked the replay to panic"),
     }
 }
@@ -114,17 +113,16 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
     for event in events {
         checker.observe(event);
     }
-    let left = EVENTS_UNTIL_CHECKPOINT.get().saturating_sub(events.len());
-    let saved = (left == 0).then(|| codec::encode(checker));
-    EVENTS_UNTIL_CHECKPOINT.set(saved.as_ref().map_or(left, |saved| {
-        let events = saved.len() / CHECKPOINT_BYTES_PER_EVENT;
-        events.clamp(MIN_CHECKPOINT_EVENTS, MAX_CHECKPOINT_EVENTS)
-    }));
-    FromReplay::Checked {
-        taken: events.len() as u64,
-        check: checker.check(),
-        checker: saved.map(Into::into),
+    let mut events_left = EVENTS_UNTIL_CHECKPOINT.get().saturating_sub(events.len());
+    let mut checkpoint = None;
+    if events_left == 0 {
+        let state = codec::encode(checker);
+        events_left = (state.len() / CHECKPOINT_BYTES_PER_EVENT)
+            .clamp(MIN_CHECKPOINT_EVENTS, MAX_CHECKPOINT_EVENTS);
+        checkpoint = Some(state.into());
     }
+    EVENTS_UNTIL_CHECKPOINT.set(events_left);
+    FromReplay::Checked { taken: events.len() as u64, check: checker.check(), checker: checkpoint }
 }
 
 /// Builds the cluster that a job should save, or returns `None` if the job does not save one.
@@ -154,8 +152,9 @@ fn build_cluster_to_save(
 }
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let saved = save_new_cluster(new?).await;
-    let cluster = saved.map_err(|error| ReplayError::Unsaved { reason: error.to_string() })?;
+    let cluster = save_new_cluster(new?)
+        .await
+        .map_err(|error| ReplayError::Unsaved { reason: error.to_string() })?;
     Ok(ReplayResult { cluster: Some(Box::new(cluster)), ..ReplayResult::default() })
 }
 
@@ -184,8 +183,8 @@ fn update_recording(
             *playback = Some(Playback::new(recording, RULE_REGISTRIES));
         }
         JobRecording::Continued { next, chunks } => {
-            let known = playback.take();
-            let known = known.ok_or_else(|| unreadable("no recording is open to continue"))?;
+            let known =
+                playback.take().ok_or_else(|| unreadable("no recording is open to continue"))?;
             *playback = Some(known.append_chunks(*next, chunks).map_err(unreadable)?);
         }
     }
@@ -227,8 +226,7 @@ fn record_demo(demo: &Demo, has_bug: bool, found: &mut Findings) -> Result<Recor
 }
 
 fn unreadable(reason: impl Display) -> ReplayError {
-    let reason = reason.to_string();
-    ReplayError::Recording { reason }
+    ReplayError::Recording { reason: reason.to_string() }
 }
 
 fn prepare_error(reason: impl Display) -> ReplayError {
@@ -246,8 +244,8 @@ fn run_job(
     let other_run = match job {
         ReplayJob::Open(run) => Some(record_run(run, &mut found)?),
         ReplayJob::OtherSchedule { demo, invariant } => {
-            let demo = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES);
-            let demo = demo.ok_or(ReplayError::NoSchedule)?;
+            let demo = bug::find_alternative_schedule(demo, *invariant, RULE_REGISTRIES)
+                .ok_or(ReplayError::NoSchedule)?;
             Some(record_demo(&demo, true, &mut found)?)
         }
         _ => None,
@@ -280,8 +278,8 @@ fn run_job(
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
-            let excerpt = playback.recording_up_to_position();
-            result.link = encode_for_sharing(job, &excerpt.ok_or_else(no_position_error)?);
+            let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
+            result.link = encode_for_sharing(job, &excerpt);
         }
         // The caller saves the new cluster.
         ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
@@ -366,6 +364,9 @@ fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
         SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
+        SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {
+            ReplayError::OtherEngine { found, known }
+        }
         SeekError::Diverged(divergence) => ReplayError::Diverged { reason: divergence.to_string() },
     }
 }
@@ -385,15 +386,15 @@ fn sample_frames(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayEr
         seek(playback, Goal::Time(now))?;
         report_progress(now);
         frames.extend(playback.frame(None));
-        if now >= end && !playback.matches_recording() {
-            let reason = "the run hash differs".to_owned();
-            return Err(ReplayError::Diverged { reason });
-        }
         if now >= end {
-            return Ok(frames);
+            break;
         }
         now = now.plus(interval).min(end);
     }
+    if !playback.matches_recording() {
+        return Err(ReplayError::Diverged { reason: "the run hash differs".to_owned() });
+    }
+    Ok(frames)
 }
 
 /// Runs a demo with and without its bug and finds the first difference.
@@ -403,7 +404,8 @@ fn compare_demo_runs(demo: &Demo) -> Result<Compared, ReplayError> {
         let recording = run.map_err(|error| ReplayError::Prepared { reason: error.to_string() })?;
         sample_frames(&mut Playback::new(recording, RULE_REGISTRIES))
     };
-    let (with_bug, without) = (sample(true)?, sample(false)?);
+    let with_bug = sample(true)?;
+    let without = sample(false)?;
     Ok(Compared {
         difference: scenario::bug::first_difference(&with_bug, &without),
         runs: [with_bug, without],
@@ -414,19 +416,20 @@ fn compare_demo_runs(demo: &Demo) -> Result<Compared, ReplayError> {
 fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, QueryError> {
     match query {
         Query::Store(store) => {
-            let node = playback.node(store).and_then(Server::store);
-            let node = node.ok_or(QueryError::Unresponsive { store })?;
+            let node = playback
+                .node(store)
+                .and_then(Server::store)
+                .ok_or(QueryError::Unresponsive { store })?;
             Ok(Answer::Store(Box::new(node.view())))
         }
         Query::Rows(store) => {
-            let image = playback.disk(store);
-            let image = image.ok_or(QueryError::NoSuchStore { store })?;
+            let image = playback.disk(store).ok_or(QueryError::NoSuchStore { store })?;
             Ok(Answer::Rows(scheduler::rows_view(store, image)))
         }
         Query::Hashes => {
-            let end = playback.hashes();
-            let end =
-                end.ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
+            let end = playback
+                .hashes()
+                .ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
             Ok(Answer::Hashes(to_hashes(&end)))
         }
         Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
@@ -449,5 +452,23 @@ fn to_hashes(end: &SegmentEnd) -> Hashes {
         run: end.run,
         conductor: end.conductor,
         stores: stores.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster::ENGINE_VERSION;
+
+    use super::*;
+
+    #[test]
+    fn recording_of_other_engine_names_both_versions() {
+        let file = include_bytes!("../../../../tests/fixtures/run.recording");
+        let mut recording = Recording::decode(file).expect("the fixture is a recording");
+        for segment in &mut recording.segments {
+            segment.engine_version = 7;
+        }
+        let result = seek(&mut Playback::new(recording, RULE_REGISTRIES), Goal::End);
+        assert_eq!(result, Err(ReplayError::OtherEngine { found: 7, known: ENGINE_VERSION }));
     }
 }

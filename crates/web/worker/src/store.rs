@@ -16,7 +16,7 @@ use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
 use raftstore::rows;
 use types::{
-    disk::{DiskImage, DiskWrite},
+    disk::{DiskImage, DiskWrite, Table},
     id::Cycle,
     io::{Output, Stop},
 };
@@ -92,25 +92,26 @@ impl StoreWorker {
             StoreDisk::Memory(image) => Ok(image),
             StoreDisk::IndexedDb { may_create } => {
                 let name = locks::store_storage_name(&open.cluster, open.store);
-                self.open_database(name, may_create).await
+                self.open_database(&name, may_create).await
             }
         };
-        let report = image.map_or_else(Report::LoadFailed, |image| {
-            let report = Report::from_load(&image, open.wants_image);
-            self.image.set(Some(image));
-            report
-        });
+        let report = match image {
+            Ok(image) => {
+                let report = Report::from_load(&image, open.wants_image);
+                self.image.set(Some(image));
+                report
+            }
+            Err(stop) => Report::LoadFailed(stop),
+        };
         CONDUCTOR.send(&FromStore::Report(report));
     }
 
-    async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
+    async fn open_database(&self, name: &str, may_create: bool) -> Result<DiskImage, Stop> {
         let mut backoff = Backoff::default();
         loop {
-            match lock_and_load_disk(&name, may_create).await {
-                Ok((disk, lock, image)) => {
-                    let disk = RefCell::new(Rc::new(disk));
-                    let open = OpenDisk { name, disk, _lock: lock };
-                    self.disk.replace(Some(Rc::new(open)));
+            match lock_and_load_disk(name, may_create).await {
+                Ok((disk, image)) => {
+                    self.disk.replace(Some(Rc::new(disk)));
                     return Ok(image);
                 }
                 Err(error) => backoff.report_and_wait(error).await?,
@@ -141,8 +142,7 @@ impl StoreWorker {
     /// Applies the queued writes in order, one transaction at a time. A write that is being retried
     /// blocks all later ones.
     fn flush_write_queue(self: &Rc<Self>) {
-        let disk = self.disk.borrow().clone();
-        let Some(disk) = disk else { return };
+        let Some(disk) = self.disk.borrow().clone() else { return };
         if self.writing.replace(true) {
             return;
         }
@@ -179,10 +179,7 @@ impl StoreWorker {
     }
 
     fn run_busy_loop(&self, ms: u32, then_write: bool) {
-        let end = port::real_us() + u64::from(ms) * 1_000;
-        while port::real_us() < end {
-            std::hint::spin_loop();
-        }
+        crate::spin_for_ms(ms);
         let disk = self.disk.borrow().clone();
         if let Some(disk) = disk.filter(|_| then_write) {
             let count = self.marks.get() + 1;
@@ -201,7 +198,7 @@ impl StoreWorker {
 async fn lock_and_load_disk(
     name: &str,
     may_create: bool,
-) -> Result<(Disk, Lock, DiskImage), DiskError> {
+) -> Result<(OpenDisk, DiskImage), DiskError> {
     let lock = lock_disk(name).await?;
     let disk =
         if may_create { Disk::open_or_create(name).await? } else { Disk::upgrade(name).await? };
@@ -212,7 +209,8 @@ async fn lock_and_load_disk(
         }
         image => image?,
     };
-    Ok((disk, lock, image))
+    let open = OpenDisk { name: name.to_owned(), disk: RefCell::new(Rc::new(disk)), _lock: lock };
+    Ok((open, image))
 }
 
 impl OpenDisk {
@@ -248,17 +246,15 @@ impl OpenDisk {
             return Ok(found == cycle);
         }
         Err(DiskError::BadRow {
-            table: types::disk::Table::Meta,
+            table: Table::Meta,
             reason: format!("cannot write cycle {cycle} after cycle {found}"),
         })
     }
 }
 
 fn last_cycle(image: &DiskImage) -> Result<Cycle, DiskError> {
-    rows::last_cycle(image).map_err(|stop| DiskError::BadRow {
-        table: types::disk::Table::Meta,
-        reason: stop.to_string(),
-    })
+    rows::last_cycle(image)
+        .map_err(|stop| DiskError::BadRow { table: Table::Meta, reason: stop.to_string() })
 }
 
 /// Exponential backoff for disk errors.
@@ -282,10 +278,9 @@ impl Backoff {
         }
         if self.reported_error != reason {
             self.reported_error.clone_from(&reason);
-            CONDUCTOR.send(&match is_full {
-                true => FromStore::StorageFull,
-                false => FromStore::DiskRefused { reason },
-            });
+            let message =
+                if is_full { FromStore::StorageFull } else { FromStore::DiskRefused { reason } };
+            CONDUCTOR.send(&message);
         }
         self.ms = (self.ms * 2).clamp(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
         TimeoutFuture::new(self.ms).await;

@@ -4,13 +4,15 @@
 //! Every write requires the cluster's lock. A write to a store's database also requires that
 //! store's lock.
 
-use cluster::SavedCluster;
+use std::collections::BTreeSet;
+
+use cluster::{ENGINE_VERSION, SavedCluster};
 use js_sys::{Promise, Reflect};
 use protocol::{ClusterName, StorageUse};
 use types::{
     disk::{DiskImage, DiskWrite, RowOp},
     id::{Cycle, StoreId},
-    settings, sort,
+    settings,
 };
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -47,6 +49,19 @@ pub(crate) async fn find_leftovers(
     })
 }
 
+/// Returns the latest other engine version that has saved a cluster with this name.
+pub(crate) async fn find_other_engine(cluster: &ClusterName) -> Option<u32> {
+    latest_other_engine(cluster, &Database::list_names().await?)
+}
+
+fn latest_other_engine(cluster: &ClusterName, databases: &[String]) -> Option<u32> {
+    databases
+        .iter()
+        .filter_map(|name| locks::engine_of_database(cluster, name))
+        .filter(|engine| *engine != ENGINE_VERSION)
+        .max()
+}
+
 /// Returns the store of `cluster` that owns the database `name`, if any.
 fn database_owner(cluster: &ClusterName, name: &str) -> Option<StoreId> {
     let id = name.strip_prefix(&locks::cluster_storage_name(cluster))?;
@@ -58,7 +73,7 @@ fn has_disks(cluster: &ClusterName, names: &[String]) -> bool {
 }
 
 /// Returns whether any data is saved under this name. The caller must hold the cluster's lock.
-pub(crate) async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
+async fn is_name_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
     let name = locks::cluster_storage_name(cluster);
     if let Some(names) = Database::list_names().await
         && !names.contains(&name)
@@ -81,10 +96,8 @@ pub(crate) async fn claim_unused_name<F: FnOnce() + 'static>(
 ) -> Result<(ClusterName, Lock), DiskError> {
     let mut number = 2_u32;
     loop {
-        let name = ClusterName::try_from(format!("{stem}-{number}"));
-        let cluster = name.map_err(|error| DiskError::Refused {
-            what: "name the cluster",
-            reason: error.to_string(),
+        let cluster = ClusterName::try_from(format!("{stem}-{number}")).map_err(|error| {
+            DiskError::Refused { what: "name the cluster", reason: error.to_string() }
         })?;
         let name = locks::cluster_storage_name(&cluster);
         if let Some(lock) = locks::acquire(&name, LockMode::IfFree, on_stolen()).await?
@@ -112,28 +125,27 @@ pub(crate) struct NewCluster {
 /// partially saved cluster is therefore never opened, and its name can be reused.
 pub(crate) async fn save_new_cluster(new: NewCluster) -> Result<ClusterName, DiskError> {
     let (cluster, _lock) = claim_unused_name(new.stem.as_str(), || || {}).await?;
-    let written = async {
-        let db = ClusterDb::open(&locks::cluster_storage_name(&cluster)).await?;
-        db.mark_deleted().await?;
-        wipe_all_disks(&cluster).await?;
-        for (store, image) in new.disks {
-            let name = locks::store_storage_name(&cluster, store);
-            let _lock = lock_disk(&name).await?;
-            let ops = image.rows.into_iter().map(RowOp::Put).collect();
-            let cycle = Cycle::ZERO;
-            let disk = Disk::open_or_create(&name).await?;
-            disk.write(&DiskWrite { cycle, ops }).await?;
-        }
-        let chunks: Vec<Chunk> =
-            new.recording.into_iter().map(Chunk::from_earlier_segments).collect();
-        db.create(&new.saved, &chunks).await
-    };
-    if let Err(error) = written.await {
+    if let Err(error) = write_new_cluster(&cluster, new).await {
         // Best-effort cleanup. If it fails, the next new cluster wipes the leftovers.
         let _ = delete_databases(&cluster).await;
         return Err(error);
     }
     Ok(cluster)
+}
+
+async fn write_new_cluster(cluster: &ClusterName, new: NewCluster) -> Result<(), DiskError> {
+    let db = ClusterDb::open(&locks::cluster_storage_name(cluster)).await?;
+    db.mark_deleted().await?;
+    wipe_all_disks(cluster).await?;
+    for (store, image) in new.disks {
+        let name = locks::store_storage_name(cluster, store);
+        let _lock = lock_disk(&name).await?;
+        let ops = image.rows.into_iter().map(RowOp::Put).collect();
+        let disk = Disk::open_or_create(&name).await?;
+        disk.write(&DiskWrite { cycle: Cycle::ZERO, ops }).await?;
+    }
+    let chunks: Vec<Chunk> = new.recording.into_iter().map(Chunk::from_earlier_segments).collect();
+    db.create(&new.saved, &chunks).await
 }
 
 /// Acquires a store's lock, waiting for its previous worker to exit.
@@ -165,7 +177,7 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Vec<StoreId> {
         Some(names) => {
             let mut stores: Vec<StoreId> =
                 names.iter().filter_map(|name| database_owner(cluster, name)).collect();
-            sort::ascending(&mut stores);
+            stores.sort();
             stores
         }
         None => {
@@ -205,13 +217,8 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
 /// Returns the browser's storage usage estimate and the clusters that are not open in any tab.
 pub(crate) async fn query_storage_usage() -> StorageUse {
     let names = Database::list_names().await.unwrap_or_default();
-    let parse_name = |name: &String| {
-        let name = name.strip_prefix(&locks::name_prefix())?.split('/').next()?;
-        ClusterName::try_from(name.to_owned()).ok()
-    };
-    let mut clusters: Vec<ClusterName> = names.iter().filter_map(parse_name).collect();
-    sort::ascending(&mut clusters);
-    clusters.dedup();
+    let clusters: BTreeSet<ClusterName> =
+        names.iter().filter_map(|name| database_cluster(name)).collect();
     let mut others = Vec::new();
     for other in clusters {
         let name = locks::cluster_storage_name(&other);
@@ -224,11 +231,43 @@ pub(crate) async fn query_storage_usage() -> StorageUse {
     StorageUse { bytes, others }
 }
 
+/// Returns the cluster that owns the database `name`, if it belongs to this engine version.
+fn database_cluster(name: &str) -> Option<ClusterName> {
+    let cluster = name.strip_prefix(&locks::name_prefix())?.split('/').next()?;
+    ClusterName::try_from(cluster.to_owned()).ok()
+}
+
 async fn estimate_used_bytes() -> Option<u64> {
     let get = |target: &JsValue, name: &str| Reflect::get(target, &JsValue::from_str(name)).ok();
     let storage = get(&get(&js_sys::global(), "navigator")?, "storage")?;
-    let estimate = get(&storage, "estimate")?.dyn_into::<js_sys::Function>();
-    let promise: Promise = estimate.ok()?.call0(&storage).ok()?.dyn_into().ok()?;
+    let estimate_method: js_sys::Function = get(&storage, "estimate")?.dyn_into().ok()?;
+    let promise: Promise = estimate_method.call0(&storage).ok()?.dyn_into().ok()?;
     let estimate = JsFuture::from(promise).await.ok()?;
     get(&estimate, "usage")?.as_f64().map(|bytes| bytes as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn week() -> ClusterName {
+        ClusterName::try_from("week".to_owned()).expect("a valid name")
+    }
+
+    #[test]
+    fn finds_latest_other_engine_with_same_cluster() {
+        let own = [locks::cluster_storage_name(&week())];
+        assert_eq!(latest_other_engine(&week(), &own), None);
+        let others = ["rp-e2/week", "rp-e3/week", "rp-e4/weekend", "week"].map(str::to_owned);
+        assert_eq!(latest_other_engine(&week(), &others), Some(3));
+    }
+
+    #[test]
+    fn databases_of_other_engines_are_never_selected_for_deletion() {
+        let own = locks::store_storage_name(&week(), StoreId::new(1));
+        assert_eq!(database_cluster(&own), Some(week()));
+        assert_eq!(database_owner(&week(), &own), Some(StoreId::new(1)));
+        assert_eq!(database_cluster("rp-e3/week"), None);
+        assert_eq!(database_owner(&week(), "rp-e3/week/1"), None);
+    }
 }

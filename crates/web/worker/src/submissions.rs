@@ -54,7 +54,9 @@ pub(crate) fn run() {
             let count = cores.clamp(1, MAX_CHECKERS).min(coordinator.list.len());
             coordinator.send_report();
             let coordinator = Rc::new(RefCell::new(coordinator));
-            (0..count).for_each(|_| start_checker(&coordinator));
+            for _ in 0..count {
+                start_checker(&coordinator);
+            }
         }
         Err(error) => PAGE.send(&Err(error)),
     });
@@ -114,14 +116,14 @@ fn start_checker(shared: &Rc<RefCell<Coordinator>>) {
         Ok(worker) => worker,
         Err(error) => return port::report_failure(&error.to_string()),
     };
-    let mut this = shared.borrow_mut();
-    let (id, shared) = (this.checkers.len(), Rc::clone(shared));
+    let mut coordinator = shared.borrow_mut();
+    let id = coordinator.checkers.len();
+    let shared = Rc::clone(shared);
     let client = Client::new(worker, move |response| {
         on_checker_response(&shared, id, response);
     });
-    client.send(&this.open);
-    let current = None;
-    this.checkers.push(Some(Checker { client, current }));
+    client.send(&coordinator.open);
+    coordinator.checkers.push(Some(Checker { client, current: None }));
 }
 
 fn on_checker_response(
@@ -129,11 +131,12 @@ fn on_checker_response(
     id: usize,
     response: Result<Option<Row>, port::Error>,
 ) {
-    let mut this = shared.borrow_mut();
-    let Some(Checker { client, current }) = this.checkers[id].take() else {
+    let mut coordinator = shared.borrow_mut();
+    let Some(Checker { client, current }) = coordinator.checkers[id].take() else {
         return;
     };
-    if !std::mem::replace(&mut this.is_report_scheduled, true) {
+    if !coordinator.is_report_scheduled {
+        coordinator.is_report_scheduled = true;
         let shared = Rc::clone(shared);
         let send = move || {
             shared.borrow_mut().is_report_scheduled = false;
@@ -144,19 +147,20 @@ fn on_checker_response(
     match (response, current) {
         (Ok(row), _) => {
             if let Some((index, row)) = current.zip(row) {
-                this.rows[index] = row;
+                coordinator.rows[index] = row;
             }
-            if let Some(submission) = this.list.get(this.next) {
+            if let Some(submission) = coordinator.list.get(coordinator.next) {
                 client.send(&Request::Check(submission.clone()));
-                let current = Some(this.next);
-                this.checkers[id] = Some(Checker { client, current });
-                this.next += 1;
+                coordinator.checkers[id] =
+                    Some(Checker { client, current: Some(coordinator.next) });
+                coordinator.next += 1;
             }
         }
         (Err(_), Some(index)) => {
             let failed = LinkVerdict::Unchecked(Unchecked::Failed);
-            this.rows[index] = report::build_result_row(&this.list[index], &failed, &this.locale);
-            drop(this);
+            coordinator.rows[index] =
+                report::build_result_row(&coordinator.list[index], &failed, &coordinator.locale);
+            drop(coordinator);
             start_checker(shared);
         }
         (Err(error), None) => port::report_failure(&error.to_string()),

@@ -66,25 +66,6 @@ fn decode_rejects_invalid_cluster() {
     assert!(matches!(result, Err(RecordingError::Saved { segment: 1, .. })));
 }
 
-/// Earlier releases of the web app read the engine version at this offset, so the offset must not
-/// change.
-#[test]
-fn engine_version_offset_is_stable() {
-    let start = Record::Start {
-        engine_version: 300,
-        saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
-    };
-    let file = encode_chunk(1, 0, &[start, checkpoint_record(0, 0)]);
-    assert_eq!(&file[..4], b"RPrc");
-    // The bytes are the record count (2), the variant tag (0) and the engine version (300), each
-    // encoded as LEB128.
-    assert_eq!(file[26..30], [2, 0, 0xac, 0x02]);
-    let link = Recording::decode(&file).expect("valid recording").encode_link();
-    let packed = link.strip_prefix(b"RPln").expect("missing link prefix");
-    let unpacked = miniz_oxide::inflate::decompress_to_vec(packed).expect("raw DEFLATE");
-    assert_eq!(unpacked, file);
-}
-
 #[test]
 fn decode_rejects_out_of_order_chunks() {
     let first = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);

@@ -14,12 +14,15 @@ use serde::Deserialize;
 use super::Bench;
 use super::program::{Program, median};
 use crate::figures::Figure;
-use crate::steps::Steps;
+use crate::steps::{StepDisplay, Steps};
 use crate::system_packages::{self, SystemPackage};
 
 /// The Protocol Buffers compiler, required to build raft-rs.
 const PROTOC: SystemPackage =
     SystemPackage { programs: &["protoc"], packages: &["protobuf-compiler"] };
+
+/// A round runs ours, the reference twice, and ours again.
+const SAMPLES_PER_ROUND: usize = 4;
 
 /// Builds the benchmark program with the given Cargo arguments.
 type Build = fn(&[&str], &mut Steps) -> Result<Program>;
@@ -28,15 +31,36 @@ type Build = fn(&[&str], &mut Steps) -> Result<Program>;
 const PLATFORMS: [(&str, Build); 2] =
     [("native", Program::build_native), ("wasm", Program::build_wasm)];
 
-/// The table rows as `(name, case, reference, operation)`.
-const BENCHMARK_ROWS: [(&str, &str, &str, &str); 6] = [
-    ("singles3", "singles3", "raft_rs", "proposal"),
-    ("batch3", "batch3", "raft_rs", "proposal"),
-    ("batch5", "batch5", "raft_rs", "proposal"),
-    ("groups1000", "groups1000", "raft_rs", "proposal"),
+/// A row of the table.
+struct Benchmark {
+    name: &'static str,
+    /// The case of `tests/core-bench`.
+    case: &'static str,
+    /// The implementation that ours is compared with.
+    reference: &'static str,
+    /// What the case counts.
+    operation: &'static str,
+}
+
+impl Benchmark {
+    const fn against_raft_rs(case: &'static str, operation: &'static str) -> Self {
+        Self { name: case, case, reference: "raft_rs", operation }
+    }
+}
+
+const BENCHMARKS: [Benchmark; 6] = [
+    Benchmark::against_raft_rs("singles3", "proposal"),
+    Benchmark::against_raft_rs("batch3", "proposal"),
+    Benchmark::against_raft_rs("batch5", "proposal"),
+    Benchmark::against_raft_rs("groups1000", "proposal"),
     // Each tick sends heartbeats to two followers and delivers their responses.
-    ("idle1000", "idle1000", "raft_rs", "group tick"),
-    ("instrumentation", "singles3", "instrumented", "proposal"),
+    Benchmark::against_raft_rs("idle1000", "group tick"),
+    Benchmark {
+        name: "instrumentation",
+        case: "singles3",
+        reference: "instrumented",
+        operation: "proposal",
+    },
 ];
 
 /// One measurement of a benchmark case on one Raft implementation, as printed by the benchmark
@@ -58,79 +82,88 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     system_packages::prepare(&[PROTOC], steps)?;
     let mut figures = Vec::new();
     for (platform, build) in PLATFORMS {
-        let measure = |cargo_args: &[&str], rounds: u32, steps: &mut Steps| {
-            let program = build(cargo_args, steps)?;
-            steps.run(platform, |progress| {
-                let samples = BENCHMARK_ROWS.iter().map(|(name, case, reference, _)| {
-                    progress.set_detail(name);
-                    program.collect_samples::<Sample>(&[case, reference, &rounds.to_string()])
-                });
-                samples.collect::<Result<Vec<_>>>()
-            })
-        };
-        let timed = measure(&[], options.rounds, steps)?;
+        let timing_program = build(&[], steps)?;
+        let timed = steps
+            .run(platform, |progress| measure_all(&timing_program, options.rounds, progress))?;
+        let counting_program = build(&["--features=count"], steps)?;
         // Allocation counts are deterministic, so one round is enough.
-        let counted = measure(&["--features=count"], 1, steps)?;
-        for (((name, .., operation), timed), counted) in
-            BENCHMARK_ROWS.iter().zip(&timed).zip(&counted)
-        {
-            let name = format!("{name}.{platform}");
-            let comparisons = [
-                compare_speed(&name, operation, timed),
-                compare_allocations(&name, operation, counted),
-            ];
-            for figure in comparisons {
-                figures.push(figure.with_context(|| format!("{name} cannot be compared"))?);
-            }
+        let counted =
+            steps.run(platform, |progress| measure_all(&counting_program, 1, progress))?;
+        for (index, benchmark) in BENCHMARKS.iter().enumerate() {
+            let name = format!("{}.{platform}", benchmark.name);
+            let context = || format!("{name} cannot be compared");
+            figures.push(
+                compare_speed(&name, benchmark.operation, &timed[index]).with_context(context)?,
+            );
+            figures.push(
+                compare_allocations(&name, benchmark.operation, &counted[index])
+                    .with_context(context)?,
+            );
         }
     }
     Ok(figures)
 }
 
+/// Returns the samples of each of the [`BENCHMARKS`].
+fn measure_all(program: &Program, rounds: u32, progress: &StepDisplay) -> Result<Vec<Vec<Sample>>> {
+    BENCHMARKS
+        .iter()
+        .map(|benchmark| {
+            progress.set_detail(benchmark.name);
+            program.collect_samples(&[benchmark.case, benchmark.reference, &rounds.to_string()])
+        })
+        .collect()
+}
+
 fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
     ensure_same_work(samples)?;
-    let speed = |ours: bool| {
-        let speeds = filter_by_implementation(samples, ours)
-            .map(|sample| sample.operations as f64 / sample.seconds);
-        median(speeds.collect())
-    };
-    let seconds = |round: &[Sample], ours: bool| -> f64 {
-        let seconds = filter_by_implementation(round, ours).map(|sample| sample.seconds);
-        seconds.sum()
-    };
-    let rounds = samples.chunks(4);
-    let ratios = rounds.map(|round| seconds(round, false) / seconds(round, true));
+    let ratios = samples
+        .chunks(SAMPLES_PER_ROUND)
+        .map(|round| total_seconds(theirs(round)) / total_seconds(ours(round)))
+        .collect();
     Ok(Figure {
         name: name.to_owned(),
-        value: speed(true)?,
+        value: median_speed(ours(samples))?,
         unit: format!("{operation}s per second"),
-        reference: Some(speed(false)?),
-        ratio: Some(median(ratios.collect())?),
+        reference: Some(median_speed(theirs(samples))?),
+        ratio: Some(median(ratios)?),
     })
 }
 
 fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
     ensure_same_work(samples)?;
-    let allocations = |ours: bool| {
-        let sample = filter_by_implementation(samples, ours).next();
-        let counted = sample.and_then(|sample| Some((sample.allocations?, sample.operations)));
-        let (allocations, operations) = counted.context("no allocations were counted")?;
-        anyhow::Ok(allocations as f64 / operations as f64)
-    };
-    let (ours, theirs) = (allocations(true)?, allocations(false)?);
+    let value = allocations_per_operation(ours(samples))?;
+    let reference = allocations_per_operation(theirs(samples))?;
     Ok(Figure {
         name: format!("{name}.allocations"),
-        value: ours,
+        value,
         unit: format!("allocations per {operation}"),
-        reference: Some(theirs),
+        reference: Some(reference),
         // With zero allocations the ratio would be infinite, which JSON cannot represent.
-        ratio: (ours > 0.0).then_some(theirs / ours),
+        ratio: (value > 0.0).then_some(reference / value),
     })
 }
 
-fn filter_by_implementation(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
-    let is_wanted = move |sample: &&Sample| (sample.core == "ours") == ours;
-    samples.iter().filter(is_wanted)
+fn ours(samples: &[Sample]) -> impl Iterator<Item = &Sample> {
+    samples.iter().filter(|sample| sample.core == "ours")
+}
+
+fn theirs(samples: &[Sample]) -> impl Iterator<Item = &Sample> {
+    samples.iter().filter(|sample| sample.core != "ours")
+}
+
+fn total_seconds<'a>(samples: impl Iterator<Item = &'a Sample>) -> f64 {
+    samples.map(|sample| sample.seconds).sum()
+}
+
+fn median_speed<'a>(samples: impl Iterator<Item = &'a Sample>) -> Result<f64> {
+    median(samples.map(|sample| sample.operations as f64 / sample.seconds).collect())
+}
+
+fn allocations_per_operation<'a>(mut samples: impl Iterator<Item = &'a Sample>) -> Result<f64> {
+    let sample = samples.next().context("there are no samples")?;
+    let allocations = sample.allocations.context("no allocations were counted")?;
+    Ok(allocations as f64 / sample.operations as f64)
 }
 
 /// Checks that both Raft implementations did the same work and applied the same entries.

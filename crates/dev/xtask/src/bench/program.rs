@@ -71,6 +71,7 @@ fn compile(cargo: &mut Command, steps: &mut Steps) -> Result<()> {
 pub(super) fn median(mut values: Vec<f64>) -> Result<f64> {
     ensure!(!values.is_empty(), "no samples were collected");
     values.sort_by(f64::total_cmp);
-    let (low, high) = ((values.len() - 1) / 2, values.len() / 2);
+    let low = (values.len() - 1) / 2;
+    let high = values.len() / 2;
     Ok(f64::midpoint(values[low], values[high]))
 }

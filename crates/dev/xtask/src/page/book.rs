@@ -35,17 +35,21 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
 /// site has no source files.
 fn replace_source_links(name: &str, markdown: &str) -> String {
     let to_root = "../".repeat(name.split('/').count());
-    let (mut result, mut copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut copied = 0;
     for link in links::relative_links(markdown) {
-        if let Some(path) = link.path.strip_prefix(&to_root) {
-            result += &markdown[copied..link.span.start];
-            result += &if path.ends_with(link.text.trim_matches('`')) {
-                format!("`{path}`")
-            } else {
-                format!("{} (`{path}`)", link.text)
-            };
-            copied = link.span.end;
-        }
+        let Some(path) = link.path.strip_prefix(&to_root) else {
+            continue;
+        };
+        let is_named_after_file = path.ends_with(link.text.trim_matches('`'));
+        let replacement = if is_named_after_file {
+            format!("`{path}`")
+        } else {
+            format!("{} (`{path}`)", link.text)
+        };
+        result.push_str(&markdown[copied..link.span.start]);
+        result.push_str(&replacement);
+        copied = link.span.end;
     }
     result + &markdown[copied..]
 }

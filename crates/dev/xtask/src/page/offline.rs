@@ -34,7 +34,7 @@ impl Files {
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
         let mut files = BTreeMap::new();
         for (name, bytes) in self.iter() {
-            let is_uncached = UNCACHED_PREFIXES.iter().any(|it| name.starts_with(it));
+            let is_uncached = UNCACHED_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
             if !is_uncached && name != MANIFEST_FILE {
                 let digest = BASE64_STANDARD.encode(Sha256::digest(bytes));
                 files.insert(name, format!("sha256-{digest}"));

@@ -3,6 +3,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
+use anyhow::{Result, ensure};
 use clap::Parser;
 use serde::Deserialize;
 
@@ -12,10 +13,9 @@ use crate::tools::WORKFLOW_PARSER;
 use crate::{Options, exec};
 
 /// External commands that workflows may run, limited to setup, downloads and publishing.
-const EXTERNAL_COMMANDS: [&str; 8] = [
+const EXTERNAL_COMMANDS: [&str; 7] = [
     "gh release create ",
     "gh release download ",
-    "gh release list ",
     "git config ",
     "npm publish ",
     "rustup default ",
@@ -36,11 +36,15 @@ fn parse_workflow(workflow: &[u8]) -> Workflow {
     let mut node = exec::command("node");
     node.arg("crates/dev/xtask/src/workflows/read.mjs");
     node.arg(dir.expect("failed to install the parser").join(WORKFLOW_PARSER.program));
-    let node = node.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
-    let mut node = node.expect("failed to start Node");
-    let written = node.stdin.take().map(|mut input| input.write_all(workflow));
-    written.expect("stdin should be piped").expect("failed to write to Node");
-    let output = node.wait_with_output().expect("failed to wait for Node");
+    let mut child =
+        node.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("failed to start Node");
+    child
+        .stdin
+        .take()
+        .expect("stdin should be piped")
+        .write_all(workflow)
+        .expect("failed to write to Node");
+    let output = child.wait_with_output().expect("failed to wait for Node");
     serde_json::from_slice(&output.stdout).expect("parser output should be valid JSON")
 }
 
@@ -49,17 +53,21 @@ fn read_repo_file(name: &str) -> String {
 }
 
 /// Checks that a script line runs a command from this repository or an allowed external one.
-fn check_command(line: &str) -> Result<(), String> {
+fn check_command(line: &str) -> Result<()> {
     let Some(arguments) = line.strip_prefix("cargo xtask ") else {
         let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
-        let is_known = is_ours || EXTERNAL_COMMANDS.iter().any(|prefix| line.starts_with(prefix));
-        return is_known.then_some(()).ok_or("unknown command".to_owned());
+        let is_external = EXTERNAL_COMMANDS.iter().any(|prefix| line.starts_with(prefix));
+        ensure!(is_ours || is_external, "unknown command");
+        return Ok(());
     };
     let args: Vec<&str> = line.split_whitespace().skip(1).collect();
-    Options::try_parse_from(&args).map_err(|error| error.to_string())?;
+    Options::try_parse_from(&args)?;
     let ci_command = format!("\ncargo xtask {} ", args[1]);
-    let is_tested = read_repo_file(".ci/run").contains(&ci_command);
-    is_tested.then_some(()).ok_or(format!(".ci/run has no command like `{arguments}`"))
+    ensure!(
+        read_repo_file(".ci/run").contains(&ci_command),
+        ".ci/run has no command like `{arguments}`"
+    );
+    Ok(())
 }
 
 #[test]
@@ -72,7 +80,7 @@ fn workflows_match_schema_and_use_known_commands() {
         assert!(errors.is_empty(), "{name}: {errors:#?}");
         assert!(!scripts.is_empty(), "{name} has no `run:` steps");
         for line in scripts.iter().flat_map(|script| script.lines()) {
-            assert_eq!(check_command(line), Ok(()), "{name}: {line}");
+            check_command(line).unwrap_or_else(|error| panic!("{name}: {line}: {error}"));
             lines.push(line.to_owned());
         }
     }
@@ -87,7 +95,7 @@ fn detects_misspelled_key_or_command() {
     for line in [
         ".ci/test",
         "cargo xtask relase",
-        "cargo xtask release --earlyer a",
+        "cargo xtask release --pgae a",
         "cargo xtask shots",
         "cargo test",
     ] {

@@ -62,7 +62,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
         if ways.len() == state.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
-        types::sort::ascending(&mut ways);
+        ways.sort();
         Ok(Msg::Act(Action::Block { ways }))
     })
 };

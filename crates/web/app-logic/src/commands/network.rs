@@ -109,7 +109,7 @@ impl State {
             let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
-        types::sort::ascending(&mut ways);
+        ways.sort();
         ways.dedup();
         Action::Block { ways }
     }
@@ -123,7 +123,7 @@ impl State {
         if !self.is_scheduler_isolated() {
             ways.extend(self.scheduler_links());
         }
-        types::sort::ascending(&mut ways);
+        ways.sort();
         Action::Block { ways }
     }
 }

@@ -151,7 +151,7 @@ impl Report {
             let peers = entry.region.peers.iter();
             let peers = peers.filter(|peer| !entry.learners.contains(&peer.id));
             let mut stores: Vec<StoreId> = peers.map(|peer| peer.store).collect();
-            types::sort::ascending(&mut stores);
+            stores.sort();
             join_stores(&stores, " ")
         };
         let old = voters(self.region_in(&self.before)?);

@@ -426,6 +426,9 @@ fn describe_notice(notice: &Notice) -> Vec<Message> {
             vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())]
         }
         Notice::Unsaved { reason } => vec![with_reason("notice-unsaved", reason)],
+        Notice::SavedByOtherEngine { engine } => {
+            vec![Message::new("notice-other-engine").with("engine", u64::from(*engine))]
+        }
         Notice::StoreStopped { store, stop } => {
             vec![store_message("notice-store-stopped", *store), describe_stop_reason(stop)]
         }

@@ -1,7 +1,4 @@
 //! Formats decimal numbers for SVG and CSS.
-//!
-//! The standard library's exact float formatting adds a lot of code, and rendering does not need
-//! that precision.
 
 /// Formats a number, typically CSS pixels, with at most one decimal place.
 #[must_use]
@@ -12,30 +9,10 @@ pub fn px(number: f64) -> String {
 /// Rounds `number` to `digits` decimal places and omits trailing zeros.
 #[must_use]
 pub fn decimals(number: f64, digits: u32) -> String {
-    let mut text = String::new();
-    push_decimals(&mut text, number, digits);
-    text
-}
-
-/// Like [`decimals`], but appends to `text`.
-pub fn push_decimals(text: &mut String, number: f64, digits: u32) {
-    let scale = 10_u64.pow(digits);
-    let mut rest = (number.abs() * scale as f64).round_ties_even() as u64;
-    if number < 0.0 && rest > 0 {
-        text.push('-');
-    }
-    let mut place = scale;
-    while rest / place >= 10 {
-        place *= 10;
-    }
-    while place >= scale || rest > 0 {
-        if place == scale / 10 {
-            text.push('.');
-        }
-        text.push(char::from(b'0' + (rest / place) as u8));
-        rest %= place;
-        place /= 10;
-    }
+    let scale = 10_u64.pow(digits) as f64;
+    let rounded = (number * scale).round_ties_even() / scale;
+    // Avoid `-0`, and `NaN`, which is not a valid length.
+    if rounded == 0.0 || rounded.is_nan() { "0".to_owned() } else { rounded.to_string() }
 }
 
 #[cfg(test)]

@@ -248,7 +248,7 @@ pub(super) fn parse_speed(text: &str) -> Option<u32> {
 }
 
 /// Parses an unsigned decimal as a fixed-point number with `digits` places, truncating the rest.
-/// The float parser would add more code than this whole module.
+/// Unlike a float, the result is exact, so that a link selects the same microsecond again.
 pub(super) fn parse_decimal(text: &str, digits: usize) -> Option<u64> {
     let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -275,7 +275,7 @@ pub struct Host {
     /// The event at which virtual time pauses next.
     pub(crate) awaited: Option<Until>,
     /// The cluster state that was last reported to the host page.
-    pub(crate) last_report: String,
+    pub(crate) last_report: Option<serde_json::Value>,
     /// The lesson step that was last reported to the host page.
     pub(crate) step: Option<usize>,
     /// Whether the cluster has reached the initial state given in the URL.

@@ -8,7 +8,7 @@ use std::f64::consts::TAU;
 
 use types::id::StoreId;
 
-use super::{angle, spots::side_of_line};
+use super::spots::side_of_line;
 
 /// A point or a direction.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -149,7 +149,7 @@ impl Geometry {
         } else {
             geometry.places = place_on_ring(room, center, radius, stores);
         }
-        types::sort::by_key(&mut geometry.places, |place| place.store);
+        geometry.places.sort_by_key(|place| place.store);
         geometry
     }
 
@@ -236,9 +236,9 @@ impl Geometry {
         let place = |store: &StoreId| stores.iter().position(|id| id == store);
         let mut groups: Vec<Vec<StoreId>> = cut.to_vec();
         for group in &mut groups {
-            types::sort::by_key(group, place);
+            group.sort_by_key(place);
         }
-        types::sort::by_key(&mut groups, |group| (group.len(), group.first().and_then(place)));
+        groups.sort_by_key(|group| (group.len(), group.first().and_then(place)));
         let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
         // Clamp to zero, because the stage has no width until the page is first laid out.
@@ -337,8 +337,8 @@ fn ring_bounds(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (
     let card = if room.small { name } else { CARD_WIDTH };
     let below = if room.small { 20.0 } else { 0.0 };
     let angles = || (0..stores).map(|at| TAU * (at as f64 / count - 0.25));
-    let lowest = angles().map(angle::sin).fold(0.2, f64::max);
-    let widest = angles().map(angle::cos).fold(0.2, f64::max);
+    let lowest = angles().map(f64::sin).fold(0.2, f64::max);
+    let widest = angles().map(f64::cos).fold(0.2, f64::max);
     let tall = (room.height - top - bottom - below - 2.0 * reach) / (1.0 + lowest);
     let wide = (room.width / 2.0 - reach - card) / widest;
     let radius = Point::new(wide.clamp(60.0, 440.0), tall.clamp(50.0, 280.0));
@@ -351,7 +351,7 @@ fn place_on_ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -
     let count = stores.len().max(1) as f64;
     let place = |(at, store): (usize, &StoreId)| {
         let angle = TAU * (at as f64 / count - 0.25);
-        let side = match (room.small, angle::cos(angle), angle::sin(angle)) {
+        let side = match (room.small, angle.cos(), angle.sin()) {
             (true, ..) => Side::Below,
             (_, cos, sin) if cos.abs() < 0.05 && sin < 0.0 => Side::TopRight,
             (_, cos, _) if cos < -0.05 => Side::Left,
@@ -359,10 +359,7 @@ fn place_on_ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -
         };
         Place {
             store: *store,
-            at: Point::new(
-                center.x + radius.x * angle::cos(angle),
-                center.y + radius.y * angle::sin(angle),
-            ),
+            at: Point::new(center.x + radius.x * angle.cos(), center.y + radius.y * angle.sin()),
             side,
         }
     };

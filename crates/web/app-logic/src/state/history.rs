@@ -1,6 +1,8 @@
 //! What the page accumulates from the frames of a run.
 
-use types::{frame::Frame, id::StoreId, sorted::SortedMap, time::VirtualTime};
+use std::collections::BTreeMap;
+
+use types::{frame::Frame, id::StoreId, time::VirtualTime};
 
 use super::{feed::Feed, stalls::Stalls, timeline::Timeline};
 
@@ -14,7 +16,7 @@ pub struct History {
     /// Replicas that make no progress.
     pub stalls: Stalls,
     /// The stores whose workers have not responded in time.
-    pub(crate) late_stores: SortedMap<StoreId, Lateness>,
+    pub(crate) late_stores: BTreeMap<StoreId, Lateness>,
 }
 
 impl History {

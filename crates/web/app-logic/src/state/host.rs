@@ -4,13 +4,14 @@
 //! command. Responses and events are JSON with the same prefix. Requests are untrusted input.
 
 use protocol::{RequestId, Run};
+use serde_json::{Value, json};
 use types::{
     frame::{Frame, StoreFrame},
     time::VirtualTime,
     verdict::{HistoryVerdict, Invariant},
 };
 
-use super::{State, decimals::decimals, embed, is_alive};
+use super::{State, embed, is_alive};
 use crate::i18n::variants::role_name;
 
 /// The prefix of every message.
@@ -143,83 +144,65 @@ impl RateLimiter {
 }
 
 /// Adds the protocol prefix to a message for the host page.
-#[must_use]
-pub fn add_prefix(json: &str) -> String {
-    format!("{PREFIX}{VERSION} {json}")
+fn add_prefix(message: &Value) -> String {
+    format!("{PREFIX}{VERSION} {message}")
 }
 
-/// The response to a request: a JSON value or an error message.
+/// The response to a request that succeeded.
 #[must_use]
-pub fn response(id: RequestId, result: Result<&str, &str>) -> String {
-    let (name, value) = match result {
-        Ok(value) => ("value", value.to_owned()),
-        Err(reason) => ("error", quote_json(reason)),
-    };
-    add_prefix(&format!(r#"{{"answer":{id},"{name}":{value}}}"#))
+pub fn response(id: RequestId, value: impl Into<Value>) -> String {
+    add_prefix(&json!({ "answer": id, "value": value.into() }))
 }
 
-/// Quotes `text` as a JSON string. Control characters become spaces.
+/// The response to a request that failed.
 #[must_use]
-pub fn quote_json(text: &str) -> String {
-    let mut json = String::from("\"");
-    for ch in text.chars() {
-        match ch {
-            '"' | '\\' => json.extend(['\\', ch]),
-            _ if ch.is_control() => json.push(' '),
-            _ => json.push(ch),
-        }
-    }
-    json + "\""
+pub fn error_response(id: RequestId, reason: &str) -> String {
+    add_prefix(&json!({ "answer": id, "error": reason }))
 }
 
 impl State {
     /// Formats an event message for the host page. `detail` is a JSON object.
     #[must_use]
-    pub fn format_event(&self, name: &str, detail: &str) -> String {
-        let now = self.frame.as_ref().map_or(0, |frame| frame.now.get());
-        let time = decimals(now as f64 / 1e6, 6);
-        add_prefix(&format!(r#"{{"event":"{name}","time":{time},"detail":{detail}}}"#))
+    pub fn format_event(&self, name: &str, detail: &Value) -> String {
+        let now_us = self.frame.as_ref().map_or(0, |frame| frame.now.get());
+        add_prefix(&json!({ "event": name, "time": now_us as f64 / 1e6, "detail": detail }))
     }
 
     /// The state of the cluster as JSON, without the time.
     #[must_use]
-    pub fn state_json(&self) -> String {
+    pub fn state_json(&self) -> Value {
         let leader = self.leader();
-        let number =
-            |number: Option<u64>| number.map_or("null".to_owned(), |value| value.to_string());
-        let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        let stores: Vec<String> = stores.map(store_json).collect();
-        format!(
-            r#"{{"leader":{},"term":{},"commit":{},"broken":{},"stores":[{}]}}"#,
-            number(leader.map(|leader| leader.id.get())),
-            number(leader.map(|leader| leader.term.get())),
-            self.commit_index().get(),
-            self.frame.as_deref().map_or("null".to_owned(), violation_json),
-            stores.join(",")
-        )
+        let stores: Vec<Value> =
+            self.frame.iter().flat_map(|frame| &frame.stores).map(store_json).collect();
+        json!({
+            "leader": leader.map(|leader| leader.id.get()),
+            "term": leader.map(|leader| leader.term.get()),
+            "commit": self.commit_index().get(),
+            "broken": self.frame.as_deref().and_then(violation_label),
+            "stores": stores,
+        })
     }
 }
 
-/// The violated invariant as a JSON value, for example `"R7"`.
-fn violation_json(frame: &Frame) -> String {
-    let is_unlinearizable = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
-    let broken = frame.checks.broken.map(|broken| broken.invariant);
-    let broken = broken.or(is_unlinearizable.then_some(Invariant::Linearizable));
-    broken.map_or("null".to_owned(), |invariant| {
-        format!("\"{}{}\"", invariant.label_prefix(), invariant.number())
-    })
+/// The label of the violated invariant, for example `R7`.
+fn violation_label(frame: &Frame) -> Option<String> {
+    let invariant = match (frame.checks.broken, &frame.checks.history.verdict) {
+        (Some(broken), _) => broken.invariant,
+        (None, HistoryVerdict::Broken(_)) => Invariant::Linearizable,
+        (None, _) => return None,
+    };
+    Some(format!("{}{}", invariant.label_prefix(), invariant.number()))
 }
 
-fn store_json(store: &StoreFrame) -> String {
-    let role = role_name(store.role);
-    format!(
-        r#"{{"id":{},"runs":{},"role":"{role}","term":{},"commit":{},"last":{}}}"#,
-        store.id.get(),
-        is_alive(&store.life),
-        store.term.get(),
-        store.commit.get(),
-        store.last.index.get()
-    )
+fn store_json(store: &StoreFrame) -> Value {
+    json!({
+        "id": store.id.get(),
+        "runs": is_alive(&store.life),
+        "role": role_name(store.role),
+        "term": store.term.get(),
+        "commit": store.commit.get(),
+        "last": store.last.index.get(),
+    })
 }
 
 #[cfg(test)]
@@ -298,10 +281,12 @@ mod tests {
     }
 
     #[test]
-    fn quote_json_produces_valid_json() {
-        let text = "\"</script>\\\n\u{1}é";
-        let read: String = serde_json::from_str(&quote_json(text)).expect("valid JSON");
-        assert_eq!(read, "\"</script>\\  é");
+    fn error_response_escapes_reason() {
+        let reason = "\"</script>\\\n\u{1}é";
+        let message = error_response(7, reason);
+        let json = message.strip_prefix("raft-playground/1 ").expect("missing prefix");
+        let response: Value = serde_json::from_str(json).expect("valid JSON");
+        assert_eq!(response, json!({ "answer": 7, "error": reason }));
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! All of the page's state, and what is derived from it. [`crate::update`] changes it.
 
 pub mod admin_entries;
-pub mod angle;
 pub mod appearance;
 pub mod changes;
 pub mod client;
@@ -443,7 +442,7 @@ impl State {
         };
         let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
         stores.retain(|store| !self.is_learner(*store));
-        types::sort::ascending(&mut stores);
+        stores.sort();
         stores
     }
 }

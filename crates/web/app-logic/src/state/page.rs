@@ -1,7 +1,9 @@
 //! The state of the page's panels, dialogs and tools.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
-use types::{id::StoreId, sorted::SortedSet, workload::Workload};
+use types::{id::StoreId, workload::Workload};
 
 use super::{
     feed::Filter, links::Links, message_filter::MessageFilter, search::Search,
@@ -26,11 +28,11 @@ pub struct PartitionTool {
     /// The selected tool.
     pub tool: Tool,
     /// The stores that the new partition separates from the others.
-    pub far_side: SortedSet<StoreId>,
+    pub far_side: BTreeSet<StoreId>,
     /// The start point and current end point of the partition line being drawn.
     pub line: Option<PartitionLine>,
     /// The stores selected as voters.
-    pub voters: SortedSet<StoreId>,
+    pub voters: BTreeSet<StoreId>,
 }
 
 /// The size of the window.

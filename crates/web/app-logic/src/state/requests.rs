@@ -1,9 +1,9 @@
 //! Requests to the conductor whose results the page is waiting for.
 
-use std::collections::HashSet;
+use std::{collections::BTreeMap, collections::HashSet};
 
 use protocol::RequestId;
-use types::{id::StoreId, sorted::SortedMap, time::VirtualTime};
+use types::{id::StoreId, time::VirtualTime};
 
 use super::pending_actions::{PendingAction, PendingSpeed};
 
@@ -11,7 +11,7 @@ use super::pending_actions::{PendingAction, PendingSpeed};
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Requests {
     /// Pending queries and their purposes.
-    pub queries: SortedMap<RequestId, Purpose>,
+    pub queries: BTreeMap<RequestId, Purpose>,
     /// The replay worker's progress in virtual time, if it has reported any.
     pub job_at: Option<VirtualTime>,
     /// Actions that were sent but are not yet reflected in a frame.

@@ -4,7 +4,10 @@
 //! The history is built only from frames and the facts (state changes) that they report. It has a
 //! gap wherever facts were skipped.
 
-use std::collections::{HashMap, VecDeque};
+use std::{
+    collections::BTreeMap,
+    collections::{HashMap, VecDeque},
+};
 
 use types::{
     action::Action,
@@ -12,7 +15,6 @@ use types::{
     frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
-    sorted::SortedMap,
     time::VirtualTime,
     view::{FactBody, RegionChange},
     workload::{LoadSample, SAMPLE_INTERVAL_US},
@@ -270,7 +272,7 @@ impl Timeline {
         // A lost message appears in several consecutive frames, so record it only once.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
         let flights = Flight::all_in(frame).filter(|flight| flight.message.region == region);
-        let mut flights: SortedMap<MessageKey, Flight> =
+        let mut flights: BTreeMap<MessageKey, Flight> =
             flights.map(|flight| (key(&flight.message), flight)).collect();
         for lost in frame.lost.iter().filter(|lost| !is_new(lost)) {
             flights.remove(&key(&lost.message));

@@ -117,7 +117,7 @@ impl State {
         let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
-        types::sort::by_key(&mut reasons, |line| (line.latest_event_time(), line.number));
+        reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
         reasons
     }
 

@@ -332,7 +332,7 @@ impl State {
                 is_reported: false,
             });
         }
-        for (store, late) in self.history.late_stores.iter_mut() {
+        for (store, late) in &mut self.history.late_stores {
             if !late.is_reported && now.since(late.since) >= timeout {
                 late.is_reported = true;
                 self.history.feed.record_unresponsive_store(late.since, *store);

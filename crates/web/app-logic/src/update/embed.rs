@@ -5,6 +5,7 @@ use protocol::{
     lesson::{GoalResult, LessonView, StepState, ToLesson},
     scenario::ScenarioScript,
 };
+use serde_json::{Value, json};
 use types::{action::Action, time::VirtualTime};
 
 use super::{Effect, share};
@@ -186,7 +187,7 @@ impl State {
 
     /// Marks the embed as ready for requests from the host page.
     fn mark_ready(&mut self) -> Option<Effect> {
-        self.host.last_report.clear();
+        self.host.last_report = None;
         let was_ready = std::mem::replace(&mut self.host.is_ready, true);
         self.host.is_ready_pending |= self.setup.embed && !was_ready;
         self.report_ready()
@@ -197,7 +198,7 @@ impl State {
     pub(super) fn report_ready(&mut self) -> Option<Effect> {
         let can_report = self.host.is_ready && self.frame.is_some();
         let is_due = can_report && std::mem::take(&mut self.host.is_ready_pending);
-        is_due.then(|| Effect::PostToHost(self.format_event("ready", "{}")))
+        is_due.then(|| Effect::PostToHost(self.format_event("ready", &json!({}))))
     }
 
     /// Pauses virtual time while the embed is not visible.
@@ -238,7 +239,7 @@ impl State {
                     Ok(request) => Some(request.id),
                     Err(rejection) => rejection.id,
                 };
-                let answer = id.map(|id| Effect::PostToHost(host::response(id, Err(REASON))));
+                let answer = id.map(|id| Effect::PostToHost(host::error_response(id, REASON)));
                 answer.into_iter().collect()
             }
         }
@@ -267,7 +268,7 @@ impl State {
         let mut effects = match command {
             HostCommand::State => {
                 let state = self.state_json();
-                return vec![Effect::PostToHost(host::response(id, Ok(&state)))];
+                return vec![Effect::PostToHost(host::response(id, state))];
             }
             HostCommand::InView(_) => return Vec::new(),
             HostCommand::Link(at) => return self.request_share_link(id, at),
@@ -285,7 +286,7 @@ impl State {
                 effects
             }
         };
-        effects.push(Effect::PostToHost(host::response(id, Ok("null"))));
+        effects.push(Effect::PostToHost(host::response(id, Value::Null)));
         effects
     }
 
@@ -321,7 +322,7 @@ impl State {
         let answer = match (self.requests.queries.get(id), message) {
             (Some(Purpose::HostAct(host_request)), FromConductor::Acted { result, .. }) => {
                 match result {
-                    Ok(_) => Effect::PostToHost(host::response(*host_request, Ok("null"))),
+                    Ok(_) => Effect::PostToHost(host::response(*host_request, Value::Null)),
                     Err(misuse) => {
                         Effect::RejectHostRequest(*host_request, PageNotice::Misuse(misuse.clone()))
                     }
@@ -350,18 +351,19 @@ impl State {
             return None;
         }
         let report = self.state_json();
-        let is_new = report != self.host.last_report;
-        let event = is_new.then(|| Effect::PostToHost(self.format_event("state", &report)));
-        self.host.last_report = report;
-        event
+        if self.host.last_report.as_ref() == Some(&report) {
+            return None;
+        }
+        let event = self.format_event("state", &report);
+        self.host.last_report = Some(report);
+        Some(Effect::PostToHost(event))
     }
 
     /// Reports to the host page which quiz answer the reader chose, and whether it is correct.
     pub(super) fn report_quiz_answer(&self, nth: usize) -> Option<Effect> {
         let view = self.lessons.open.as_ref().filter(|_| self.setup.embed)?;
-        let is_right = view.answers.get(nth)?.correct;
-        let step = view.step + 1;
-        let detail = format!(r#"{{"step":{step},"answer":{},"correct":{is_right}}}"#, nth + 1);
+        let is_correct = view.answers.get(nth)?.correct;
+        let detail = json!({ "step": view.step + 1, "answer": nth + 1, "correct": is_correct });
         Some(Effect::PostToHost(self.format_event("answer", &detail)))
     }
 
@@ -375,8 +377,7 @@ impl State {
         if self.host.step.replace(view.step) == Some(view.step) {
             return Vec::new();
         }
-        let (step, steps) = (view.step + 1, view.steps);
-        let detail = format!(r#"{{"step":{step},"steps":{steps}}}"#);
+        let detail = json!({ "step": view.step + 1, "steps": view.steps });
         let event = Effect::PostToHost(self.format_event("step", &detail));
         let event = self.setup.embed.then_some(event);
         self.mark_ready().into_iter().chain(event).collect()
@@ -389,7 +390,7 @@ impl State {
         }
         let is_reached = *result == GoalResult::Reached;
         self.host.is_reached = Some(is_reached);
-        let detail = format!(r#"{{"reached":{is_reached}}}"#);
+        let detail = json!({ "reached": is_reached });
         vec![Effect::PostToHost(self.format_event("goal", &detail))]
     }
 
@@ -400,7 +401,7 @@ impl State {
         mut actions: Vec<Action>,
     ) -> Vec<Effect> {
         let Some(last) = actions.pop() else {
-            return vec![Effect::PostToHost(host::response(host_request, Ok("null")))];
+            return vec![Effect::PostToHost(host::response(host_request, Value::Null))];
         };
         let earlier = actions.into_iter();
         let mut effects: Vec<Effect> =

@@ -1,7 +1,9 @@
 //! Handles changes to network partitions and links. To create a partition, the user either selects
 //! the stores to cut off (the far side) or draws a line between the stores.
 
-use types::{action::Action, id::StoreId, sorted::SortedSet};
+use std::collections::BTreeSet;
+
+use types::{action::Action, id::StoreId};
 
 use super::Effect;
 use crate::state::{
@@ -95,7 +97,7 @@ impl State {
         self.stage.partition.line = None;
         self.stage.partition.voters = match tool {
             Tool::Voters => self.voting_stores().into_iter().collect(),
-            Tool::Select | Tool::Partition => SortedSet::new(),
+            Tool::Select | Tool::Partition => BTreeSet::new(),
         };
     }
 

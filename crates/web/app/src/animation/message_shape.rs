@@ -11,7 +11,7 @@ use crate::{
     animation::{DrawnMessage, MessagePath, set_attr},
     motion::key,
     platform::browser,
-    state::{angle, decimals::px, message::name, region::region_class},
+    state::{decimals::px, message::name, region::region_class},
 };
 
 const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
@@ -210,7 +210,7 @@ fn message_half_width(label: &str) -> f64 {
 /// The SVG arrowhead that points to the receiver. It is placed where the path crosses the outline
 /// of the message.
 fn arrowhead_svg(angle: f64, half: f64) -> String {
-    let (along, across) = (angle::cos(angle).abs(), angle::sin(angle).abs());
+    let (along, across) = (angle.cos().abs(), angle.sin().abs());
     let edge = (half / along.max(1e-6)).min(11.0 / across.max(1e-6));
     let ahead = edge.min(half) + 8.0;
     let place = format!("rotate({}) translate({} 0)", px(angle.to_degrees()), px(ahead));

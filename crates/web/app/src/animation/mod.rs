@@ -26,7 +26,6 @@ use crate::{
         browser,
     },
     state::{
-        angle,
         decimals::{decimals, px},
         geometry::{Geometry, LANE_OFFSET, Point},
         message::name,
@@ -55,7 +54,7 @@ struct MessagePath {
 impl MessagePath {
     fn new((from, to): (Point, Point)) -> Self {
         let length = from.distance(to).max(1.0);
-        let angle = angle::atan2(to.y - from.y, to.x - from.x);
+        let angle = (to.y - from.y).atan2(to.x - from.x);
         Self { from, to, length, angle }
     }
 
@@ -502,8 +501,7 @@ fn animate_timeline(batch: &mut Batch) {
     let Some(background) = browser::document().get_element_by_id("lanes-ground") else {
         return;
     };
-    // Use JavaScript's `parseFloat` to keep Rust's float parsing tables out of the binary.
-    let number = |name: &str| background.get_attribute(name).map(|text| js_sys::parse_float(&text));
+    let number = |name: &str| background.get_attribute(name)?.parse::<f64>().ok();
     let scale = number("data-scale").unwrap_or_default();
     let Some(origin) = number("data-origin").filter(|origin| origin.is_finite()) else {
         return set_attr(&background, "style", "");

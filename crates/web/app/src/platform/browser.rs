@@ -72,11 +72,6 @@ extern "C" {
 
     #[wasm_bindgen(method, getter)]
     fn types(this: &FileField) -> Array;
-
-    /// Redirects to the app version that made the recording, if it differs from this one
-    /// (`www/versions.js`). The promise resolves only if there is no redirect.
-    #[wasm_bindgen(js_name = forwardRun)]
-    fn redirect_to_recording_version(recording: &Blob) -> Promise;
 }
 
 /// The global `window`.
@@ -415,13 +410,11 @@ async fn read_magic_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
     read_bytes(&file.slice_with_f64_and_f64(0.0, 4.0)?).await
 }
 
-/// Reads `file` as a recording. Returns `None` if it has another format or is too large. Never
-/// completes if the page redirects to the app version that made the recording.
+/// Reads `file` as a recording. Returns `None` if it has another format or is too large.
 async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     if file.size() > MAX_RECORDING_BYTES || read_magic_bytes(file).await? != RECORDING_MAGIC {
         return Ok(None);
     }
-    JsFuture::from(redirect_to_recording_version(file)).await?;
     read_bytes(file).await.map(Some)
 }
 

@@ -464,11 +464,11 @@ impl App {
                 Effect::PostToHost(message) => self.post_to_host(message),
                 Effect::RejectHostRequest(ask, why) => {
                     let reason = embed::notice_text(&self.locale, why);
-                    self.post_to_host(&host::response(*ask, Err(&reason)));
+                    self.post_to_host(&host::error_response(*ask, &reason));
                 }
                 Effect::SendLinkToHost(ask, fragment) => {
                     let link = browser::page_url_with_suffix(fragment).unwrap_or_default();
-                    self.post_to_host(&host::response(*ask, Ok(&host::quote_json(&link))));
+                    self.post_to_host(&host::response(*ask, link));
                 }
                 Effect::FetchLessons => {
                     self.fetch_scenario_file("index.toml", |_, text| ToLesson::List(text));

@@ -109,7 +109,7 @@ fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -
         (*of == term && chosen == leader && fact.store.to_string() != leader).then_some(fact.store)
     };
     let mut voters: Vec<_> = cx.state.history.feed.lines.iter().filter_map(vote).collect();
-    types::sort::ascending(&mut voters);
+    voters.sort();
     voters.dedup();
     let last = voters.pop()?.to_string();
     if voters.is_empty() {

@@ -193,7 +193,7 @@ fn search_commands(cx: ViewContext<'_>) -> Vec<Hit> {
         _ => (cx.state.commands(&stores), MAX_COMMANDS),
     };
     let mut hits: Vec<_> = all.into_iter().enumerate().filter_map(hit).collect();
-    types::sort::by_key(&mut hits, |(rank, _)| *rank);
+    hits.sort_by_key(|(rank, _)| *rank);
     // List each command only once, unless the query contains a digit and so may name a store.
     let mut named = HashSet::new();
     let names_store = query.contains(|ch: char| ch.is_ascii_digit());

@@ -8,11 +8,7 @@ use cluster::SavedCluster;
 use protocol::Notice;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{
-    cluster_db::{Chunk, ClusterDb},
-    live::Live,
-    send_notice,
-};
+use super::{cluster_db::Chunk, live::Live, send_notice};
 use crate::disk::DiskError;
 
 /// Minimum interval between saves, in real microseconds.
@@ -35,12 +31,17 @@ pub(super) struct Autosave {
     busy: bool,
     /// Earliest time of the next save, in real microseconds.
     next_us: u64,
-    /// The last saved state and when it was saved, in real microseconds.
-    last: Option<(SavedCluster, u64)>,
+    last: Option<LastSave>,
     reported_error: Option<String>,
     /// Identifies this instance. An asynchronous save compares tokens when it completes, and
     /// discards its result if the cluster was replaced in the meantime.
     token: Rc<()>,
+}
+
+#[derive(Debug)]
+struct LastSave {
+    cluster: SavedCluster,
+    real_us: u64,
 }
 
 impl Autosave {
@@ -59,20 +60,28 @@ impl Autosave {
     /// Returns when to next check whether a save is due, in real microseconds, or `None` if no
     /// timer is needed.
     pub(super) fn next_check_us(&self, running: bool, visible: bool) -> Option<u64> {
-        let last = self.last.as_ref().filter(|_| !self.is_requested);
-        let due = last.map_or(0, |(_, saved_us)| saved_us + idle_save_interval_us(visible));
-        ((running || self.is_requested) && !self.busy).then_some(due.max(self.next_us))
+        if self.busy || !(running || self.is_requested) {
+            return None;
+        }
+        let due_us = match &self.last {
+            Some(last) if !self.is_requested => last.real_us + idle_save_interval_us(visible),
+            _ => 0,
+        };
+        Some(due_us.max(self.next_us))
     }
 
     /// Whether saving `cluster` can wait, because only its clock changed since the last save.
     fn can_defer_save(&self, cluster: &SavedCluster, real_us: u64, visible: bool) -> bool {
-        let Some((last, saved_us)) = &self.last else {
+        let Some(last) = &self.last else {
             return false;
         };
-        let as_last = SavedCluster { now: last.now, run_hash: last.run_hash, ..cluster.clone() };
-        !self.is_requested
-            && real_us < saved_us + idle_save_interval_us(visible)
-            && as_last == *last
+        let is_recent = real_us < last.real_us + idle_save_interval_us(visible);
+        let with_last_clock = SavedCluster {
+            now: last.cluster.now,
+            run_hash: last.cluster.run_hash,
+            ..cluster.clone()
+        };
+        !self.is_requested && is_recent && with_last_clock == last.cluster
     }
 
     /// Returns the sequence number of the next chunk.
@@ -88,7 +97,7 @@ impl Autosave {
     fn push_chunk(&mut self, chunk: Bytes) {
         self.chunks.push_back(Chunk {
             segment: self.segment,
-            n: self.next_chunk_seq,
+            seq: self.next_chunk_seq,
             bytes: chunk,
         });
         self.next_chunk_seq += 1;
@@ -104,10 +113,11 @@ impl Live {
     /// Saves the cluster if a save is due. Must be called between simulation rounds, so that the
     /// saved state is consistent.
     pub(super) fn save_if_due(&mut self, real_us: u64) {
-        let (running, visible) = (self.is_advancing(), self.is_visible());
+        let running = self.is_advancing();
+        let visible = self.is_visible();
         let autosave = &mut self.autosave;
-        let due = autosave.is_requested || running;
-        if autosave.busy || real_us < autosave.next_us || !due {
+        let may_have_changed = autosave.is_requested || running;
+        if autosave.busy || real_us < autosave.next_us || !may_have_changed {
             return;
         }
         autosave.next_us = real_us + MIN_SAVE_INTERVAL_US;
@@ -116,7 +126,7 @@ impl Live {
             return;
         }
         autosave.is_requested = false;
-        autosave.last = Some((saved.clone(), real_us));
+        autosave.last = Some(LastSave { cluster: saved.clone(), real_us });
         self.flush_chunk();
         let Some(db) = self.handle.writable_db().cloned() else {
             return;
@@ -124,7 +134,8 @@ impl Live {
         let autosave = &mut self.autosave;
         autosave.busy = true;
         let chunks = autosave.chunks.clone();
-        let (host, token) = (self.host.clone(), Rc::downgrade(&autosave.token));
+        let host = self.host.clone();
+        let token = Rc::downgrade(&autosave.token);
         spawn_local(async move {
             let result = db.save(&saved, &chunks).await;
             let Some(host) = host.upgrade() else { return };
@@ -174,8 +185,7 @@ impl Live {
     pub(super) async fn save_before_handover(&mut self) {
         self.flush_chunk();
         if let Some(db) = self.handle.writable_db() {
-            let result =
-                ClusterDb::save(db, &self.conductor.saved_state(), &self.autosave.chunks).await;
+            let result = db.save(&self.conductor.saved_state(), &self.autosave.chunks).await;
             if let Err(error) = result {
                 port::log_error(&format!("the cluster was not saved: {error}"));
             }
@@ -192,11 +202,11 @@ mod tests {
 
     #[test]
     fn running_cluster_is_saved_once_per_second() {
-        let (settings, workload) = (Settings::default(), None);
-        let saved = Conductor::create(ClusterConfig { settings, workload }).saved_state();
+        let config = ClusterConfig { settings: Settings::default(), workload: None };
+        let saved = Conductor::create(config).saved_state();
         let mut autosave = Autosave::new(1);
         autosave.is_requested = false;
-        autosave.last = Some((saved.clone(), 0));
+        autosave.last = Some(LastSave { cluster: saved.clone(), real_us: 0 });
         assert_eq!(autosave.next_check_us(true, true), Some(1_000_000));
         assert!(autosave.can_defer_save(&saved, 999_999, true));
         assert!(!autosave.can_defer_save(&saved, 1_000_000, true));

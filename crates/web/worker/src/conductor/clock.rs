@@ -116,7 +116,14 @@ const SAMPLE_INTERVAL_US: u64 = 50_000;
 /// Measures the average speed over the last second.
 #[derive(Debug, Default)]
 pub(super) struct Meter {
-    samples: VecDeque<(u64, u64)>,
+    samples: VecDeque<Sample>,
+}
+
+/// A reading of both clocks.
+#[derive(Debug)]
+struct Sample {
+    real_us: u64,
+    now: VirtualTime,
 }
 
 impl Meter {
@@ -127,22 +134,21 @@ impl Meter {
 
     /// Adds a sample of virtual time.
     pub(super) fn record(&mut self, now: VirtualTime, real_us: u64) {
-        let last = self.samples.back().map_or(0, |&(real, _)| real);
-        if self.samples.is_empty() || real_us >= last + SAMPLE_INTERVAL_US {
-            self.samples.push_back((real_us, now.get()));
+        if self.samples.back().is_none_or(|last| real_us >= last.real_us + SAMPLE_INTERVAL_US) {
+            self.samples.push_back(Sample { real_us, now });
         }
-        while self.samples.len() > 2 && self.samples[1].0 + METER_WINDOW_US <= real_us {
+        while self.samples.len() > 2 && self.samples[1].real_us + METER_WINDOW_US <= real_us {
             self.samples.pop_front();
         }
     }
 
     /// Returns the measured speed, in permille of real time.
     pub(super) fn speed_permille(&self, now: VirtualTime, real_us: u64) -> u32 {
-        let Some(&(real, virt)) = self.samples.front() else {
+        let Some(oldest) = self.samples.front() else {
             return 0;
         };
-        let elapsed = real_us.saturating_sub(real).max(1);
-        let permille = now.get().saturating_sub(virt) * 1_000 / elapsed;
+        let elapsed = real_us.saturating_sub(oldest.real_us).max(1);
+        let permille = now.get().saturating_sub(oldest.now.get()) * 1_000 / elapsed;
         u32::try_from(permille).unwrap_or(u32::MAX)
     }
 }

@@ -1,19 +1,20 @@
 //! The conductor's own database: the saved cluster and its recording.
 
-use std::{cell::RefCell, collections::VecDeque, rc::Rc};
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, VecDeque},
+    rc::Rc,
+};
 
 use bytes::Bytes;
 use cluster::{SavedCluster, SavedError};
 use idb::{ObjectStore, Query, Request};
 use js_sys::{Array, Uint8Array};
 use protocol::OpenError;
-use types::sorted::SortedMap;
+use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::{
-    disk::{self, Database, DiskError, read_result_array},
-    js,
-};
+use crate::disk::{self, Database, DiskError, read_result_array};
 
 /// The version of this database's schema.
 const SCHEMA_VERSION: u32 = 1;
@@ -24,13 +25,13 @@ const TABLES: [&str; 2] = [CLUSTER_TABLE, RECORDING_TABLE];
 const SAVED_KEY: &str = "saved";
 /// Key of a tombstone in [`CLUSTER_TABLE`]. It indicates that the cluster was deleted
 /// intentionally, so its stores' disks may be wiped.
-const TOMBSTONE_KEY: &str = "forgotten";
+const TOMBSTONE_KEY: &str = "deleted";
 
 /// A chunk of the recording, keyed by segment and sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Chunk {
     pub(super) segment: u32,
-    pub(super) n: u32,
+    pub(super) seq: u32,
     pub(super) bytes: Bytes,
 }
 
@@ -38,8 +39,25 @@ impl Chunk {
     /// Creates a single chunk from the encoded earlier segments of a recording. Its key sorts
     /// before the keys of all other chunks.
     pub(crate) fn from_earlier_segments(segments: Vec<u8>) -> Self {
-        Self { segment: 0, n: 0, bytes: segments.into() }
+        Self { segment: 0, seq: 0, bytes: segments.into() }
     }
+}
+
+/// The row under [`SAVED_KEY`].
+#[derive(Serialize, Deserialize)]
+struct ClusterRow {
+    segment: u32,
+    /// The virtual time, for readers of the browser's developer tools.
+    now_us: u64,
+    /// The encoded [`SavedCluster`].
+    #[serde(with = "serde_bytes")]
+    bytes: Vec<u8>,
+}
+
+/// The part of a [`ClusterRow`] that shows whether another tab has taken over.
+#[derive(Deserialize)]
+struct SavedSegment {
+    segment: u32,
 }
 
 /// A connection to the cluster's database.
@@ -73,17 +91,18 @@ impl ClusterDb {
         if row.is_undefined() {
             return Ok(None);
         }
-        let bytes = decode_bytes_field(&row).ok_or_else(|| OpenError::Corrupt {
-            reason: "the saved cluster has no data".to_owned(),
+        let row: ClusterRow = serde_wasm_bindgen::from_value(row).map_err(|_| {
+            OpenError::Corrupt { reason: "the saved cluster has no data".to_owned() }
         })?;
-        match SavedCluster::decode(&bytes) {
+        match SavedCluster::decode(&row.bytes) {
             Ok(saved) => Ok(Some(saved)),
             Err(error @ SavedError::OtherVersion { found, known }) => {
                 let reason = error.to_string();
-                Err(match found > known {
-                    true => OpenError::Newer { reason },
-                    false => OpenError::Older { reason },
-                })
+                if found > known {
+                    Err(OpenError::Newer { reason })
+                } else {
+                    Err(OpenError::Older { reason })
+                }
             }
             Err(error) => Err(OpenError::Corrupt { reason: error.to_string() }),
         }
@@ -125,12 +144,13 @@ impl ClusterDb {
     ) -> Result<(), DiskError> {
         let transaction = self.database().begin_write(&TABLES)?;
         let row = encode_cluster_row(saved);
-        let last = transaction
+        let last_row = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(SAVED_KEY)))
+            .map_err(|error| to_save_error(&error))?
+            .await
             .map_err(|error| to_save_error(&error))?;
-        let last = last.await.map_err(|error| to_save_error(&error))?;
-        if last.and_then(|last| decode_segment_number(&last)) > Some(saved.segment) {
+        if last_row.and_then(decode_segment_number) > Some(saved.segment) {
             transaction.abort();
             return Err(DiskError::Refused {
                 what: "save the cluster",
@@ -187,15 +207,16 @@ impl ClusterDb {
         let transaction = self.database().begin_write(&TABLES)?;
         transaction.issue_requests(|| {
             for table in TABLES {
-                let cleared = transaction.table(table)?.clear();
-                cleared.map_err(|error| to_save_error(&error))?;
+                transaction.table(table)?.clear().map_err(|error| to_save_error(&error))?;
             }
             put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)?;
-            let Some((key, value)) = row else {
-                return Ok(());
-            };
-            let put = transaction.table(CLUSTER_TABLE)?.put(value, Some(&JsValue::from_str(key)));
-            put.map(drop).map_err(|error| to_save_error(&error))
+            if let Some((key, value)) = row {
+                transaction
+                    .table(CLUSTER_TABLE)?
+                    .put(value, Some(&JsValue::from_str(key)))
+                    .map_err(|error| to_save_error(&error))?;
+            }
+            Ok(())
         })?;
         transaction.wait_for_commit().await
     }
@@ -204,23 +225,24 @@ impl ClusterDb {
     pub(super) async fn load_recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
         let transaction = self.database().begin_read(&[RECORDING_TABLE])?;
         let table = transaction.table(RECORDING_TABLE)?;
-        let keys = table.get_all_keys(None, None);
-        let keys = keys.map_err(|error| to_read_error(&error))?;
-        let values = table.get_all(None, None);
-        let values = values.map_err(|error| to_read_error(&error))?;
+        let key_request = table.get_all_keys(None, None).map_err(|error| to_read_error(&error))?;
+        let value_request = table.get_all(None, None).map_err(|error| to_read_error(&error))?;
         transaction.wait_for_commit().await?;
-        let (keys, values) = (read_result_array(&keys)?, read_result_array(&values)?);
-        let mut chunks = SortedMap::new();
+        let keys = read_result_array(&key_request)?;
+        let values = read_result_array(&value_request)?;
+        let mut chunks = BTreeMap::new();
         for (key, value) in keys.iter().zip(values.iter()) {
-            let found = decode_chunk_key(&key).zip(value.dyn_ref::<Uint8Array>());
-            let (key, bytes) = found.ok_or_else(|| DiskError::Refused {
+            let not_a_chunk = || DiskError::Refused {
                 what: "read the recording",
                 reason: format!("{key:?} is not a chunk"),
-            })?;
-            chunks.insert(key, bytes.to_vec());
+            };
+            let position: (u32, u32) =
+                serde_wasm_bindgen::from_value(key.clone()).map_err(|_| not_a_chunk())?;
+            let bytes: &Uint8Array = value.dyn_ref().ok_or_else(not_a_chunk)?;
+            chunks.insert(position, bytes.to_vec());
         }
         for chunk in newest {
-            chunks.insert((chunk.segment, chunk.n), chunk.bytes.to_vec());
+            chunks.insert((chunk.segment, chunk.seq), chunk.bytes.to_vec());
         }
         Ok(chunks.into_values().flatten().collect())
     }
@@ -231,36 +253,22 @@ fn put_chunks<'a>(
     chunks: impl IntoIterator<Item = &'a Chunk>,
 ) -> Result<(), DiskError> {
     for chunk in chunks {
-        let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.n));
-        let put = recording.put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key));
-        put.map_err(|error| to_save_error(&error))?;
+        let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.seq));
+        recording
+            .put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key))
+            .map_err(|error| to_save_error(&error))?;
     }
     Ok(())
 }
 
 fn encode_cluster_row(saved: &SavedCluster) -> JsValue {
-    let row = js::new_object(&[
-        ("segment", JsValue::from(saved.segment)),
-        ("now_us", JsValue::from_f64(saved.now.get() as f64)),
-        ("bytes", Uint8Array::from(saved.encode().as_slice()).into()),
-    ]);
-    row.into()
+    let row = ClusterRow { segment: saved.segment, now_us: saved.now.get(), bytes: saved.encode() };
+    serde_wasm_bindgen::to_value(&row).expect("virtual time stays below 2^53 microseconds")
 }
 
-fn decode_segment_number(row: &JsValue) -> Option<u32> {
-    let segment = js_sys::Reflect::get(row, &JsValue::from_str("segment")).ok()?;
-    Some(segment.as_f64()? as u32)
-}
-
-fn decode_chunk_key(key: &JsValue) -> Option<(u32, u32)> {
-    let parts = key.dyn_ref::<Array>()?;
-    let part = |at| Some(parts.get(at).as_f64()? as u32);
-    Some((part(0)?, part(1)?))
-}
-
-fn decode_bytes_field(row: &JsValue) -> Option<Vec<u8>> {
-    let bytes = js_sys::Reflect::get(row, &JsValue::from_str("bytes")).ok()?;
-    Some(bytes.dyn_ref::<Uint8Array>()?.to_vec())
+fn decode_segment_number(row: JsValue) -> Option<u32> {
+    let saved: SavedSegment = serde_wasm_bindgen::from_value(row).ok()?;
+    Some(saved.segment)
 }
 
 fn to_read_error(error: &idb::Error) -> DiskError {

@@ -7,8 +7,8 @@
 use std::rc::Rc;
 
 use cluster::{
-    Recording, Server,
-    replay::{Continuation, Continued},
+    Recording, RecordingError, Server,
+    replay::{Continuation, Continued, Divergence},
 };
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
@@ -25,6 +25,17 @@ const MAX_FRAMES: u64 = 200;
 const MIN_FRAME_INTERVAL_US: u64 = 100_000;
 /// Interval at which the replay yields to handle page messages, in real microseconds.
 const YIELD_INTERVAL_US: u64 = 30_000;
+
+/// Why a recording could not be replayed to its end.
+#[derive(Debug, thiserror::Error)]
+enum ResumeError {
+    #[error(transparent)]
+    Unreadable(#[from] RecordingError),
+    #[error(transparent)]
+    Diverged(#[from] Divergence),
+    #[error("it was canceled")]
+    Canceled,
+}
 
 /// Resumes a cluster from `recording`. If the replay fails and there is no saved cluster to
 /// preserve, falls back to a new cluster with `settings`.
@@ -50,13 +61,13 @@ pub(super) fn resume_from_recording(
             }
             Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
-            Err(reason) if handle.db.is_some() => {
-                host.report_open_failure(handle, OpenError::Corrupt { reason });
+            Err(error) if handle.db.is_some() => {
+                host.report_open_failure(handle, OpenError::Corrupt { reason: error.to_string() });
             }
-            Err(reason) => {
+            Err(error) => {
                 host.recording.take();
                 host.create_cluster(handle, settings).await;
-                host.with_live(|live| live.notify_script_result(Err(reason)));
+                host.with_live(|live| live.notify_script_result(Err(error.to_string())));
             }
         }
     });
@@ -66,10 +77,8 @@ pub(super) fn resume_from_recording(
 async fn replay_to_end(
     host: &ConductorWorker,
     recording: &[u8],
-) -> Result<Continued<Server>, String> {
-    let recording = Recording::decode_any(recording).map_err(|error| error.to_string())?;
-    let run = Continuation::new(recording, RULE_REGISTRIES);
-    let mut run = run.map_err(|error| error.to_string())?;
+) -> Result<Continued<Server>, ResumeError> {
+    let mut run = Continuation::new(Recording::decode_any(recording)?, RULE_REGISTRIES)?;
     let (begin, end) = run.progress();
     let interval = (end.since(begin) / MAX_FRAMES).max(MIN_FRAME_INTERVAL_US);
     let mut last_yield_us = port::real_us();
@@ -77,10 +86,11 @@ async fn replay_to_end(
         let now = run.progress().0;
         // Send a frame after each action, because the page detects store starts and crashes only by
         // comparing frames.
-        let action = run.next_action_at().map(|at| at.max(now.plus(1)));
-        let next = now.plus(interval);
-        let next = action.map_or(next, |action| next.min(action));
-        run = run.advance(next).map_err(|error| error.to_string())?;
+        let mut next_frame_at = now.plus(interval);
+        if let Some(action_at) = run.next_action_at() {
+            next_frame_at = next_frame_at.min(action_at.max(now.plus(1)));
+        }
+        run = run.advance(next_frame_at)?;
         if run.progress().0 >= end {
             return Ok(run.finish());
         }
@@ -88,7 +98,7 @@ async fn replay_to_end(
         if port::real_us() >= last_yield_us + YIELD_INTERVAL_US {
             TimeoutFuture::new(0).await;
             if host.has_queued_message(&ToConductor::EndReplay) {
-                return Err("it was canceled".to_owned());
+                return Err(ResumeError::Canceled);
             }
             last_yield_us = port::real_us();
         }

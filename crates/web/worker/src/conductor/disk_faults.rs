@@ -1,6 +1,8 @@
 //! Injects faults into the disks of stopped stores: bit flips and wipes. A store cannot start until
 //! the pending faults on its disk have been applied.
 
+use std::collections::BTreeMap;
+
 use gloo_timers::future::TimeoutFuture;
 use protocol::{ClusterName, DiskKind, Notice};
 use raftstore::image::{MemoryDisk, row_with_flipped_bit};
@@ -8,7 +10,6 @@ use types::{
     disk::{DiskWrite, RowOp},
     id::{Cycle, Incarnation, StoreId},
     io::Stop,
-    sorted::SortedMap,
 };
 use wasm_bindgen_futures::spawn_local;
 
@@ -34,18 +35,24 @@ pub(super) enum DiskFault {
 /// Faults in progress, and the store starts that are blocked on them.
 #[derive(Debug, Default)]
 pub(super) struct DiskFaults {
-    work: SortedMap<StoreId, DiskWork>,
+    work: BTreeMap<StoreId, DiskWork>,
     /// Stores whose disks could not be copied into memory, with the reason. They cannot start until
     /// their disk is wiped.
-    pub(super) unreadable: SortedMap<StoreId, Stop>,
+    pub(super) unreadable: BTreeMap<StoreId, Stop>,
 }
 
 /// The number of pending faults on one disk, and any deferred start.
 #[derive(Debug, Default)]
 struct DiskWork {
     jobs: u32,
-    /// The deferred start, if any: the incarnation, and whether the conductor needs the disk image.
-    load: Option<(Incarnation, bool)>,
+    deferred_start: Option<DeferredStart>,
+}
+
+#[derive(Debug)]
+struct DeferredStart {
+    incarnation: Incarnation,
+    /// Whether the conductor needs the disk image.
+    wants_image: bool,
 }
 
 impl DiskFaults {
@@ -56,18 +63,17 @@ impl DiskFaults {
         incarnation: Incarnation,
         wants_image: bool,
     ) -> bool {
-        let work = self.work.get_mut(&store);
-        let is_open = work.is_some();
-        if let Some(work) = work {
-            work.load = Some((incarnation, wants_image));
-        }
-        is_open
+        let Some(work) = self.work.get_mut(&store) else {
+            return false;
+        };
+        work.deferred_start = Some(DeferredStart { incarnation, wants_image });
+        true
     }
 
     /// Cancels a deferred start after the store has crashed again.
     pub(super) fn cancel_start(&mut self, store: StoreId) {
         if let Some(work) = self.work.get_mut(&store) {
-            work.load = None;
+            work.deferred_start = None;
         }
     }
 }
@@ -76,12 +82,14 @@ impl Live {
     /// Installs in-memory copies of the saved disks. Used when browser storage is full.
     pub(super) fn install_disk_copies(
         &mut self,
-        copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>,
+        copies: BTreeMap<StoreId, Result<MemoryDisk, Stop>>,
     ) {
         for (store, copy) in copies {
             match copy {
                 Ok(disk) => self.memory.insert_disk(store, disk),
-                Err(stop) => drop(self.disk_faults.unreadable.insert(store, stop)),
+                Err(stop) => {
+                    self.disk_faults.unreadable.insert(store, stop);
+                }
             }
         }
     }
@@ -102,7 +110,8 @@ impl Live {
             return;
         }
         self.disk_faults.work.entry(replacement).or_default().jobs += 1;
-        let (host, cluster) = (self.host.clone(), self.handle.cluster.clone());
+        let host = self.host.clone();
+        let cluster = self.handle.cluster.clone();
         spawn_local(async move {
             while let Err(error) = apply_fault(&cluster, store, replacement, fault).await {
                 let reason = error.to_string();
@@ -126,9 +135,9 @@ impl Live {
         work.jobs -= 1;
         if work.jobs == 0
             && let Some(work) = self.disk_faults.work.remove(&replacement)
-            && let Some((incarnation, wants_image)) = work.load
+            && let Some(start) = work.deferred_start
         {
-            self.start_store_worker(replacement, incarnation, wants_image);
+            self.start_store_worker(replacement, start.incarnation, start.wants_image);
         }
         self.drive();
     }
@@ -150,9 +159,7 @@ async fn apply_fault(
             let Some(row) = row_with_flipped_bit(&disk.load().await?, nth) else {
                 return Ok(());
             };
-            let ops = vec![RowOp::Put(row)];
-            let cycle = Cycle::ZERO;
-            disk.write(&DiskWrite { cycle, ops }).await
+            disk.write(&DiskWrite { cycle: Cycle::ZERO, ops: vec![RowOp::Put(row)] }).await
         }
         DiskFault::Wipe => {
             Disk::open_or_create(&name).await?.wipe().await?;

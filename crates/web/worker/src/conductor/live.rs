@@ -3,7 +3,10 @@
 //! [`Live::drive`] does all work that is ready and sets a single timer for the next wakeup. It runs
 //! after each message from the page or a store, and when that timer fires.
 
-use std::rc::{Rc, Weak};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::{Rc, Weak},
+};
 
 use cluster::{
     Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest,
@@ -17,7 +20,6 @@ use types::{
     frame::{FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo},
     id::{Incarnation, StoreId},
     io::Stop,
-    sorted::{SortedMap, SortedSet},
     time::VirtualTime,
     view::{Fact, FactBody},
 };
@@ -30,7 +32,7 @@ use super::{
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
-    script::{ScriptProgress, Scripts},
+    script::{ScriptPoll, Scripts},
     send_notice,
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
@@ -88,14 +90,14 @@ pub(super) struct Live {
     pub(super) disk_faults: DiskFaults,
     /// The stores whose writes fail because browser storage is full. `None` stands for the
     /// conductor, which saves the cluster.
-    pub(super) full_writers: SortedSet<Option<StoreId>>,
+    pub(super) full_writers: BTreeSet<Option<StoreId>>,
     pub(super) clock: Clock,
     meter: Meter,
     /// Number of pending single-step requests.
     steps: u32,
     /// The outstanding store and disk responses that block virtual time, each with the time at
     /// which the wait began, in real microseconds.
-    waits: SortedMap<PendingIo, u64>,
+    waits: BTreeMap<PendingIo, u64>,
     frames: Frames,
     /// Time of the last action, or of the last store activity other than a heartbeat.
     last_activity_at: VirtualTime,
@@ -111,8 +113,14 @@ pub(super) struct Live {
     pub(super) arrived: Vec<MessageFrame>,
     /// Whether `drive` must run again as soon as the queued messages have been handled.
     is_busy: bool,
-    /// The pending timer and its deadline, in real microseconds.
-    timer: Option<(u64, Timeout)>,
+    timer: Option<WakeupTimer>,
+}
+
+/// A pending call to [`Live::drive`]. Dropping it cancels the call.
+struct WakeupTimer {
+    /// In real microseconds.
+    deadline_us: u64,
+    _timeout: Timeout,
 }
 
 /// Flow control state for frames sent to the page.
@@ -134,7 +142,7 @@ impl Live {
         handle: Rc<ClusterHandle>,
         conductor: Conductor,
     ) -> Self {
-        let is_simulated = host.upgrade().is_some_and(|it| it.pool.borrow().is_simulated());
+        let is_simulated = host.upgrade().is_some_and(|host| host.pool.borrow().is_simulated());
         let clock = Clock::new(conductor.now(), port::real_us(), is_simulated);
         let segment = conductor.event().segment;
         let autosave = Autosave::new(segment);
@@ -149,11 +157,11 @@ impl Live {
             is_violated: false,
             memory: MemoryHost::new(RULE_REGISTRIES),
             disk_faults: DiskFaults::default(),
-            full_writers: SortedSet::new(),
+            full_writers: BTreeSet::new(),
             clock,
             meter: Meter::default(),
             steps: 0,
-            waits: SortedMap::new(),
+            waits: BTreeMap::new(),
             frames: Frames { visible: true, credit: true, stale: true, sent_us: None },
             last_activity_at: VirtualTime::ZERO,
             next_at: None,
@@ -227,8 +235,8 @@ impl Live {
     }
 
     pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
-        let known = check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action);
-        let result = known.and_then(|()| self.conductor.act(action));
+        let result = check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action)
+            .and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
         self.last_activity_at = self.conductor.now();
         self.apply_effects();
@@ -253,10 +261,12 @@ impl Live {
     }
 
     pub(super) fn apply_run_command(&mut self, run: Run) {
-        let (now, real_us) = (self.conductor.now(), port::real_us());
+        let now = self.conductor.now();
+        let real_us = port::real_us();
         match run {
             Run::Speed(permille) => self.clock.set_speed(permille, now, real_us),
-            Run::Step => self.steps += u32::from(!self.clock.is_running()),
+            Run::Step if self.clock.is_running() => {}
+            Run::Step => self.steps += 1,
             Run::Play | Run::Pause | Run::Until(_) => {
                 self.conductor.set_stop_event(match run {
                     Run::Until(until) => Some(until),
@@ -274,15 +284,12 @@ impl Live {
     }
 
     pub(super) fn send_to_store(&self, store: StoreId, message: &ToStore) -> bool {
-        let host = self.host.upgrade();
-        host.is_some_and(|host| host.pool.borrow().send(store, message))
+        self.host.upgrade().is_some_and(|host| host.pool.borrow().send(store, message))
     }
 
     /// Returns the incarnation of the store's worker, or `None` if it has no worker.
     pub(super) fn incarnation(&self, store: StoreId) -> Option<Incarnation> {
-        let host = self.host.upgrade()?;
-        let pool = host.pool.borrow();
-        pool.incarnation(store)
+        self.host.upgrade()?.pool.borrow().incarnation(store)
     }
 
     fn terminate_store(&mut self, store: StoreId) {
@@ -389,10 +396,11 @@ impl Live {
         };
         let assigned = match self.disk_faults.unreadable.get(&store) {
             Some(stop) => Err(stop.clone()),
-            None => {
-                let assigned = host.pool.borrow_mut().assign(open);
-                assigned.map_err(|error| Stop::Panic { message: error.to_string() })
-            }
+            None => host
+                .pool
+                .borrow_mut()
+                .assign(open)
+                .map_err(|error| Stop::Panic { message: error.to_string() }),
         };
         if self.conductor.is_disk_full(store) {
             self.send_to_store(store, &ToStore::Fill(true));
@@ -460,17 +468,15 @@ impl Live {
             return false;
         }
         let next = match self.advance_script() {
-            ScriptProgress::Acted => return true,
-            ScriptProgress::Until(until) => self.conductor.next(until),
-            ScriptProgress::None if self.clock.is_running() => {
-                self.conductor.next(self.clock.target())
-            }
-            ScriptProgress::None if self.steps > 0 => self.conductor.step_one(),
+            ScriptPoll::Acted => return true,
+            ScriptPoll::Until(until) => self.conductor.next(until),
+            ScriptPoll::None if self.clock.is_running() => self.conductor.next(self.clock.target()),
+            ScriptPoll::None if self.steps > 0 => self.conductor.step_one(),
             // A resumed cluster starts its stores even while paused, so that they can be inspected.
-            ScriptProgress::None if self.conductor.is_restarting() => {
+            ScriptPoll::None if self.conductor.is_restarting() => {
                 self.conductor.next(self.conductor.next_event_time().unwrap_or_default())
             }
-            ScriptProgress::None => {
+            ScriptPoll::None => {
                 // The cluster is paused, so clear the pending waits that the last round left
                 // behind.
                 self.waits.clear();
@@ -509,16 +515,15 @@ impl Live {
         if self.conductor.take_stop_event_reached() {
             self.apply_run_command(Run::Pause);
         }
-        let is_advancing =
-            self.is_advancing() && (self.is_violated || self.conductor.violation().is_none());
+        let new_violation = self.conductor.violation().filter(|_| !self.is_violated).cloned();
+        let is_advancing = self.is_advancing() && new_violation.is_none();
         self.replay.append_history(self.conductor.take_history(), real_us, is_advancing);
-        let Some(violation) = self.conductor.violation().filter(|_| !self.is_violated) else {
+        let Some(violation) = new_violation else {
             return;
         };
-        let violation = Box::new(violation.clone());
         self.is_violated = true;
         self.apply_run_command(Run::Pause);
-        PAGE.send(&FromConductor::Violated(violation));
+        PAGE.send(&FromConductor::Violated(Box::new(violation)));
     }
 
     fn dispatch_round(&mut self, round: Round) {
@@ -526,9 +531,11 @@ impl Live {
         self.waits.clear();
         self.frames.stale = true;
         self.apply_effects();
-        let boots = |request: &StoreRequest| matches!(request, StoreRequest::Boot { .. });
         // The user is waiting for the store to boot, so send a frame as soon as it is up.
-        self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
+        self.frames.credit |= round
+            .deliveries
+            .iter()
+            .any(|delivery| matches!(delivery.request, StoreRequest::Boot { .. }));
         if self.is_simulated {
             return self.memory.dispatch(&mut self.conductor, round);
         }
@@ -539,28 +546,30 @@ impl Live {
                 Some(delivery.incarnation),
                 "wrong incarnation for {store}"
             );
-            let call = match self.conductor.crashes_at_vote(store) {
-                true => ToStore::CallAndCrashAtVote,
-                false => ToStore::Call,
+            let call = if self.conductor.crashes_at_vote(store) {
+                ToStore::CallAndCrashAtVote(delivery.request)
+            } else {
+                ToStore::Call(delivery.request)
             };
-            self.send_to_store(store, &call(delivery.request));
+            self.send_to_store(store, &call);
         }
     }
 
     /// Tracks how long each response in `pending` has blocked the clock, and reports timeouts to
     /// the conductor. Returns whether any response timed out.
     fn track_pending_io(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
-        let pending: SortedSet<PendingIo> = pending.into_iter().collect();
+        let pending: BTreeSet<PendingIo> = pending.into_iter().collect();
         self.waits.retain(|wait, _| pending.contains(wait));
         for wait in pending {
             self.waits.entry(wait).or_insert(real_us);
         }
         let timeout_us = self.io_timeout_us();
-        let due = |since: &u64| real_us.saturating_sub(*since) >= timeout_us;
-        let late = self.waits.iter().filter(|(_, since)| due(since));
-        let late: Vec<PendingIo> = late.map(|(pending, _)| *pending).collect();
+        let late: Vec<PendingIo> = self
+            .waits
+            .extract_if(.., |_, since_us| real_us.saturating_sub(*since_us) >= timeout_us)
+            .map(|(pending, _)| pending)
+            .collect();
         for pending in &late {
-            self.waits.remove(pending);
             report_late(&mut self.conductor, *pending);
             self.frames.stale = true;
         }
@@ -600,7 +609,8 @@ impl Live {
 
     /// Sends a frame now, even if the page has not processed the last one.
     pub(super) fn send_frame_now(&mut self) {
-        (self.frames.credit, self.frames.stale) = (true, true);
+        self.frames.credit = true;
+        self.frames.stale = true;
         self.frames.sent_us = None;
         self.send_frame_if_due(port::real_us(), 0);
     }
@@ -610,11 +620,12 @@ impl Live {
     /// delayed so that the round can finish.
     fn next_frame_us(&self, interval_us: u64) -> Option<u64> {
         let frames = &self.frames;
-        let round = self.conductor.is_round_open();
+        let is_round_open = self.conductor.is_round_open();
         // During a round, a frame has the new event number but the stores' old state. That is only
         // useful for telling the user which store a running cluster is waiting for.
         let can_stall = self.clock.is_running() && !self.is_simulated;
-        if !(frames.credit && frames.stale) || round && !can_stall {
+        let is_wanted = frames.credit && frames.stale;
+        if !is_wanted || (is_round_open && !can_stall) {
             return None;
         }
         let interval_us = if frames.visible {
@@ -624,43 +635,49 @@ impl Live {
         } else {
             HIDDEN_FRAME_INTERVAL_US
         };
-        let next = frames.sent_us.map_or(0, |left| left + interval_us);
-        let since = self.waits.values().min().filter(|_| round);
-        Some(since.map_or(next, |since| next.max(since + STALL_NOTICE_DELAY_US)))
+        let next_us = frames.sent_us.map_or(0, |sent_us| sent_us + interval_us);
+        match self.waits.values().min() {
+            Some(since_us) if is_round_open => Some(next_us.max(since_us + STALL_NOTICE_DELAY_US)),
+            _ => Some(next_us),
+        }
     }
 
     fn playback_pace(&self, real_us: u64) -> Pace {
         let running = self.clock.is_running();
-        let held = self.waits.iter().min_by_key(|(_, since)| **since);
         // While a cluster opens, loading disks is normal and not shown as a delay.
         let is_opening = self.conductor.event().seq == 0;
-        let shown_us =
+        let notice_delay_us =
             if is_opening { STARTUP_STALL_NOTICE_DELAY_US } else { STALL_NOTICE_DELAY_US };
-        let held = held.filter(|(_, since)| real_us.saturating_sub(**since) >= shown_us);
+        let held_by = self
+            .waits
+            .iter()
+            .min_by_key(|(_, since_us)| **since_us)
+            .filter(|(_, since_us)| real_us.saturating_sub(**since_us) >= notice_delay_us)
+            .map(|(pending, _)| *pending);
         let reached = self.meter.speed_permille(self.conductor.now(), real_us);
         Pace {
             running,
             requested_permille: self.clock.speed_permille(),
             actual_permille: if running { reached } else { 0 },
             real_ms: real_us / 1_000,
-            held_by: held.map(|(pending, _)| *pending),
+            held_by,
         }
     }
 
     /// Sets the wakeup timer. An existing earlier timer is kept, because one spurious wakeup is
     /// cheaper than resetting the timer after every response.
     fn set_wakeup_timer(&mut self, real_us: u64) {
-        let Some(wake) = self.next_wakeup_us() else {
+        let Some(deadline_us) = self.next_wakeup_us() else {
             self.timer = None;
             return;
         };
-        if self.timer.as_ref().is_some_and(|(at, _)| *at <= wake) {
+        if self.timer.as_ref().is_some_and(|timer| timer.deadline_us <= deadline_us) {
             return;
         }
-        let us = wake.saturating_sub(real_us);
-        let ms = u32::try_from(us.div_ceil(1_000)).unwrap_or(u32::MAX);
+        let delay_us = deadline_us.saturating_sub(real_us);
+        let delay_ms = u32::try_from(delay_us.div_ceil(1_000)).unwrap_or(u32::MAX);
         let host = self.host.clone();
-        let timeout = Timeout::new(ms, move || {
+        let timeout = Timeout::new(delay_ms, move || {
             if let Some(host) = host.upgrade() {
                 host.with_live(|live| {
                     live.timer = None;
@@ -668,7 +685,7 @@ impl Live {
                 });
             }
         });
-        self.timer = Some((wake, timeout));
+        self.timer = Some(WakeupTimer { deadline_us, _timeout: timeout });
     }
 
     /// Returns the next wakeup time, in real microseconds, or `None` if virtual time is paused and
@@ -677,26 +694,34 @@ impl Live {
         if self.is_busy {
             return Some(0);
         }
-        let timeout_us = self.io_timeout_us();
-        let late = self.waits.values().min().map(|since| since + timeout_us);
-        let between = !self.conductor.is_round_open();
-        let saving = self.autosave.next_check_us(self.is_advancing(), self.is_visible());
-        let next = self.next_at.map(|at| self.clock.due_us(at));
-        let wants_frame = self.frames.visible && self.frames.credit;
-        let batch = if wants_frame {
-            Some(self.next_batch_us)
+        let io_timeout = self.waits.values().min().map(|since_us| since_us + self.io_timeout_us());
+        let save = if self.conductor.is_round_open() {
+            None
         } else {
-            next.map(|at| at.max(self.next_batch_us + EXTRA_BATCH_DELAY_US))
+            self.autosave.next_check_us(self.is_advancing(), self.is_visible())
         };
-        let is_ticking = self.is_advancing() && self.waits.is_empty();
-        let wakes = [
+        let deadlines = [
             self.queries.earliest_deadline_us(),
-            late,
-            saving.filter(|_| between),
-            batch.filter(|_| is_ticking),
+            io_timeout,
+            save,
+            self.next_batch_wakeup_us(),
             self.next_frame_us(FRAME_INTERVAL_US),
         ];
-        wakes.into_iter().flatten().min()
+        deadlines.into_iter().flatten().min()
+    }
+
+    /// Returns when to run the next batch of events, in real microseconds, or `None` if virtual
+    /// time is paused or blocked.
+    fn next_batch_wakeup_us(&self) -> Option<u64> {
+        if !self.is_advancing() || !self.waits.is_empty() {
+            return None;
+        }
+        let page_wants_frame = self.frames.visible && self.frames.credit;
+        if page_wants_frame {
+            return Some(self.next_batch_us);
+        }
+        let next_event_us = self.clock.due_us(self.next_at?);
+        Some(next_event_us.max(self.next_batch_us + EXTRA_BATCH_DELAY_US))
     }
 
     /// Returns whether virtual time is advancing. It is suspended when the page is hidden and there

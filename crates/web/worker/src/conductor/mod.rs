@@ -56,8 +56,7 @@ pub fn run_with_resume_support() {
 
 fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
     port::set_panic_hook(|message| {
-        let message = message.to_owned();
-        PAGE.send(&FromConductor::Fatal { message });
+        PAGE.send(&FromConductor::Fatal { message: message.to_owned() });
     });
     let host = Rc::new_cyclic(|weak| ConductorWorker {
         pool: RefCell::new(WorkerPool::new(weak.clone(), is_simulated)),
@@ -122,10 +121,8 @@ impl Phase {
     /// Creates the `Opening` phase. If `is_paused` is set, queues a `Pause` so that it is handled
     /// before the first event.
     fn opening(is_paused: bool) -> Self {
-        Self::Opening(match is_paused {
-            true => vec![ToConductor::Run(Run::Pause)],
-            false => Vec::new(),
-        })
+        let backlog = if is_paused { vec![ToConductor::Run(Run::Pause)] } else { Vec::new() };
+        Self::Opening(backlog)
     }
 }
 
@@ -150,8 +147,7 @@ impl ConductorWorker {
                 ToConductor::Open { build, cluster, settings, take_over, is_paused, recording },
             ) => {
                 if build != protocol::BUILD {
-                    let build = protocol::BUILD.to_owned();
-                    PAGE.send(&FromConductor::WrongBuild { build });
+                    PAGE.send(&FromConductor::WrongBuild { build: protocol::BUILD.to_owned() });
                     return;
                 }
                 *phase = Phase::opening(is_paused);
@@ -212,8 +208,7 @@ impl ConductorWorker {
         match store {
             Some(store) => {
                 let message = message.unwrap_or_else(|error| {
-                    let message = error.to_string();
-                    FromStore::Ended(Stop::Panic { message })
+                    FromStore::Ended(Stop::Panic { message: error.to_string() })
                 });
                 self.with_live(|live| live.on_store_message(store, message));
             }
@@ -227,7 +222,9 @@ impl ConductorWorker {
             Ok(FromReplay::Announce { build }) if build != crate::BUILD => {
                 PAGE.send(&FromConductor::WrongBuild { build });
             }
-            message => drop(self.with_live(|live| live.on_replay_message(message))),
+            message => {
+                self.with_live(|live| live.on_replay_message(message));
+            }
         }
     }
 }

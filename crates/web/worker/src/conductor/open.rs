@@ -2,24 +2,24 @@
 
 use std::{
     cell::{Cell, RefCell},
-    collections::VecDeque,
+    collections::{BTreeMap, VecDeque},
     rc::Rc,
 };
 
 use cluster::{ClusterConfig, Conductor};
-use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, OpenError};
+use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError};
 use raftstore::image::MemoryDisk;
-use types::{disk::Table, id::StoreId, io::Stop, settings::Settings, sorted::SortedMap};
+use types::{disk::Table, id::StoreId, io::Stop, settings::Settings};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
 
-use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live};
+use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live, send_notice};
 use crate::{
     disk::{Disk, DiskError},
-    locks::{self, Lock, LockMode},
+    locks::{self, Lock, LockError, LockMode},
     stored_clusters::{
-        Leftovers, claim_unused_name, find_leftovers, is_name_taken, lock_disk, wipe_all_disks,
+        Leftovers, claim_unused_name, find_leftovers, find_other_engine, lock_disk, wipe_all_disks,
     },
 };
 
@@ -49,10 +49,20 @@ pub(super) struct ClusterHandle {
 }
 
 impl ClusterHandle {
+    /// Returns the handle of a cluster that is not saved, and therefore needs no lock.
+    fn without_db(cluster: &ClusterName, disks: DiskKind) -> Self {
+        Self {
+            cluster: cluster.clone(),
+            disks,
+            db: None,
+            lock: RefCell::default(),
+            channel: RefCell::default(),
+        }
+    }
+
     /// Returns the database to save to, or `None` if the cluster is not persisted.
     pub(super) fn writable_db(&self) -> Option<&Rc<ClusterDb>> {
-        let db = self.db.as_ref();
-        db.filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
+        self.db.as_ref().filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
     }
 
     /// Returns a handle with a different disk backend and moves the lock to it.
@@ -101,8 +111,12 @@ impl Drop for Channel {
     }
 }
 
-/// The cluster is open in another tab.
-struct OpenElsewhere;
+/// Why this tab cannot have a cluster.
+enum ClaimError {
+    /// The cluster is open in another tab.
+    OpenElsewhere,
+    CannotOpen(OpenError),
+}
 
 impl ConductorWorker {
     /// Opens a cluster for the page, and reports the result.
@@ -113,15 +127,13 @@ impl ConductorWorker {
         take_over: bool,
     ) {
         let handle = match self.claim_cluster(&cluster, take_over).await {
-            Ok(Ok(handle)) => Rc::new(handle),
-            Ok(Err(OpenElsewhere)) => {
-                self.phase.replace(Phase::Waiting);
-                PAGE.send(&FromConductor::OpenElsewhere);
-                return;
-            }
+            Ok(handle) => Rc::new(handle),
             Err(error) => {
                 self.phase.replace(Phase::Waiting);
-                super::send_notice(protocol::Notice::CannotOpen(error));
+                match error {
+                    ClaimError::OpenElsewhere => PAGE.send(&FromConductor::OpenElsewhere),
+                    ClaimError::CannotOpen(error) => send_notice(Notice::CannotOpen(error)),
+                }
                 return;
             }
         };
@@ -138,19 +150,29 @@ impl ConductorWorker {
                 let conductor = Conductor::resume(saved);
                 self.launch_cluster(handle, conductor, true).await;
             }
-            Ok(None) => match check_for_leftover_disks(&handle).await {
-                Ok(Leftovers::None) => self.create_cluster(handle, settings).await,
-                Ok(Leftovers::Deleted) => self.recreate_cluster(handle, settings).await,
-                Ok(Leftovers::Orphans) => self.report_open_failure(
-                    handle,
-                    OpenError::Corrupt {
-                        reason: "its metadata is missing, but its stores' disks still exist"
-                            .to_owned(),
-                    },
-                ),
-                Err(error) => self.report_open_failure(handle, error.into()),
-            },
+            Ok(None) => self.open_unsaved_cluster(handle, settings).await,
             Err(error) => self.report_open_failure(handle, error),
+        }
+    }
+
+    /// Creates a cluster that has no saved state, unless that would destroy data on its disks.
+    async fn open_unsaved_cluster(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+        let Some(db) = &handle.db else {
+            return self.create_cluster(handle, settings).await;
+        };
+        let other_engine = find_other_engine(&handle.cluster).await;
+        match find_leftovers(&handle.cluster, db).await {
+            Ok(Leftovers::None) => self.create_cluster(handle, settings).await,
+            Ok(Leftovers::Deleted) => self.recreate_cluster(handle, settings).await,
+            Ok(Leftovers::Orphans) => {
+                let reason =
+                    "its metadata is missing, but its stores' disks still exist".to_owned();
+                return self.report_open_failure(handle, OpenError::Corrupt { reason });
+            }
+            Err(error) => return self.report_open_failure(handle, error.into()),
+        }
+        if let Some(engine) = other_engine {
+            send_notice(Notice::SavedByOtherEngine { engine });
         }
     }
 
@@ -208,8 +230,7 @@ impl ConductorWorker {
             Ok(settings) => settings,
             Err(error) => return self.report_open_failure(handle, error.into()),
         };
-        let workload = None;
-        let conductor = Conductor::create(ClusterConfig { settings, workload });
+        let conductor = Conductor::create(ClusterConfig { settings, workload: None });
         self.launch_cluster(handle, conductor, false).await;
     }
 
@@ -221,12 +242,14 @@ impl ConductorWorker {
     ) {
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
-        let mut copies = SortedMap::new();
+        let mut copies = BTreeMap::new();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.
-            let saved = match resumed {
-                true => db.save(&conductor.saved_state(), &VecDeque::new()).await,
-                false => db.create(&conductor.saved_state(), &[]).await,
+            let state = conductor.saved_state();
+            let saved = if resumed {
+                db.save(&state, &VecDeque::new()).await
+            } else {
+                db.create(&state, &[]).await
             };
             match saved {
                 Ok(()) => {}
@@ -255,10 +278,7 @@ impl ConductorWorker {
 
     /// Returns the preferred disk backend. The caller falls back to memory if it is unavailable.
     fn default_disk_kind(&self) -> DiskKind {
-        match self.pool.borrow().is_simulated() {
-            true => DiskKind::Simulated,
-            false => DiskKind::IndexedDb,
-        }
+        if self.pool.borrow().is_simulated() { DiskKind::Simulated } else { DiskKind::IndexedDb }
     }
 
     /// Selects the disk backend and acquires the cluster's lock.
@@ -266,37 +286,33 @@ impl ConductorWorker {
         self: &Rc<Self>,
         cluster: &ClusterName,
         take_over: bool,
-    ) -> Result<Result<ClusterHandle, OpenElsewhere>, OpenError> {
-        let without_db = |disks: DiskKind| ClusterHandle {
-            cluster: cluster.clone(),
-            disks,
-            db: None,
-            lock: RefCell::default(),
-            channel: RefCell::default(),
-        };
+    ) -> Result<ClusterHandle, ClaimError> {
         let disks = self.default_disk_kind();
         let is_branch = cluster.is_branch() && self.resume.is_some();
         if disks == DiskKind::Simulated && !is_branch {
-            return Ok(Ok(without_db(disks)));
+            return Ok(ClusterHandle::without_db(cluster, disks));
         }
-        let without_db = |memory| without_db(if is_branch { DiskKind::Simulated } else { memory });
+        let unsaved_handle = |error: DiskError| {
+            let disks = if is_branch { DiskKind::Simulated } else { memory_fallback(&error) };
+            ClusterHandle::without_db(cluster, disks)
+        };
         let (name, lock) = match self.lock_cluster(cluster, take_over).await {
-            Ok(Some(taken)) => taken,
-            Ok(None) => return Ok(Err(OpenElsewhere)),
-            Err(error) => return Ok(Ok(without_db(memory_fallback(&error)))),
+            Ok(Some(locked)) => locked,
+            Ok(None) => return Err(ClaimError::OpenElsewhere),
+            Err(error) => return Ok(unsaved_handle(error)),
         };
         match ClusterDb::open(&locks::cluster_storage_name(&name)).await {
-            Ok(db) => Ok(Ok(ClusterHandle {
+            Ok(db) => Ok(ClusterHandle {
                 cluster: name,
                 disks,
                 db: Some(Rc::new(db)),
                 lock: RefCell::new(Some(lock)),
                 channel: RefCell::default(),
-            })),
+            }),
             Err(error @ DiskError::Newer { .. }) => {
-                Err(OpenError::Newer { reason: error.to_string() })
+                Err(ClaimError::CannotOpen(OpenError::Newer { reason: error.to_string() }))
             }
-            Err(error) => Ok(Ok(without_db(memory_fallback(&error)))),
+            Err(error) => Ok(unsaved_handle(error)),
         }
     }
 
@@ -306,63 +322,59 @@ impl ConductorWorker {
         cluster: &ClusterName,
         take_over: bool,
     ) -> Result<Option<(ClusterName, Lock)>, DiskError> {
-        let name = locks::cluster_storage_name(cluster);
-        let Some(lock) = self.acquire_lock_with_handover(&name, take_over).await? else {
-            return Ok(None);
-        };
-        // Earlier versions allowed a cluster to be saved under the name `NEW_CLUSTER`. If one
-        // exists, open it instead of picking a new name.
-        if cluster.as_str() != NEW_CLUSTER || is_name_taken(cluster).await? {
-            return Ok(Some((cluster.clone(), lock)));
+        if cluster.as_str() == NEW_CLUSTER {
+            return claim_unused_name("cluster", || self.on_lock_stolen()).await.map(Some);
         }
-        let on_stolen = || {
-            let host = Rc::clone(self);
-            move || host.hand_over_cluster(false)
+        let name = locks::cluster_storage_name(cluster);
+        let lock = if take_over {
+            self.take_over_lock(&name).await?
+        } else {
+            self.wait_for_lock(&name).await?
         };
-        claim_unused_name("cluster", on_stolen).await.map(Some)
+        Ok(lock.map(|lock| (cluster.clone(), lock)))
     }
 
-    async fn acquire_lock_with_handover(
-        self: &Rc<Self>,
-        name: &str,
-        take_over: bool,
-    ) -> Result<Option<Lock>, locks::LockError> {
-        let on_stolen = || {
-            let host = Rc::clone(self);
-            move || host.hand_over_cluster(false)
-        };
-        if !take_over {
-            let is_open_elsewhere = Rc::new(Cell::new(false));
-            let flag = Rc::clone(&is_open_elsewhere);
-            let probe = Channel::open(name, move |_, text| {
-                if text == PROBE_REPLY {
-                    flag.set(true);
-                }
-            });
-            if let Some(probe) = &probe {
-                // Ignore errors: without the probe, this tab just waits longer for the lock.
-                let _ = probe.inner.post_message(&JsValue::from_str(PROBE_REQUEST));
+    /// Returns the callback that stops the cluster when another tab steals its lock.
+    fn on_lock_stolen(self: &Rc<Self>) -> impl FnOnce() + use<> {
+        let host = Rc::clone(self);
+        move || host.hand_over_cluster(false)
+    }
+
+    /// Waits for a cluster's lock. Returns `None` if another tab has the cluster open.
+    async fn wait_for_lock(self: &Rc<Self>, name: &str) -> Result<Option<Lock>, LockError> {
+        let is_open_elsewhere = Rc::new(Cell::new(false));
+        let has_reply = Rc::clone(&is_open_elsewhere);
+        let probe = Channel::open(name, move |_, text| {
+            if text == PROBE_REPLY {
+                has_reply.set(true);
             }
-            for _ in 0..LOCK_ATTEMPTS {
-                let lock =
-                    locks::acquire(name, LockMode::WaitFor(LOCK_WAIT_MS), on_stolen()).await?;
-                if lock.is_some() || is_open_elsewhere.get() {
-                    return Ok(lock);
-                }
-            }
-            return Ok(None);
+        });
+        if let Some(probe) = &probe {
+            // Ignore errors: without the probe, this tab just waits longer for the lock.
+            let _ = probe.inner.post_message(&JsValue::from_str(PROBE_REQUEST));
         }
+        for _ in 0..LOCK_ATTEMPTS {
+            let lock = locks::acquire(name, LockMode::WaitFor(LOCK_WAIT_MS), self.on_lock_stolen())
+                .await?;
+            if lock.is_some() || is_open_elsewhere.get() {
+                return Ok(lock);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Asks the tab that holds a cluster's lock to release it, and steals the lock if it does not.
+    async fn take_over_lock(self: &Rc<Self>, name: &str) -> Result<Option<Lock>, LockError> {
         if let Ok(channel) = BroadcastChannel::new(name) {
             // If the other tab misses this message, we steal the lock below.
             let _ = channel.post_message(&JsValue::from_str(TAKEOVER_REQUEST));
             channel.close();
         }
-        let acquired =
-            locks::acquire(name, LockMode::WaitFor(HANDOVER_TIMEOUT_MS), on_stolen()).await?;
-        if acquired.is_some() {
-            return Ok(acquired);
+        let mode = LockMode::WaitFor(HANDOVER_TIMEOUT_MS);
+        match locks::acquire(name, mode, self.on_lock_stolen()).await? {
+            Some(lock) => Ok(Some(lock)),
+            None => locks::acquire(name, LockMode::Steal, self.on_lock_stolen()).await,
         }
-        locks::acquire(name, LockMode::Steal, on_stolen()).await
     }
 
     fn listen_for_other_tabs(self: &Rc<Self>, handle: &ClusterHandle) {
@@ -411,17 +423,9 @@ impl ConductorWorker {
     }
 }
 
-async fn check_for_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskError> {
-    match &handle.db {
-        Some(db) => find_leftovers(&handle.cluster, db).await,
-        None => Ok(Leftovers::None),
-    }
-}
-
 /// Returns the in-memory backend, with `error` as the reason for the fallback.
 fn memory_fallback(error: &DiskError) -> DiskKind {
-    let reason = error.to_string();
-    DiskKind::Memory { reason }
+    DiskKind::Memory { reason: error.to_string() }
 }
 
 /// Loads a store's disk into memory.

@@ -1,12 +1,15 @@
 //! Answers queries from the page. Queries are read-only and also work while the cluster is paused.
 
-use std::{collections::VecDeque, rc::Rc};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    rc::Rc,
+};
 
 use cluster::{Node as _, Server};
 use protocol::{
     Answer, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash,
 };
-use types::{disk::DiskImage, id::StoreId, sort, sorted::SortedMap, view::StoreView};
+use types::{disk::DiskImage, id::StoreId, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
 
 use super::{PAGE, live::Live, open::ClusterHandle};
@@ -27,7 +30,7 @@ const HASH_TIMEOUT_US: u64 = 100_000;
 #[derive(Debug, Default)]
 pub(super) struct PendingQueries {
     last: Question,
-    views: SortedMap<Question, PendingView>,
+    views: BTreeMap<Question, PendingView>,
     /// Queued hash queries. Only one runs at a time.
     queued: VecDeque<RequestId>,
     hashes: Option<PendingHash>,
@@ -43,7 +46,7 @@ struct PendingView {
 #[derive(Debug)]
 struct PendingHash {
     id: RequestId,
-    open: SortedMap<Question, StoreHash>,
+    open: BTreeMap<Question, StoreHash>,
     collected: Vec<StoreHash>,
     deadline_us: u64,
 }
@@ -58,8 +61,8 @@ pub(super) fn answer_later(
     read: impl Future<Output = Result<Answer, DiskError>> + 'static,
 ) {
     spawn_local(async move {
-        let result = read.await.map_err(|error| error.to_string());
-        send_answer(id, result.map_err(|reason| QueryError::Disk { reason }));
+        let result = read.await.map_err(|error| QueryError::Disk { reason: error.to_string() });
+        send_answer(id, result);
     });
 }
 
@@ -89,7 +92,7 @@ impl PendingQueries {
 
     /// Fails the pending queries to a terminated store.
     pub(super) fn fail_for_store(&mut self, store: StoreId) {
-        let failed = self.views.extract_if(|_, view| view.store == store);
+        let failed = self.views.extract_if(.., |_, view| view.store == store);
         for (_, PendingView { id, .. }) in failed {
             send_answer(id, Err(QueryError::Unresponsive { store }));
         }
@@ -100,7 +103,7 @@ impl PendingQueries {
 
     /// Fails the state queries that have timed out, and stops waiting for overdue hashes.
     pub(super) fn expire_overdue(&mut self, real_us: u64) {
-        let late = self.views.extract_if(|_, view| view.deadline_us <= real_us);
+        let late = self.views.extract_if(.., |_, view| view.deadline_us <= real_us);
         for (_, PendingView { id, store, .. }) in late {
             send_answer(id, Err(QueryError::Unresponsive { store }));
         }
@@ -135,11 +138,10 @@ impl Live {
     }
 
     fn query_store_view(&mut self, id: RequestId, store: StoreId) {
-        let running = self.conductor.running_stores();
         let question = self.queries.allocate_query_id();
-        let is_running = running.iter().any(|(running, _)| *running == store);
-        let simulated = self.memory.node(store).and_then(Server::store);
-        if let Some(simulated) = simulated.filter(|_| is_running) {
+        let is_running =
+            self.conductor.running_stores().iter().any(|(running, _)| *running == store);
+        if is_running && let Some(simulated) = self.memory.node(store).and_then(Server::store) {
             return send_answer(id, Ok(Answer::Store(Box::new(simulated.view()))));
         }
         if !is_running || !self.send_to_store(store, &ToStore::View(question)) {
@@ -169,9 +171,11 @@ impl Live {
         let stores: Vec<StoreId> = self.conductor.stores().collect();
         match self.handle.disks {
             DiskKind::Memory { .. } | DiskKind::Simulated => {
-                let disks = stores.into_iter();
-                let disks = disks.map(|store| (store, self.memory.open_disk(store).image()));
-                send_answer(id, Ok(Answer::Disks(disks.collect())));
+                let disks = stores
+                    .into_iter()
+                    .map(|store| (store, self.memory.open_disk(store).image()))
+                    .collect();
+                send_answer(id, Ok(Answer::Disks(disks)));
             }
             DiskKind::IndexedDb => {
                 let handle = Rc::clone(&self.handle);
@@ -188,11 +192,13 @@ impl Live {
     /// recovers.
     pub(super) fn set_storage_full(&mut self, writer: Option<StoreId>, is_full: bool) {
         let was_full = !self.full_writers.is_empty();
-        match is_full {
-            true => drop(self.full_writers.insert(writer)),
-            false => drop(self.full_writers.remove(&writer)),
+        if is_full {
+            self.full_writers.insert(writer);
+        } else {
+            self.full_writers.remove(&writer);
         }
-        if was_full == self.full_writers.is_empty() {
+        let is_any_full = !self.full_writers.is_empty();
+        if is_any_full != was_full {
             self.report_storage_usage(None);
         }
     }
@@ -263,35 +269,37 @@ impl Live {
     /// between rounds.
     pub(super) fn poll_hashes(&mut self, real_us: u64) -> bool {
         loop {
-            if let Some(hashes) = &self.queries.hashes {
-                if !hashes.open.is_empty() {
-                    return true;
-                }
-                let hashes = self.queries.hashes.take().expect("checked above");
+            if let Some(hashes) = self.queries.hashes.take_if(|hashes| hashes.open.is_empty()) {
                 self.send_hashes(hashes);
+            }
+            if self.queries.hashes.is_some() {
+                return true;
             }
             let Some(id) = self.queries.queued.pop_front() else {
                 return false;
             };
-            let (mut open, mut collected) = (SortedMap::new(), Vec::new());
-            for (store, incarnation) in self.conductor.running_stores() {
-                let question = self.queries.allocate_query_id();
-                let pending = StoreHash { store, incarnation, state: 0 };
-                if let Some(simulated) = self.memory.node(store) {
-                    let state = simulated.state_hash();
-                    collected.push(StoreHash { state, ..pending });
-                } else if self.send_to_store(store, &ToStore::Hash(question)) {
-                    open.insert(question, pending);
-                }
-            }
-            self.queries.hashes =
-                Some(PendingHash { id, open, collected, deadline_us: real_us + HASH_TIMEOUT_US });
+            self.queries.hashes = Some(self.request_hashes(id, real_us));
         }
+    }
+
+    /// Hashes the simulated stores, and asks the store workers for their hashes.
+    fn request_hashes(&mut self, id: RequestId, real_us: u64) -> PendingHash {
+        let mut open = BTreeMap::new();
+        let mut collected = Vec::new();
+        for (store, incarnation) in self.conductor.running_stores() {
+            let question = self.queries.allocate_query_id();
+            if let Some(simulated) = self.memory.node(store) {
+                collected.push(StoreHash { store, incarnation, state: simulated.state_hash() });
+            } else if self.send_to_store(store, &ToStore::Hash(question)) {
+                open.insert(question, StoreHash { store, incarnation, state: 0 });
+            }
+        }
+        PendingHash { id, open, collected, deadline_us: real_us + HASH_TIMEOUT_US }
     }
 
     fn send_hashes(&self, hashes: PendingHash) {
         let mut stores = hashes.collected;
-        sort::by_key(&mut stores, |hash| hash.store);
+        stores.sort_by_key(|hash| hash.store);
         let collected = Hashes {
             event: self.conductor.event(),
             now: self.conductor.now(),
@@ -311,8 +319,8 @@ pub(super) async fn query_saved_data(
     match (query, &handle.db) {
         (Query::Recording, Some(db)) => db.load_recording(&[]).await.map(Answer::Recording),
         (Query::Disks, Some(_)) => {
-            let disks = load_disks(&handle, &list_stores(&handle.cluster).await).await;
-            disks.map(Answer::Disks)
+            let stores = list_stores(&handle.cluster).await;
+            load_disks(&handle, &stores).await.map(Answer::Disks)
         }
         _ => Err(DiskError::NoDatabase),
     }

@@ -1,13 +1,15 @@
 //! The conductor's handle to the replay worker. The worker is started on demand, can be terminated
 //! at any time, and never blocks the cluster.
 
-use std::{collections::VecDeque, rc::Weak};
+use std::{
+    collections::{BTreeSet, VecDeque},
+    rc::Weak,
+};
 
 use bytes::Bytes;
 use cluster::{History, HistoryEvent, UI_CLIENT};
 use port::Client;
 use protocol::{FromConductor, OtherRun, ReplayError, ReplayJob, RequestId};
-use types::sorted::SortedSet;
 use types::verdict::{HistoryCheck, HistoryVerdict};
 use wasm_bindgen::JsValue;
 
@@ -60,7 +62,7 @@ pub(super) struct ReplayWorker {
     backlog_events: usize,
     /// Jobs waiting for the recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
-    jobs: SortedSet<RequestId>,
+    jobs: BTreeSet<RequestId>,
     /// The last checker state saved by a worker. A restarted worker resumes from it.
     checker: Option<Bytes>,
     /// The client history since `checker` was saved, or since the start of this segment.
@@ -109,9 +111,10 @@ impl NewChunks {
         let next = self.next;
         let chunks = std::mem::take(&mut self.chunks);
         self.next += std::mem::take(&mut self.count);
-        match chunks.is_empty() {
-            true => JobRecording::Known,
-            false => JobRecording::Continued { next, chunks },
+        if chunks.is_empty() {
+            JobRecording::Known
+        } else {
+            JobRecording::Continued { next, chunks }
         }
     }
 }
@@ -198,8 +201,7 @@ impl ReplayWorker {
 
     /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
     pub(super) fn mark_recording_loading(&mut self, next: u32) {
-        let (chunks, count) = (Vec::new(), 0);
-        self.recording = Loaded::Reading(NewChunks { next, chunks, count });
+        self.recording = Loaded::Reading(NewChunks { next, chunks: Vec::new(), count: 0 });
     }
 
     /// Dequeues the next job, if one can start now.
@@ -207,9 +209,9 @@ impl ReplayWorker {
         if matches!(self.recording, Loaded::Reading(_)) {
             return None;
         }
-        let next = self.queued.pop_front()?;
-        self.jobs.insert(next.0);
-        Some(next)
+        let (id, job) = self.queued.pop_front()?;
+        self.jobs.insert(id);
+        Some((id, job))
     }
 
     /// Starts a job on the worker's loaded recording, sending any new chunks with it.
@@ -249,8 +251,7 @@ impl ReplayWorker {
     }
 
     fn send_job(&mut self, id: RequestId, job: ReplayJob, recording: JobRecording) {
-        let message = ToReplay::Job { id, job, recording };
-        self.send(&message);
+        self.send(&ToReplay::Job { id, job, recording });
     }
 
     /// Fails a job whose recording cannot be read.
@@ -284,14 +285,13 @@ impl ReplayWorker {
         }
         self.history.extend(history.events);
         self.is_on_schedule = is_advancing && real_us < self.history_due_us;
-        if self.is_on_schedule
-            || self.is_checking
-            || self.checked_count == self.history.len()
-            || self.failures >= MAX_FAILURES
-        {
+        let has_unchecked_events = self.checked_count != self.history.len();
+        let is_worker_available = !self.is_checking && self.failures < MAX_FAILURES;
+        if self.is_on_schedule || !has_unchecked_events || !is_worker_available {
             return;
         }
-        (self.is_checking, self.is_on_schedule) = (true, is_advancing);
+        self.is_checking = true;
+        self.is_on_schedule = is_advancing;
         self.history_due_us = real_us + HISTORY_INTERVAL_US;
         let events = self.history[self.checked_count..].to_vec();
         self.send(&ToReplay::History(events));
@@ -301,10 +301,10 @@ impl ReplayWorker {
     pub(super) fn terminate(&mut self, reason: &str) {
         self.running = None;
         self.recording = Loaded::None;
-        (self.checked_count, self.is_checking) = (0, false);
+        self.checked_count = 0;
+        self.is_checking = false;
         for id in std::mem::take(&mut self.jobs) {
-            let reason = reason.to_owned();
-            send_replay_error(id, ReplayError::Ended { reason });
+            send_replay_error(id, ReplayError::Ended { reason: reason.to_owned() });
         }
     }
 
@@ -367,9 +367,10 @@ impl ReplayWorker {
         worker.send(&ToReplay::Begin {
             is_fresh: self.is_fresh,
             checker: self.checker.clone(),
-            max_memory: match self.is_simulated {
-                true => MAX_SIMULATED_MEMORY_BYTES,
-                false => MAX_MEMORY_BYTES,
+            max_memory: if self.is_simulated {
+                MAX_SIMULATED_MEMORY_BYTES
+            } else {
+                MAX_MEMORY_BYTES
             },
         });
         Ok(worker)
@@ -377,8 +378,7 @@ impl ReplayWorker {
 }
 
 fn send_replay_error(id: RequestId, error: ReplayError) {
-    let result = Err(error);
-    PAGE.send(&FromConductor::Replay { id, result });
+    PAGE.send(&FromConductor::Replay { id, result: Err(error) });
 }
 
 #[cfg(test)]
@@ -393,7 +393,8 @@ mod tests {
     fn busy_worker() -> ReplayWorker {
         let mut replay = ReplayWorker::new(Weak::new(), true, false);
         replay.recording = Loaded::Own(NewChunks { next: 0, chunks: Vec::new(), count: 0 });
-        (replay.is_checking, replay.history_due_us) = (true, HISTORY_INTERVAL_US);
+        replay.is_checking = true;
+        replay.history_due_us = HISTORY_INTERVAL_US;
         replay
     }
 

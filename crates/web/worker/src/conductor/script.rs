@@ -2,7 +2,7 @@
 
 use protocol::{FromConductor, Run};
 use scenario::{Script, ScriptStep};
-use types::time::VirtualTime;
+use types::{action::Action, time::VirtualTime};
 
 use super::{PAGE, live::Live};
 
@@ -21,7 +21,7 @@ pub(super) struct Scripts {
 }
 
 /// The result of advancing a script.
-pub(super) enum ScriptProgress {
+pub(super) enum ScriptPoll {
     /// No script is running.
     None,
     /// The script made progress, so the caller should poll again.
@@ -41,40 +41,36 @@ impl Live {
         at: Option<VirtualTime>,
     ) {
         self.apply_run_command(Run::Pause);
-        let (first, later) = line_numbers.split_at(lines.len().min(line_numbers.len()));
-        // Scripts require simulated stores. With store workers, actions would arrive too late.
-        let scripts = match self.is_simulated {
-            true => Script::read(lines)
-                .and_then(|script| Ok((script, Script::read_continuation(sequel)?)))
-                .map_err(|error| error.to_string()),
-            false => Err("scenarios need simulated disks".to_owned()),
-        };
-        let (before, after, result) = match scripts {
-            Ok((before, after)) => (
-                Some(before.with_line_numbers(first)),
-                Some(after.with_line_numbers(later)),
-                Ok(false),
-            ),
-            Err(reason) => (None, None, Err(reason)),
-        };
-        self.scripts = Scripts { before, after, is_preparing: true, at };
-        if result.is_err() {
-            self.end_script(result);
+        self.scripts = Scripts { before: None, after: None, is_preparing: true, at };
+        // With store workers, a script's actions would arrive too late.
+        if !self.is_simulated {
+            return self.end_script(Err("scenarios need simulated disks".to_owned()));
+        }
+        let (before_numbers, after_numbers) =
+            line_numbers.split_at(lines.len().min(line_numbers.len()));
+        match (Script::read(lines), Script::read_continuation(sequel)) {
+            (Ok(before), Ok(after)) => {
+                self.scripts.before = Some(before.with_line_numbers(before_numbers));
+                self.scripts.after = Some(after.with_line_numbers(after_numbers));
+            }
+            (Err(error), _) | (_, Err(error)) => self.end_script(Err(error.to_string())),
         }
     }
 
     /// Advances the current script.
-    pub(super) fn advance_script(&mut self) -> ScriptProgress {
-        let (is_preparing, at) = (self.scripts.is_preparing, self.scripts.at);
-        let limit = match is_preparing {
-            true => at,
-            false if self.clock.is_running() => Some(self.clock.target()),
-            false => return ScriptProgress::None,
+    pub(super) fn advance_script(&mut self) -> ScriptPoll {
+        let Scripts { is_preparing, at, .. } = self.scripts;
+        let limit = if is_preparing {
+            at
+        } else if self.clock.is_running() {
+            Some(self.clock.target())
+        } else {
+            return ScriptPoll::None;
         };
         let is_after = self.scripts.before.is_none();
         let scripts = &mut self.scripts;
         let Some(script) = scripts.before.as_mut().or(scripts.after.as_mut()) else {
-            return ScriptProgress::None;
+            return ScriptPoll::None;
         };
         let mut frame = self.conductor.frame();
         // Keep the events and message arrivals for the next frame that is sent to the page.
@@ -89,25 +85,11 @@ impl Live {
                 self.end_script(Ok(is_after));
             }
             Ok(ScriptStep::Advance(until)) => {
-                return ScriptProgress::Until(limit.map_or(until, |limit| until.min(limit)));
+                return ScriptPoll::Until(limit.map_or(until, |limit| until.min(limit)));
             }
-            Ok(ScriptStep::Act(actions)) => {
-                for action in actions {
-                    if self.execute_action(action).is_err() {
-                        // Use a generic message to keep the detailed error strings out of the
-                        // WebAssembly binary.
-                        self.end_script(Err(format!(
-                            "{prefix}this action is not possible at that point"
-                        )));
-                        break;
-                    }
-                }
-                // Send a frame after each step, because the page detects store starts and crashes
-                // only by comparing frames.
-                self.send_frame_now();
-            }
+            Ok(ScriptStep::Act(actions)) => self.execute_script_actions(actions, &prefix),
             Ok(ScriptStep::End) if is_after => match at {
-                Some(at) if is_preparing && !has_reached(at) => return ScriptProgress::Until(at),
+                Some(at) if is_preparing && !has_reached(at) => return ScriptPoll::Until(at),
                 _ => self.end_script(Ok(true)),
             },
             Ok(ScriptStep::End) => {
@@ -120,7 +102,20 @@ impl Live {
             }
             Err(error) => self.end_script(Err(format!("{prefix}{error}"))),
         }
-        ScriptProgress::Acted
+        ScriptPoll::Acted
+    }
+
+    /// Executes the actions of one step, and ends the script if the cluster rejects one.
+    fn execute_script_actions(&mut self, actions: Vec<Action>, error_prefix: &str) {
+        for action in actions {
+            if let Err(misuse) = self.execute_action(action) {
+                self.end_script(Err(format!("{error_prefix}{misuse}")));
+                break;
+            }
+        }
+        // Send a frame after each step, because the page detects store starts and crashes only by
+        // comparing frames.
+        self.send_frame_now();
     }
 
     /// Cancels the remaining script after a user action. A script that is still fast-forwarding to

@@ -1,13 +1,10 @@
 //! Starts, messages and terminates store workers. A simulated cluster has no store workers, because
 //! its stores run in a [`cluster::MemoryHost`].
 
-use std::rc::Weak;
+use std::{collections::BTreeMap, rc::Weak};
 
 use port::Client;
-use types::{
-    id::{Incarnation, StoreId},
-    sorted::SortedMap,
-};
+use types::id::{Incarnation, StoreId};
 
 use super::ConductorWorker;
 use crate::wire::{FromStore, Open, ToStore};
@@ -21,15 +18,22 @@ pub(super) struct WorkerPool {
     host: Weak<ConductorWorker>,
     is_simulated: bool,
     last: WorkerId,
-    spare: SortedMap<WorkerId, PoolWorker>,
-    assigned: SortedMap<StoreId, (Incarnation, WorkerId, PoolWorker)>,
+    spare: BTreeMap<WorkerId, PoolWorker>,
+    assigned: BTreeMap<StoreId, AssignedWorker>,
+}
+
+/// A worker that runs one incarnation of a store.
+struct AssignedWorker {
+    id: WorkerId,
+    incarnation: Incarnation,
+    client: PoolWorker,
 }
 
 type PoolWorker = Client<ToStore, FromStore>;
 
 impl WorkerPool {
     pub(super) fn new(host: Weak<ConductorWorker>, is_simulated: bool) -> Self {
-        Self { host, is_simulated, last: 0, spare: SortedMap::new(), assigned: SortedMap::new() }
+        Self { host, is_simulated, last: 0, spare: BTreeMap::new(), assigned: BTreeMap::new() }
     }
 
     /// Returns whether the stores run in the conductor's worker.
@@ -50,14 +54,15 @@ impl WorkerPool {
 
     fn spawn_worker(&mut self) -> Result<WorkerId, port::Error> {
         self.last += 1;
-        let (id, host) = (self.last, self.host.clone());
+        let id = self.last;
+        let host = self.host.clone();
         let worker = port::spawn_child("store", &wasm_bindgen::module())?;
-        let member = Client::new(worker, move |message| {
+        let client = Client::new(worker, move |message| {
             if let Some(host) = host.upgrade() {
                 host.on_worker_message(id, message);
             }
         });
-        self.spare.insert(id, member);
+        self.spare.insert(id, client);
         Ok(id)
     }
 
@@ -67,15 +72,15 @@ impl WorkerPool {
     ///
     /// Returns the browser's error if a worker cannot be started.
     pub(super) fn assign(&mut self, open: Open) -> Result<(), port::Error> {
-        let (store, incarnation) = (open.store, open.incarnation);
+        let Open { store, incarnation, .. } = open;
         self.terminate(store);
         let id = match self.spare.keys().next() {
             Some(&id) => id,
             None => self.spawn_worker()?,
         };
-        let member = self.spare.remove(&id).expect("known spare");
-        member.send(&ToStore::Open(open));
-        self.assigned.insert(store, (incarnation, id, member));
+        let client = self.spare.remove(&id).expect("known spare");
+        client.send(&ToStore::Open(open));
+        self.assigned.insert(store, AssignedWorker { id, incarnation, client });
         Ok(())
     }
 
@@ -90,19 +95,22 @@ impl WorkerPool {
 
     /// Terminates the spare workers to free their memory.
     pub(super) fn terminate_spares(&mut self) {
-        self.spare = SortedMap::new();
+        self.spare.clear();
     }
 
     /// Terminates all workers.
     pub(super) fn terminate_all(&mut self) {
-        self.assigned = SortedMap::new();
+        self.assigned.clear();
         self.terminate_spares();
     }
 
     /// Sends a message to a store's worker. Returns false if the store has none.
     pub(super) fn send(&self, store: StoreId, message: &ToStore) -> bool {
-        let assigned = self.assigned.get(&store);
-        assigned.inspect(|(.., member)| member.send(message)).is_some()
+        let Some(worker) = self.assigned.get(&store) else {
+            return false;
+        };
+        worker.client.send(message);
+        true
     }
 
     /// Removes a spare worker.
@@ -112,13 +120,11 @@ impl WorkerPool {
 
     /// Returns the store assigned to this worker, or `None` for a spare.
     pub(super) fn store_of(&self, id: WorkerId) -> Option<StoreId> {
-        let found = self.assigned.iter().find(|(_, (_, worker, _))| *worker == id);
-        found.map(|(store, _)| *store)
+        self.assigned.iter().find(|(_, worker)| worker.id == id).map(|(store, _)| *store)
     }
 
     /// Returns the incarnation of the store's worker, or `None` if it has no worker.
     pub(super) fn incarnation(&self, store: StoreId) -> Option<Incarnation> {
-        let assigned = self.assigned.get(&store);
-        assigned.map(|(incarnation, ..)| *incarnation)
+        self.assigned.get(&store).map(|worker| worker.incarnation)
     }
 }

@@ -5,10 +5,10 @@ use std::{cell::Cell, rc::Rc};
 use idb::{Factory, KeyRange, ObjectStoreParams, Query, Request};
 use js_sys::{Array, Promise};
 use raftstore::rows::{self, Content};
+use serde::Deserialize;
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
     id::Cycle,
-    sort,
 };
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -16,6 +16,12 @@ use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
 use super::{DiskError, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 use crate::js::{self, DurableDatabase, ListingFactory};
+
+/// An entry of `indexedDB.databases()`.
+#[derive(Deserialize)]
+struct DatabaseInfo {
+    name: String,
+}
 
 /// An open connection; dropping it closes it.
 #[derive(Debug)]
@@ -122,19 +128,18 @@ impl Database {
     ///
     /// Returns [`DiskError::Refused`] if the request fails.
     pub async fn delete(name: &str) -> Result<(), DiskError> {
-        let request = idb_factory()?.delete(name);
-        let request = request.map_err(|error| to_disk_error("delete", &error))?;
+        let request =
+            idb_factory()?.delete(name).map_err(|error| to_disk_error("delete", &error))?;
         request.await.map_err(|error| to_disk_error("delete", &error))
     }
 
     /// Returns the names of all databases, or `None` if the browser cannot list them.
     pub async fn list_names() -> Option<Vec<String>> {
         let factory: JsValue = idb_factory().ok()?.into();
-        let list = factory.unchecked_into::<ListingFactory>().databases();
-        let list: Array = JsFuture::from(list.ok()?).await.ok()?.dyn_into().ok()?;
-        let name = |entry| js_sys::Reflect::get(&entry, &JsValue::from_str("name"));
-        let names = list.iter().filter_map(|entry| name(entry).ok()?.as_string());
-        Some(names.collect())
+        let request = factory.unchecked_into::<ListingFactory>().databases().ok()?;
+        let list = JsFuture::from(request).await.ok()?;
+        let databases: Vec<DatabaseInfo> = serde_wasm_bindgen::from_value(list).ok()?;
+        Some(databases.into_iter().map(|database| database.name).collect())
     }
 
     /// Returns the schema version, saturated to `u32::MAX`.
@@ -240,20 +245,15 @@ impl Transaction {
             self.inner.set_oncomplete(Some(&resolve));
             self.inner.set_onabort(Some(&reject));
         });
-        JsFuture::from(result).await.map_err(|_| {
-            let error = self.inner.error();
-            if error.as_ref().is_some_and(is_quota_error) {
-                return DiskError::Full;
-            }
-            DiskError::Refused {
-                what: "commit",
-                reason: error.map_or_else(
-                    || "AbortError: the transaction was aborted".to_owned(),
-                    |error| js::error_message(&error),
-                ),
-            }
-        })?;
-        Ok(())
+        if JsFuture::from(result).await.is_ok() {
+            return Ok(());
+        }
+        let reason = match self.inner.error() {
+            Some(error) if is_quota_error(&error) => return Err(DiskError::Full),
+            Some(error) => js::error_message(&error),
+            None => "AbortError: the transaction was aborted".to_owned(),
+        };
+        Err(DiskError::Refused { what: "commit", reason })
     }
 }
 
@@ -316,8 +316,7 @@ impl Disk {
     fn from_database(database: Database) -> Result<Self, DiskError> {
         let found = database.version();
         if found > DISK_VERSION {
-            let known = DISK_VERSION;
-            return Err(DiskError::Newer { found, known });
+            return Err(DiskError::Newer { found, known: DISK_VERSION });
         }
         let existing = database.table_names();
         let missing = |table: &Table| !existing.iter().any(|name| name == table.name());
@@ -349,9 +348,9 @@ impl Disk {
             let keys = read_result_array(keys)?;
             let values = read_result_array(values)?;
             for (key, value) in keys.iter().zip(values.iter()) {
-                let row = row_from_js(*table, &key, &value).map_err(|reason| {
-                    let table = *table;
-                    DiskError::BadRow { table, reason }
+                let row = row_from_js(*table, &key, &value).map_err(|error| DiskError::BadRow {
+                    table: *table,
+                    reason: error.to_string(),
                 })?;
                 image.rows.extend(row);
             }
@@ -370,12 +369,11 @@ impl Disk {
     /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if nothing was written.
     pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
         let mut tables: Vec<&str> = write.ops.iter().map(|op| target_table(op).name()).collect();
-        sort::ascending(&mut tables);
+        tables.sort_unstable();
         tables.dedup();
         let transaction = self.database.begin_write(&tables)?;
         transaction.issue_requests(|| {
-            let mut ops = write.ops.iter();
-            ops.try_for_each(|op| issue_row_op(&transaction, op))
+            write.ops.iter().try_for_each(|op| issue_row_op(&transaction, op))
         })?;
         transaction.commit();
         transaction.wait_for_commit().await
@@ -398,8 +396,10 @@ impl Disk {
         let transaction = self.database.begin_write(&TABLES)?;
         transaction.issue_requests(|| {
             for table in TABLES {
-                let cleared = transaction.table(table)?.clear();
-                cleared.map_err(|error| to_disk_error("clear", &error))?;
+                transaction
+                    .table(table)?
+                    .clear()
+                    .map_err(|error| to_disk_error("clear", &error))?;
             }
             row.map_or(Ok(()), |row| issue_row_op(&transaction, &RowOp::Put(row.clone())))
         })?;
@@ -416,8 +416,11 @@ impl Disk {
         let value = js::new_object(&[("count", JsValue::from(count))]);
         let key = JsValue::from_str(MARKER_ROW_KEY);
         transaction.issue_requests(|| {
-            let put = transaction.table(Table::Meta.name())?.put(&value, Some(&key));
-            put.map(drop).map_err(|error| to_disk_error("put", &error))
+            transaction
+                .table(Table::Meta.name())?
+                .put(&value, Some(&key))
+                .map(drop)
+                .map_err(|error| to_disk_error("put", &error))
         })?;
         transaction.wait_for_commit().await
     }
@@ -458,8 +461,8 @@ fn issue_row_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> 
 fn put_initial_row(event: &idb::event::VersionChangeEvent, row: &Row) -> Option<()> {
     let transaction = idb::Event::target(event).ok()?.transaction()?;
     let table = transaction.object_store(row.key.table().name()).ok()?;
-    let put = table.put(&value_to_js(row), Some(&key_to_js(&row.key)));
-    put.ok().map(drop)
+    table.put(&value_to_js(row), Some(&key_to_js(&row.key))).ok()?;
+    Some(())
 }
 
 /// Aborts the creation of a database, so that it does not exist afterwards.

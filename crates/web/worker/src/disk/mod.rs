@@ -9,7 +9,7 @@ mod rows;
 
 pub use database::{Database, Disk};
 pub(crate) use database::{read_result_array, to_disk_error};
-pub use rows::{MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
+pub use rows::{MARKER_ROW_KEY, RowError, key_to_js, row_from_js, value_to_js};
 
 use protocol::OpenError;
 use types::{
@@ -91,8 +91,7 @@ impl DiskError {
 
 impl From<DiskError> for OpenError {
     fn from(error: DiskError) -> Self {
-        let reason = error.to_string();
-        Self::Browser { reason }
+        Self::Browser { reason: error.to_string() }
     }
 }
 

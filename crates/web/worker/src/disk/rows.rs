@@ -6,12 +6,11 @@
 //! the meta table are names. IndexedDB sorts them in the order of [`RowKey`].
 
 use bytes::Bytes;
-use js_sys::{Array, ArrayBuffer, Object, Reflect, Uint8Array};
-use serde::{Serialize, Serializer, ser::SerializeMap};
+use js_sys::{Array, Uint8Array};
+use serde::{Deserialize, Serialize, Serializer, de::DeserializeOwned, ser::SerializeMap};
 use types::{
     disk::{FieldValue, Row, RowKey, RowValue, SchedulerKey, Table},
-    id::{ClientId, MAX_SAFE, RegionId, StoreId},
-    raft::LogIndex,
+    id::{RegionId, StoreId},
     store::ColumnFamily,
 };
 use wasm_bindgen::{JsCast, JsValue};
@@ -23,6 +22,32 @@ const IDENT_KEY: &str = "ident";
 const LAST_CYCLE_KEY: &str = "last_cycle";
 const BYTES_FIELD: &str = "bytes";
 const CRC_FIELD: &str = "crc";
+
+/// Why an IndexedDB record is not a row.
+#[derive(Debug, thiserror::Error)]
+pub enum RowError {
+    /// The key does not have the shape of the table's keys.
+    #[error("{key:?} is not a key of this table")]
+    Key {
+        /// The IndexedDB key.
+        key: JsValue,
+    },
+    /// The value lacks the row's bytes or their checksum.
+    #[error("the value of {key:?} is not an object with `bytes` and `crc`: {source}")]
+    Value {
+        /// The key of the row.
+        key: RowKey,
+        /// What is wrong with the value.
+        source: serde_wasm_bindgen::Error,
+    },
+}
+
+/// The fields of a stored value that define the row. The others are only for human readers.
+#[derive(Deserialize)]
+struct StoredValue {
+    bytes: Bytes,
+    crc: u32,
+}
 
 /// Encodes a row key as an IndexedDB key.
 #[must_use]
@@ -58,63 +83,55 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
     }
 }
 
-/// Decodes an IndexedDB key. Returns `None` for the test hook's marker row.
-///
-/// # Errors
-///
-/// Returns a message if the key is invalid for `table`.
-fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String> {
-    let found = match table {
-        Table::Meta => match key.as_string().as_deref() {
-            Some(IDENT_KEY) => RowKey::StoreIdent,
-            Some(LAST_CYCLE_KEY) => RowKey::LastCycle,
-            Some(MARKER_ROW_KEY) => return Ok(None),
-            _ => return Err(format!("{key:?} is not a key of this table")),
+/// Decodes an IndexedDB key. Returns `None` if it is not a key of `table`.
+fn key_from_js(table: Table, key: &JsValue) -> Option<RowKey> {
+    match table {
+        Table::Meta => match key.as_string()?.as_str() {
+            IDENT_KEY => Some(RowKey::StoreIdent),
+            LAST_CYCLE_KEY => Some(RowKey::LastCycle),
+            _ => None,
         },
-        Table::RaftLog => {
-            let [region, first] = parse_key_parts(key)?;
-            RowKey::RaftLog {
-                region: parse_region_id(&region)?,
-                first: LogIndex::try_from(parse_u64(&first)?).map_err(|error| error.to_string())?,
-            }
-        }
-        Table::RaftState => RowKey::RaftState { region: parse_region_key(key)? },
-        Table::ApplyState => RowKey::ApplyState { region: parse_region_key(key)? },
-        Table::RegionState => RowKey::RegionState { region: parse_region_key(key)? },
+        Table::RaftLog => parse_pair(key).map(|(region, first)| RowKey::RaftLog { region, first }),
+        Table::RaftState => parse_region_key(key).map(|region| RowKey::RaftState { region }),
+        Table::ApplyState => parse_region_key(key).map(|region| RowKey::ApplyState { region }),
+        Table::RegionState => parse_region_key(key).map(|region| RowKey::RegionState { region }),
         Table::Sessions => {
-            let [region, client] = parse_key_parts(key)?;
-            RowKey::Session {
-                region: parse_region_id(&region)?,
-                client: ClientId::try_from(parse_u64(&client)?)
-                    .map_err(|error| error.to_string())?,
-            }
+            parse_pair(key).map(|(region, client)| RowKey::Session { region, client })
         }
-        Table::Scheduler => RowKey::Scheduler(parse_scheduler_key(key)?),
-        Table::Snapshots => {
-            let [region, part] = parse_key_parts(key)?;
-            RowKey::Snapshot {
-                region: parse_region_id(&region)?,
-                part: u32::try_from(parse_u64(&part)?).map_err(|error| error.to_string())?,
-            }
-        }
+        Table::Snapshots => parse_pair(key).map(|(region, part)| RowKey::Snapshot { region, part }),
+        Table::Scheduler => parse_scheduler_key(key).map(RowKey::Scheduler),
         Table::Data => {
-            let [cf, user_key] = parse_key_parts(key)?;
-            RowKey::Data { cf: parse_column_family(&cf)?, key: parse_bytes(&user_key)? }
+            let (cf_name, user_key): (String, Bytes) = parse_pair(key)?;
+            let cf = ColumnFamily::ALL.into_iter().find(|cf| cf.name() == cf_name)?;
+            Some(RowKey::Data { cf, key: user_key })
         }
-    };
-    Ok(Some(found))
+    }
 }
 
-fn parse_scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
-    let [kind, id] = parse_key_parts(key)?;
-    let (kind, id) = (parse_u64(&kind)?, parse_u64(&id)?);
-    let found = match kind {
-        0 if id == 0 => Ok(SchedulerKey::Ids),
-        1 => StoreId::try_from(id).map(|store| SchedulerKey::Store { store }),
-        2 => RegionId::try_from(id).map(|region| SchedulerKey::Region { region }),
-        _ => return Err(format!("{key:?} is not a key of this table")),
-    };
-    found.map_err(|error| error.to_string())
+fn parse_scheduler_key(key: &JsValue) -> Option<SchedulerKey> {
+    match parse_pair::<u8, u64>(key)? {
+        (0, 0) => Some(SchedulerKey::Ids),
+        (1, id) => Some(SchedulerKey::Store { store: StoreId::try_from(id).ok()? }),
+        (2, id) => Some(SchedulerKey::Region { region: RegionId::try_from(id).ok()? }),
+        _ => None,
+    }
+}
+
+/// Decodes an array key that has exactly two parts.
+fn parse_pair<A: DeserializeOwned, B: DeserializeOwned>(key: &JsValue) -> Option<(A, B)> {
+    parse_array(key, 2)
+}
+
+fn parse_region_key(key: &JsValue) -> Option<RegionId> {
+    parse_array(key, 1).map(|[region]: [RegionId; 1]| region)
+}
+
+fn parse_array<T: DeserializeOwned>(key: &JsValue, length: u32) -> Option<T> {
+    // Deserializing would ignore surplus parts, and so give two records the same row key.
+    if key.dyn_ref::<Array>()?.length() != length {
+        return None;
+    }
+    serde_wasm_bindgen::from_value(key.clone()).ok()
 }
 
 /// Encodes a row's value as an object with human-readable fields, the raw bytes and their checksum.
@@ -148,67 +165,20 @@ impl Serialize for Readable<'_> {
 ///
 /// # Errors
 ///
-/// Returns a message if the key or the value is invalid.
-pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Option<Row>, String> {
-    let Some(row_key) = key_from_js(table, key)? else {
+/// Returns an error if the key or the value is invalid.
+pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Option<Row>, RowError> {
+    if table == Table::Meta && *key == MARKER_ROW_KEY {
         return Ok(None);
-    };
-    let object: &Object =
-        value.dyn_ref().ok_or_else(|| format!("the value of {row_key:?} is not an object"))?;
-    let named = |error: String| format!("{row_key:?}: {error}");
-    let bytes = parse_bytes(&get_property(object, BYTES_FIELD)?).map_err(named)?;
-    let crc = parse_u64(&get_property(object, CRC_FIELD)?).map_err(named)?;
-    let crc = u32::try_from(crc).map_err(|_| named(format!("{crc} is not a checksum")))?;
-    Ok(Some(Row { key: row_key, value: RowValue { bytes, crc } }))
+    }
+    let key = key_from_js(table, key).ok_or_else(|| RowError::Key { key: key.clone() })?;
+    match serde_wasm_bindgen::from_value(value.clone()) {
+        Ok(StoredValue { bytes, crc }) => Ok(Some(Row { key, value: RowValue { bytes, crc } })),
+        Err(source) => Err(RowError::Value { key, source }),
+    }
 }
 
 /// Converts `value` to a JavaScript number. This is exact because all stored numbers are below
 /// 2^53.
 fn to_js_number(value: u64) -> JsValue {
     JsValue::from_f64(value as f64)
-}
-
-fn parse_u64(value: &JsValue) -> Result<u64, String> {
-    let is_whole = |number: &f64| number.fract() == 0.0 && (0.0..=MAX_SAFE as f64).contains(number);
-    let found = value.as_f64().filter(is_whole);
-    found
-        .map(|number| number as u64)
-        .ok_or_else(|| format!("{value:?} is not a whole number below 2^53"))
-}
-
-fn parse_region_id(value: &JsValue) -> Result<RegionId, String> {
-    RegionId::try_from(parse_u64(value)?).map_err(|error| error.to_string())
-}
-
-fn parse_region_key(key: &JsValue) -> Result<RegionId, String> {
-    let [region] = parse_key_parts(key)?;
-    parse_region_id(&region)
-}
-
-fn parse_key_parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
-    let invalid = || format!("{key:?} is not a {N}-part key");
-    let array: &Array = key.dyn_ref().ok_or_else(invalid)?;
-    array.to_vec().try_into().map_err(|_| invalid())
-}
-
-fn parse_column_family(value: &JsValue) -> Result<ColumnFamily, String> {
-    let name = value.as_string();
-    ColumnFamily::ALL
-        .into_iter()
-        .find(|cf| name.as_deref() == Some(cf.name()))
-        .ok_or_else(|| format!("{value:?} is not a column family"))
-}
-
-fn parse_bytes(value: &JsValue) -> Result<Bytes, String> {
-    if let Some(bytes) = value.dyn_ref::<Uint8Array>() {
-        Ok(bytes.to_vec().into())
-    } else if let Some(buffer) = value.dyn_ref::<ArrayBuffer>() {
-        Ok(Uint8Array::new(buffer).to_vec().into())
-    } else {
-        Err(format!("{value:?} is not a byte array"))
-    }
-}
-
-fn get_property(object: &Object, name: &str) -> Result<JsValue, String> {
-    Reflect::get(object, &JsValue::from_str(name)).map_err(|error| crate::js::error_message(&error))
 }

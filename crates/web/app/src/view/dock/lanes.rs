@@ -18,7 +18,7 @@ use crate::{
     motion::Flight,
     platform::measure,
     state::{
-        decimals::{decimals, push_decimals, px},
+        decimals::{decimals, px},
         message_filter::MessageFilter,
         timeline::{ProcessState, RegionRole, Track},
         viewport::{ViewportChange, tick_interval},
@@ -527,7 +527,7 @@ fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
             }
         }
     }
-    types::sort::by_key(&mut bands, |band| (band.term, band.store, band.reaches_edge));
+    bands.sort_by_key(|band| (band.term, band.store, band.reaches_edge));
     bands
 }
 
@@ -665,9 +665,9 @@ fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
 /// Appends an SVG path command. It runs thousands of times per frame, so it does not allocate.
 fn push_point(path: &mut String, command: char, (x, y): (f64, f64)) {
     path.push(command);
-    push_decimals(path, x, 1);
+    path.push_str(&px(x));
     path.push(' ');
-    push_decimals(path, y, 1);
+    path.push_str(&px(y));
 }
 
 impl Paths {

@@ -177,7 +177,7 @@ fn render_replication_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &
         ProgressView { peer: peer.peer, matched: peer.persisted, next: peer.last.index.next() };
     let others = peer.progress.iter().filter(|known| known.peer != peer.peer);
     let mut all: Vec<&ProgressView> = others.chain([&own]).collect();
-    types::sort::by_key(&mut all, |known| known.peer);
+    all.sort_by_key(|known| known.peer);
     let row = |known: &ProgressView| {
         let store = store_of_peer(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;

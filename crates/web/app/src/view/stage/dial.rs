@@ -9,7 +9,7 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    state::{angle, decimals::px, is_alive, store_state::is_learner},
+    state::{decimals::px, is_alive, store_state::is_learner},
     view::{
         context::{ViewContext, term_class},
         stage::store_card::StoreCard,
@@ -151,8 +151,8 @@ fn render_votes(store: Option<&StoreFrame>, voters: &[StoreId]) -> Html {
         };
         html! {
             <circle class={classes!(class, term_class(store.term))} r="5.2"
-                cx={px(60.0 * angle::sin(angle))}
-                cy={px(60.0 * angle::cos(angle))} />
+                cx={px(60.0 * angle.sin())}
+                cy={px(60.0 * angle.cos())} />
         }
     };
     voters.iter().copied().enumerate().map(pip).collect()

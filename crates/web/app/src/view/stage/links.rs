@@ -8,7 +8,6 @@ use yew::prelude::*;
 use crate::{
     platform::measure,
     state::{
-        angle,
         decimals::px,
         geometry::{Geometry, LANE_OFFSET, Point},
         links::Links,
@@ -192,7 +191,7 @@ impl PureComponent for Link {
 /// Renders an arrow in the middle of a one-way link, pointing in the direction that still works.
 fn render_arrow(from: Point, to: Point) -> Html {
     let middle = from.lerp(to, 0.5);
-    let angle = angle::atan2(to.y - from.y, to.x - from.x).to_degrees();
+    let angle = (to.y - from.y).atan2(to.x - from.x).to_degrees();
     html! {
         <path class="one-way" d="M-5 -5L6 0L-5 5z"
             transform={format!("translate({} {}) rotate({})",
