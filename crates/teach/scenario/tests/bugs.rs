@@ -1,8 +1,8 @@
 //! Tests the symptom finder's demos: on a cluster with the same configuration as in the web UI,
 //! each demo's steps show an effect with the injected bug and none without it.
 //!
-//! To run a single demo: `DEMO=log_not_compacted cargo test -p scenario --test bugs --
-//! --nocapture`.
+//! To run a single demo:
+//! `DEMO=log_not_compacted cargo test -p scenario --test bugs -- --nocapture`.
 
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
