@@ -25,9 +25,9 @@ const CORE_CRATES: [&str; 9] = [
     "core/scheduler",
     "check/linearizability",
     "check/invariants",
-    "core/cluster",
-    "check/simulator",
-    "check/mutants",
+    "sim/cluster",
+    "sim/simulator",
+    "sim/mutants",
 ];
 /// Each core crate must have this attribute in its root file.
 const DENY_FLOATS_ATTRIBUTE: &str = "#![deny(clippy::float_arithmetic)]";

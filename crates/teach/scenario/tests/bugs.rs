@@ -7,7 +7,7 @@
 // Unlike the library, tests may access the environment and print.
 #![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
-#[path = "../../../check/mutants/tests/support/mod.rs"]
+#[path = "../../../sim/mutants/tests/support/mod.rs"]
 mod support;
 
 use mutants::RULE_REGISTRIES;

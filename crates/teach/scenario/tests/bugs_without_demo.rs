@@ -1,6 +1,6 @@
 //! Tests that a soak detects the injected store bugs that have neither a demo nor their own test.
 
-#[path = "../../../check/mutants/tests/support/mod.rs"]
+#[path = "../../../sim/mutants/tests/support/mod.rs"]
 mod support;
 
 use mutants::{RULE_REGISTRIES, STORES};

@@ -12,7 +12,7 @@
 #[macro_use(test)]
 extern crate wasm_test as wasm_bindgen_test;
 
-#[path = "../../../check/mutants/tests/support/mod.rs"]
+#[path = "../../../sim/mutants/tests/support/mod.rs"]
 mod support;
 
 use std::collections::BTreeSet;
