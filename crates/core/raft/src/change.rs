@@ -92,12 +92,9 @@ impl<O: Instrumentation> Peer<O> {
         let voter_sets = self.membership.voter_sets(member);
         let is_voter = voter_sets.incoming || voter_sets.outgoing;
         let is_learner = !is_voter && self.membership.contains(member);
-        VoterSets {
-            incoming: voter_sets.incoming
-                || is_learner
-                    && rule!(self.instrumentation, counts_toward_quorum(MemberKind::Learner)),
-            ..voter_sets
-        }
+        let is_counted_learner =
+            is_learner && rule!(self.instrumentation, counts_toward_quorum(MemberKind::Learner));
+        VoterSets { incoming: voter_sets.incoming || is_counted_learner, ..voter_sets }
     }
 
     pub(crate) fn new_progress(&self, member: PeerId, next: LogIndex) -> Progress {
@@ -113,17 +110,14 @@ impl<O: Instrumentation> Peer<O> {
         self.followers.retain(|follower| members.binary_search(&follower.id()).is_ok());
         for member in members.into_iter().filter(|&member| member != self.id) {
             let voter_sets = self.voter_sets_of(member);
-            let found = self.followers.binary_search_by_key(&member, Progress::id);
-            match found {
+            match self.followers.binary_search_by_key(&member, Progress::id) {
                 Ok(at) => self.followers[at].voter_sets = voter_sets,
                 Err(at) => self.followers.insert(at, Progress::new(member, next, voter_sets)),
             }
         }
         self.snapshots_wanted.retain(|to| self.membership.contains(*to));
         self.reads.suspend_lease();
-        let orphaned_transfer =
-            self.transfer.filter(|transfer| !self.membership.is_voter(transfer.to));
-        if orphaned_transfer.is_some() {
+        if self.transfer.is_some_and(|transfer| !self.membership.is_voter(transfer.to)) {
             self.end_transfer(TransferEnd::Removed);
         }
         self.advance_commit();

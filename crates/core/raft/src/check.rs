@@ -15,7 +15,8 @@ impl<O: Instrumentation> Peer<O> {
     /// Checks the sender and recipient IDs, the numeric ranges and the order of the entries. These
     /// checks do not need the log.
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
-        let (from, kind) = (message.from, message.body.kind());
+        let from = message.from;
+        let kind = message.body.kind();
         if message.to != self.id || from == self.id || from == PeerId::ZERO {
             return Err(StepError::Misaddressed { id: self.id, from, to: message.to });
         }
@@ -33,7 +34,8 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn check_snapshot(&self, message: &Message, snapshot: &Snapshot) -> Result<(), StepError> {
-        let (from, term, last) = (message.from, message.term, snapshot.last);
+        let Message { from, term, .. } = *message;
+        let last = snapshot.last;
         if last.term > term || last.term == Term::ZERO || last.index == LogIndex::ZERO {
             return Err(StepError::ImpossibleSnapshot { from, term, last });
         }
@@ -48,7 +50,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Checks a message from the current or a later term against the local log.
     pub(crate) fn validate_against_log(&self, message: &Message) -> Result<(), StepError> {
-        let (from, term) = (message.from, message.term);
+        let Message { from, term, .. } = *message;
         let is_leader_of_term = self.is_leader() && term == self.term();
         if is_leader_of_term && is_leader_message(message.body.kind()) {
             return Err(StepError::RivalLeader { from, term });
@@ -57,10 +59,10 @@ impl<O: Instrumentation> Peer<O> {
         match &message.body {
             MessageBody::Append { prev, entries, .. } => {
                 self.check_against_committed(from, *prev)?;
-                let commit = self.hard_state.commit;
-                let committed = entries.iter().take_while(|entry| entry.index <= commit);
-                let mut positions = committed.map(Entry::position);
-                positions.try_for_each(|position| self.check_against_committed(from, position))
+                entries
+                    .iter()
+                    .take_while(|entry| entry.index <= self.hard_state.commit)
+                    .try_for_each(|entry| self.check_against_committed(from, entry.position()))
             }
             MessageBody::PreVote { commit, .. }
             | MessageBody::PreVoteResponse { commit, .. }
@@ -84,7 +86,8 @@ impl<O: Instrumentation> Peer<O> {
     /// Rejects a position that conflicts with a committed entry (paper, figure 3: State Machine
     /// Safety).
     fn check_against_committed(&self, from: PeerId, theirs: LogPosition) -> Result<(), StepError> {
-        let (index, commit) = (theirs.index, self.hard_state.commit);
+        let index = theirs.index;
+        let commit = self.hard_state.commit;
         match self.log.term(index) {
             Some(ours) if index <= commit && ours != theirs.term => {
                 Err(StepError::CommittedOverwritten {

@@ -157,10 +157,6 @@ impl Config {
         }
     }
 
-    pub(crate) const fn election_and_heartbeat_ticks(&self) -> (u32, u32) {
-        (self.election_ticks, self.heartbeat_ticks)
-    }
-
     /// Validates the configuration.
     ///
     /// # Errors

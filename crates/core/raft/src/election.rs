@@ -25,7 +25,8 @@ impl<O: Instrumentation> Peer<O> {
             has_unapplied_snapshot: self.has_unapplied_snapshot(),
             in_lease: self.is_bound_by_lease(transfer),
         };
-        if !rule!(self.instrumentation, may_campaign(&check)) || self.term().get() + 1 >= MAX_SAFE {
+        let has_next_term = self.term().get() + 1 < MAX_SAFE;
+        if !rule!(self.instrumentation, may_campaign(&check)) || !has_next_term {
             if !self.is_leader() {
                 self.timer.reset_randomized();
             }
@@ -72,7 +73,8 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn has_unapplied_conf_change(&self) -> bool {
-        let (from, to) = (self.applied.next(), self.hard_state.commit);
+        let from = self.applied.next();
+        let to = self.hard_state.commit;
         from <= to && self.log.entries(from, to).any(|entry| entry.kind == EntryKind::ConfChange)
     }
 
@@ -81,7 +83,8 @@ impl<O: Instrumentation> Peer<O> {
     /// not binding.
     fn become_pre_candidate(&mut self, reason: RoleReason) {
         self.enter_candidate_role(Role::PreCandidate, reason);
-        let (term, last) = (self.term().next(), self.log.last());
+        let term = self.term().next();
+        let last = self.log.last();
         let commit = self.commit_position();
         for to in self.other_voters() {
             self.send_with_term(term, to, MessageBody::PreVote { last, commit }, false);
@@ -240,7 +243,7 @@ impl<O: Instrumentation> Peer<O> {
                 pre_vote: peer.role == Role::PreCandidate,
             }
         });
-        match self.vote_result(|peer, voter| peer.votes.get(&voter).copied()) {
+        match self.vote_result(|voter| self.votes.get(&voter).copied()) {
             VoteResult::Won if self.role == Role::PreCandidate => {
                 self.become_candidate(RoleReason::PreVoteWon);
             }
@@ -252,11 +255,10 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Tallies an election. `vote_of` returns each voter's vote, or `None` if it has not voted. A
     /// joint configuration requires a majority of both voter sets.
-    fn vote_result(&self, vote_of: impl Fn(&Self, PeerId) -> Option<bool>) -> VoteResult {
+    fn vote_result(&self, vote_of: impl Fn(PeerId) -> Option<bool>) -> VoteResult {
         let tally = |voters: &[PeerId]| {
             let count_votes = |granted: bool| {
-                let has_vote = |voter: &&PeerId| vote_of(self, **voter) == Some(granted);
-                voters.iter().filter(has_vote).count()
+                voters.iter().filter(|&&voter| vote_of(voter) == Some(granted)).count()
             };
             rule!(
                 self.instrumentation,
@@ -280,8 +282,8 @@ impl<O: Instrumentation> Peer<O> {
             .iter_mut()
             .filter_map(|follower| follower.take_recently_active().then_some(follower.id()))
             .collect();
-        let is_active = |peer: &Self, voter| voter == peer.id || active.contains(&voter);
-        let vote_result = self.vote_result(|peer, voter| Some(is_active(peer, voter)));
+        let vote_result =
+            self.vote_result(|voter| Some(voter == self.id || active.contains(&voter)));
         if !rule!(self.instrumentation, passes_quorum_check(vote_result)) {
             self.become_follower(self.term(), None, RoleReason::QuorumLost);
         }
@@ -310,8 +312,9 @@ impl<O: Instrumentation> Peer<O> {
         self.report_role(RoleReason::Won);
         let last = self.log.last_index();
         let next = rule!(self.instrumentation, initial_next_index(last));
-        let members = self.membership.members();
-        self.followers = members
+        self.followers = self
+            .membership
+            .members()
             .into_iter()
             .filter(|&member| member != self.id)
             .map(|member| self.new_progress(member, next))

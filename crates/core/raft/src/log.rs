@@ -168,8 +168,10 @@ impl<O: Instrumentation> Log<O> {
         if index <= self.truncated.index {
             return (index == self.truncated.index).then_some(self.truncated.term);
         }
-        let mut newest_first = self.terms.iter().rev();
-        newest_first.find(|term_start| term_start.index <= index).map(|term_start| term_start.term)
+        self.terms
+            .iter()
+            .rfind(|term_start| term_start.index <= index)
+            .map(|term_start| term_start.term)
     }
 
     /// The entry at `index`, or `None` if it is compacted or past the end of the log.
@@ -321,11 +323,17 @@ impl<O: Instrumentation> Log<O> {
         if self.batches.len() < from + 2 {
             return;
         }
-        let small = self.batches.range(from..);
         let batch = Batch {
             first: self.batches[from].first,
-            entries: { small.clone() }.flat_map(|batch| &*batch.entries).cloned().collect(),
-            merged: Some(small.flat_map(Batch::original_first_indexes).collect()),
+            entries: self
+                .batches
+                .range(from..)
+                .flat_map(|batch| &*batch.entries)
+                .cloned()
+                .collect(),
+            merged: Some(
+                self.batches.range(from..).flat_map(Batch::original_first_indexes).collect(),
+            ),
         };
         self.batches.truncate(from);
         self.batches.push_back(batch);
@@ -343,8 +351,7 @@ impl<O: Instrumentation> Log<O> {
         );
         let position = entry.position();
         if self.instrumentation.is_tracing() {
-            let before = self.hashes.back().copied();
-            let before = before.unwrap_or(self.truncated_hash);
+            let before = self.hashes.back().copied().unwrap_or(self.truncated_hash);
             self.hashes.push_back(extend_prefix_hash(before, entry));
         }
         if self.terms.is_empty() || entry.term != self.last.term {
@@ -375,7 +382,10 @@ impl<O: Instrumentation> Log<O> {
     }
 
     pub(crate) fn compact(&mut self, to: LogIndex) {
-        let (Some(term), true) = (self.term(to), to > self.truncated.index) else {
+        if to <= self.truncated.index {
+            return;
+        }
+        let Some(term) = self.term(to) else {
             return;
         };
         self.truncated_hash = self.prefix_hash(to).unwrap_or_default();
@@ -492,8 +502,7 @@ struct SizeLimit {
 
 impl SizeLimit {
     fn new(max_count: usize, max_bytes: usize) -> Self {
-        let (count, bytes) = (0, 0);
-        Self { count, max_count, bytes, max_bytes }
+        Self { count: 0, max_count, bytes: 0, max_bytes }
     }
 
     fn try_add(&mut self, entry: &Entry) -> bool {

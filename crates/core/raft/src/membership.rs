@@ -8,7 +8,6 @@
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfChange, ConfState, SingleChange, Transition};
-use types::sort;
 
 use crate::error::{ConfChangeError, ConfigError};
 
@@ -29,7 +28,7 @@ impl Membership {
     /// Validates a membership loaded from disk or from a snapshot.
     pub(crate) fn new(mut state: ConfState) -> Result<Self, ConfigError> {
         for list in peer_lists(&mut state) {
-            sort::ascending(list);
+            list.sort();
             if let Some(pair) = list.windows(2).find(|pair| pair[0] == pair[1]) {
                 return Err(ConfigError::RepeatedVoter { voter: pair[0] });
             }
@@ -37,16 +36,14 @@ impl Membership {
                 return Err(ConfigError::ZeroPeer);
             }
         }
-        let is_voter = |peer: &&PeerId| state.is_voter(**peer);
-        if let Some(&peer) = state.learners.iter().find(is_voter) {
+        if let Some(&peer) = state.learners.iter().find(|&&peer| state.is_voter(peer)) {
             return Err(ConfigError::VotingLearner { peer });
         }
-        let is_not_outgoing = |peer: &&PeerId| !state.outgoing.contains(peer);
-        if let Some(&peer) = state.learners_next.iter().find(is_not_outgoing) {
+        if let Some(&peer) = state.learners_next.iter().find(|peer| !state.outgoing.contains(peer))
+        {
             return Err(ConfigError::VotingLearner { peer });
         }
-        let is_incoming = |peer: &&PeerId| state.voters.contains(peer);
-        if let Some(&peer) = state.learners_next.iter().find(is_incoming) {
+        if let Some(&peer) = state.learners_next.iter().find(|peer| state.voters.contains(peer)) {
             return Err(ConfigError::VotingLearner { peer });
         }
         if state.auto_leave && !state.is_joint() {
@@ -87,7 +84,7 @@ impl Membership {
     pub(crate) fn members(&self) -> Vec<PeerId> {
         let state = &self.state;
         let mut members = [&state.voters[..], &state.outgoing, &state.learners].concat();
-        sort::ascending(&mut members);
+        members.sort();
         members.dedup();
         members
     }
@@ -95,7 +92,7 @@ impl Membership {
     /// The voters of both sets, sorted.
     pub(crate) fn voters(&self) -> Vec<PeerId> {
         let mut voters = [&self.state.voters[..], &self.state.outgoing].concat();
-        sort::ascending(&mut voters);
+        voters.sort();
         voters.dedup();
         voters
     }

@@ -312,18 +312,30 @@ impl<O: Instrumentation> RawNode<O> {
     /// Whether [`RawNode::ready`] would return `Some`.
     #[must_use]
     pub fn has_ready(&self) -> bool {
+        self.has_state_to_write() || self.has_messages_to_send() || self.has_work_for_host()
+    }
+
+    fn has_state_to_write(&self) -> bool {
         let peer = &self.peer;
         peer.log.has_unwritten()
             || peer.hard_state != self.last_hard_state
-            || !peer.outbox.is_empty()
-            || !peer.after_persist.is_empty()
-            || !peer.facts.is_empty()
             || peer.snapshot.is_some()
+    }
+
+    fn has_messages_to_send(&self) -> bool {
+        let peer = &self.peer;
+        let has_queued_messages = !peer.outbox.is_empty() || !peer.after_persist.is_empty();
+        has_queued_messages
+            || peer.reads.needs_heartbeat_round()
+            || peer.followers.iter().any(|follower| follower.is_append_due(&peer.config.limits))
+    }
+
+    fn has_work_for_host(&self) -> bool {
+        let peer = &self.peer;
+        !peer.facts.is_empty()
             || !peer.snapshots_wanted.is_empty()
             || peer.reads.has_confirmed_reads()
-            || peer.reads.needs_heartbeat_round()
             || self.max_apply_index() > peer.applying
-            || peer.followers.iter().any(|follower| follower.is_append_due(&peer.config.limits))
     }
 
     /// Returns all pending work. The host may take the next Ready before this one is persisted.
@@ -382,7 +394,8 @@ impl<O: Instrumentation> RawNode<O> {
     }
 
     fn take_committed(&mut self) -> Entries {
-        let (from, to) = (self.peer.applying.next(), self.max_apply_index());
+        let from = self.peer.applying.next();
+        let to = self.max_apply_index();
         if to < from {
             return Entries::default();
         }
@@ -472,9 +485,11 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn entry_quorum(&self, index: LogIndex) -> EntryQuorum {
         let own = self.peer.log.persisted();
         let matched = self.peer.values_by_voter(own, Progress::matched);
-        let find_voter = |peer| matched.iter().find(|(id, _)| *id == peer);
         EntryQuorum::new(self.conf_state(), index, |peer| {
-            find_voter(peer).map_or(LogIndex::ZERO, |(_, matched)| *matched)
+            matched
+                .iter()
+                .find(|(voter, _)| *voter == peer)
+                .map_or(LogIndex::ZERO, |(_, matched)| *matched)
         })
     }
 

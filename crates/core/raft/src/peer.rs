@@ -200,7 +200,8 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn set_timing(&mut self, election: u32, heartbeat: u32) -> Result<(), ConfigError> {
         check_timing(election, heartbeat)?;
-        let is_changed = (election, heartbeat) != self.config.election_and_heartbeat_ticks();
+        let is_changed =
+            election != self.config.election_ticks || heartbeat != self.config.heartbeat_ticks;
         if is_changed && self.config.lease.is_some() {
             return Err(ConfigError::LeaseHeld);
         }
@@ -332,7 +333,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn dispatch_message(&mut self, message: Message) {
-        let (from, term) = (message.from, message.term);
+        let Message { from, term, .. } = message;
         let kind = message.body.kind();
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse);
         assert!(
@@ -427,19 +428,20 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         let leader = is_leader_message(message.body.kind()).then_some(message.from);
+        let is_following = self.role == Role::Follower && self.leader == leader;
         if message.term > self.term() {
             self.become_follower(message.term, leader, RoleReason::HigherTerm);
-        } else if leader.is_some() && (self.role != Role::Follower || self.leader != leader) {
+        } else if leader.is_some() && !is_following {
             self.become_follower(message.term, leader, RoleReason::LeaderContact);
         }
     }
 
     fn reject_vote(&mut self, message: &Message) {
-        let (granted, commit) = (false, self.commit_position());
+        let commit = self.commit_position();
         let response = if message.body.kind() == MessageKind::PreVote {
-            MessageBody::PreVoteResponse { granted, commit }
+            MessageBody::PreVoteResponse { granted: false, commit }
         } else {
-            MessageBody::RequestVoteResponse { granted, commit }
+            MessageBody::RequestVoteResponse { granted: false, commit }
         };
         self.send(message.from, response, false);
     }
@@ -448,7 +450,8 @@ impl<O: Instrumentation> Peer<O> {
         if !rule!(self.instrumentation, should_respond_to_stale_message(message.body.kind())) {
             return;
         }
-        let (from, term, own) = (message.from, message.term, self.term());
+        let Message { from, term, .. } = *message;
+        let own = self.term();
         let response = match message.body {
             MessageBody::RequestVote { last, .. } => {
                 self.report_vote(from, term, last, VoteVerdict::StaleTerm { own }, false);
@@ -508,24 +511,26 @@ impl<O: Instrumentation> Peer<O> {
             "{} leads {term} and cannot follow {leader:?}",
             self.id
         );
-        let (before, old) = ((self.role, self.leader), self.term());
+        let old_role = self.role;
+        let old_leader = self.leader;
+        let old_term = self.term();
         self.end_transfer(TransferEnd::Deposed);
         self.enter_term(term);
-        if before.0 == Role::Leader && term > old {
-            self.send_after_stepping_down(old);
+        if old_role == Role::Leader && term > old_term {
+            self.send_after_stepping_down(old_term);
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if term == old || !rule!(self.instrumentation, is_vote_current(old, term)) {
+        if term == old_term || !rule!(self.instrumentation, is_vote_current(old_term, term)) {
             self.votes.clear();
         }
         self.followers.clear();
         self.snapshots_wanted.clear();
         self.reads.reset();
-        if before.0 != Role::Follower {
+        if old_role != Role::Follower {
             self.timer.reset_randomized();
         }
-        if before != (self.role, self.leader) {
+        if old_role != Role::Follower || old_leader != leader {
             self.report_role(reason);
         }
     }

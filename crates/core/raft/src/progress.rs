@@ -72,7 +72,8 @@ impl RetransmitTimer {
         if !self.is_retransmitted {
             self.interval = MAX_RETRANSMIT_INTERVAL.min(2 * self.waited + 1);
         }
-        (self.waited, self.is_retransmitted) = (0, false);
+        self.waited = 0;
+        self.is_retransmitted = false;
     }
 }
 
@@ -80,6 +81,21 @@ impl RetransmitTimer {
 /// cannot be generated until a new entry commits, which may never happen while replication to the
 /// follower is paused.
 const FORCED_SNAPSHOT_TIMEOUT_HEARTBEATS: u8 = 30;
+
+/// An append that the follower has not acknowledged yet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+struct InFlightAppend {
+    /// The index of the last entry.
+    end: LogIndex,
+    bytes: usize,
+}
+
+/// The indexes that a follower should have reached when it responds to a heartbeat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub(crate) struct ExpectedIndexes {
+    pub(crate) last: LogIndex,
+    pub(crate) commit: LogIndex,
+}
 
 /// The replication progress of one follower, as tracked by the leader. `matched` and `next` are
 /// matchIndex and nextIndex in figure 2 of the Raft paper. `matched < next` always holds.
@@ -89,8 +105,8 @@ pub struct Progress {
     matched: LogIndex,
     next: LogIndex,
     state: ProgressState,
-    /// The last index and byte size of each in-flight append, oldest first. Empty while probing.
-    in_flight: VecDeque<(LogIndex, usize)>,
+    /// Oldest first. Empty while probing.
+    in_flight: VecDeque<InFlightAppend>,
     in_flight_bytes: usize,
     /// Whether the current probe is a retransmission.
     is_retransmitted: bool,
@@ -108,7 +124,7 @@ pub struct Progress {
     /// forced.
     forced_heartbeats_left: u8,
     /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
-    sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
+    sent_before_heartbeat: Option<ExpectedIndexes>,
     /// The latest heartbeat round that the follower acknowledged.
     pub(crate) acked_round: u64,
     /// The voter sets that contain the follower.
@@ -238,7 +254,7 @@ impl Progress {
                     self.id,
                     self.next
                 );
-                self.in_flight.push_back((end, bytes));
+                self.in_flight.push_back(InFlightAppend { end, bytes });
                 self.in_flight_bytes += bytes;
                 self.next = end.next();
             }
@@ -262,8 +278,8 @@ impl Progress {
         self.matched = index;
         let unsent = self.next;
         self.next = unsent.max(index.next());
-        while let Some((_, bytes)) = self.in_flight.pop_front_if(|(end, _)| *end <= index) {
-            self.in_flight_bytes -= bytes;
+        while let Some(append) = self.in_flight.pop_front_if(|append| append.end <= index) {
+            self.in_flight_bytes -= append.bytes;
         }
         assert!(
             !self.in_flight.is_empty() || self.in_flight_bytes == 0,
@@ -377,7 +393,7 @@ impl Progress {
     /// Records the leader's commit index and the last index sent to the follower, as of the
     /// heartbeat that was just sent.
     pub(crate) fn on_heartbeat_sent(&mut self, commit: LogIndex) {
-        self.sent_before_heartbeat = Some((self.next.prev(), commit));
+        self.sent_before_heartbeat = Some(ExpectedIndexes { last: self.next.prev(), commit });
     }
 
     /// Returns the last index and commit index that the follower should have reached by the time it
@@ -389,10 +405,11 @@ impl Progress {
         &self,
         last: LogIndex,
         commit: LogIndex,
-    ) -> (LogIndex, LogIndex) {
+    ) -> ExpectedIndexes {
+        let current = ExpectedIndexes { last, commit };
         match self.state {
-            ProgressState::Replicate => self.sent_before_heartbeat.unwrap_or((last, commit)),
-            ProgressState::Probe { .. } | ProgressState::Snapshot { .. } => (last, commit),
+            ProgressState::Replicate => self.sent_before_heartbeat.unwrap_or(current),
+            ProgressState::Probe { .. } | ProgressState::Snapshot { .. } => current,
         }
     }
 

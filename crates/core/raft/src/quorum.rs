@@ -4,7 +4,6 @@
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
-use types::sort;
 
 /// The size of a majority of `voters`. At least 1, so an empty group cannot elect a leader.
 #[must_use]
@@ -25,7 +24,7 @@ pub const fn majority(voters: usize) -> usize {
 /// ```
 #[must_use]
 pub fn quorum_index<T: Copy + Ord + Default>(values: &mut [T]) -> T {
-    sort::by(values, |a, b| b.cmp(a));
+    values.sort_by(|a, b| b.cmp(a));
     values.get(majority(values.len()) - 1).copied().unwrap_or_default()
 }
 

@@ -31,6 +31,21 @@ struct WaitingRead {
     round: u64,
 }
 
+/// A read that waits for the leader to commit an entry in its own term.
+#[derive(Debug, Clone, Copy, Serialize)]
+struct DeferredRead {
+    from: PeerId,
+    id: ReadId,
+}
+
+/// A heartbeat round that can extend the lease once a quorum acknowledges it.
+#[derive(Debug, Clone, Copy, Serialize)]
+struct SentRound {
+    round: u64,
+    /// The send time, in microseconds on the local clock.
+    sent_us: u64,
+}
+
 /// Maximum number of heartbeat rounds tracked for leases. Older rounds are dropped even if they
 /// have not been acknowledged.
 const MAX_TRACKED_ROUNDS: usize = 64;
@@ -40,12 +55,11 @@ const MAX_TRACKED_ROUNDS: usize = 64;
 pub(crate) struct Reads {
     /// The number of the last heartbeat round that this leader sent in its term.
     round: u64,
-    /// Recent rounds and their send times, in microseconds on the local clock.
-    sent_us: VecDeque<(u64, u64)>,
+    /// Recent rounds, oldest first.
+    sent_rounds: VecDeque<SentRound>,
     /// Reads waiting for a heartbeat round, ordered by round.
     waiting: VecDeque<WaitingRead>,
-    /// Read requests that are deferred until the leader commits an entry in its own term.
-    deferred: Vec<(PeerId, ReadId)>,
+    deferred: Vec<DeferredRead>,
     lease_until_us: Option<u64>,
     is_lease_released: bool,
     /// Confirmed reads to return to the host.
@@ -68,7 +82,7 @@ impl Reads {
     /// longer form a quorum.
     pub(crate) fn suspend_lease(&mut self) {
         self.lease_until_us = None;
-        self.sent_us.clear();
+        self.sent_rounds.clear();
     }
 
     pub(crate) fn push_confirmed(&mut self, id: ReadId, index: LogIndex) {
@@ -124,7 +138,7 @@ impl<O: Instrumentation> Peer<O> {
         if rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term())) {
             self.confirm_or_queue_read(from, id);
         } else {
-            self.reads.deferred.push((from, id));
+            self.reads.deferred.push(DeferredRead { from, id });
         }
         Ok(())
     }
@@ -134,7 +148,7 @@ impl<O: Instrumentation> Peer<O> {
         if !self.reads.deferred.is_empty()
             && rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term()))
         {
-            for (from, id) in std::mem::take(&mut self.reads.deferred) {
+            for DeferredRead { from, id } in std::mem::take(&mut self.reads.deferred) {
                 self.confirm_or_queue_read(from, id);
             }
         }
@@ -194,10 +208,10 @@ impl<O: Instrumentation> Peer<O> {
         }
         self.reads.round += 1;
         if self.config.lease.is_some() {
-            let sent = (self.reads.round, self.clock_us);
-            self.reads.sent_us.push_back(sent);
-            if self.reads.sent_us.len() > MAX_TRACKED_ROUNDS {
-                self.reads.sent_us.pop_front();
+            let sent = SentRound { round: self.reads.round, sent_us: self.clock_us };
+            self.reads.sent_rounds.push_back(sent);
+            if self.reads.sent_rounds.len() > MAX_TRACKED_ROUNDS {
+                self.reads.sent_rounds.pop_front();
             }
         }
         self.reads.round
@@ -215,11 +229,7 @@ impl<O: Instrumentation> Peer<O> {
         if let Some(lease) = self.config.lease {
             self.extend_lease(answered, lease);
         }
-        while let Some(read) = self.reads.waiting.front().copied() {
-            if read.round > answered {
-                break;
-            }
-            self.reads.waiting.pop_front();
+        while let Some(read) = self.reads.waiting.pop_front_if(|read| read.round <= answered) {
             self.confirm_read(read.from, read.id, read.index, |peer| ReadEvidence::Round {
                 needed: read.round,
                 answered: peer.values_by_voter(peer.reads.round, |follower| follower.acked_round),
@@ -229,10 +239,12 @@ impl<O: Instrumentation> Peer<O> {
 
     fn extend_lease(&mut self, acked: u64, lease: Lease) {
         let mut sent_us = None;
-        while let Some((_, sent)) = self.reads.sent_us.pop_front_if(|(round, _)| *round <= acked) {
-            sent_us = Some(sent);
+        while let Some(sent) = self.reads.sent_rounds.pop_front_if(|sent| sent.round <= acked) {
+            sent_us = Some(sent.sent_us);
         }
-        if let Some(sent) = sent_us.filter(|_| !self.reads.is_lease_released) {
+        if let Some(sent) = sent_us
+            && !self.reads.is_lease_released
+        {
             let now = self.clock_us;
             assert!(sent <= now, "{}: a lease cannot start at {sent} us at {now} us", self.id);
             self.reads.lease_until_us = Some(sent.saturating_add(lease.duration_us));

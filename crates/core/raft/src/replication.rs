@@ -9,8 +9,9 @@ use types::raft::{
 
 use crate::error::ProposeError;
 use crate::instrumentation::Instrumentation;
+use crate::membership::VoterSets;
 use crate::peer::Peer;
-use crate::progress::{Progress, ProgressState};
+use crate::progress::{ExpectedIndexes, Progress, ProgressState};
 use crate::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, Splice, SpliceCheck,
 };
@@ -70,9 +71,10 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn count_uncommitted_bytes(&self) -> usize {
-        let (from, to) = (self.hard_state.commit.next(), self.log.last_index());
-        let sizes = self.log.entries(from, to).map(|entry| entry.data.len());
-        sizes.fold(0, usize::saturating_add)
+        self.log
+            .entries(self.hard_state.commit.next(), self.log.last_index())
+            .map(|entry| entry.data.len())
+            .fold(0, usize::saturating_add)
     }
 
     /// Appends an entry in the current term and schedules its replication.
@@ -107,8 +109,7 @@ impl<O: Instrumentation> Peer<O> {
         if rule!(self.instrumentation, may_send_entries(leader_term, self.term())) {
             for at in 0..self.followers.len() {
                 let follower = &self.followers[at];
-                let (id, next) = (follower.id(), follower.matched().next());
-                self.followers[at] = self.new_progress(id, next);
+                self.followers[at] = self.new_progress(follower.id(), follower.matched().next());
                 self.send_append(at, true);
             }
         }
@@ -124,17 +125,18 @@ impl<O: Instrumentation> Peer<O> {
             !with_entries || follower.may_send(&self.config.limits),
             "flow control forbids sending entries to {follower:?}"
         );
-        let (to, next) = (follower.id(), follower.next());
+        let to = follower.id();
+        let next = follower.next();
         let Some(term) = self.log.term(next.prev()) else {
             self.request_snapshot(at);
             return;
         };
-        let (entries, bytes) = match with_entries {
-            true if follower.is_probing() => {
-                self.entries_for_probe(next, follower.is_probe_retransmitted())
-            }
-            true => self.entries_to_send(next, self.config.limits.append_bytes),
-            false => (Entries::default(), 0),
+        let (entries, bytes) = if !with_entries {
+            (Entries::default(), 0)
+        } else if follower.is_probing() {
+            self.entries_for_probe(next, follower.is_probe_retransmitted())
+        } else {
+            self.entries_to_send(next, self.config.limits.append_bytes)
         };
         let end = entries.last().map(|entry| entry.index);
         let body = MessageBody::Append {
@@ -208,7 +210,8 @@ impl<O: Instrumentation> Peer<O> {
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
             follower.on_heartbeat_sent(self.hard_state.commit);
-            let (to, matched) = (follower.id(), follower.matched());
+            let to = follower.id();
+            let matched = follower.matched();
             let commit = rule!(
                 self.instrumentation,
                 heartbeat_commit_index(matched, self.hard_state.commit)
@@ -235,7 +238,8 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Handles an acknowledgment that the follower has persisted the log up to `index`.
     fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
-        let (last, truncated) = (self.log.last_index(), self.log.truncated().index);
+        let last = self.log.last_index();
+        let truncated = self.log.truncated().index;
         assert!(index <= last, "{from} acknowledges {index}, but the log ends at {last}");
         let follower = &mut self.followers[at];
         let advanced = follower.on_append_acked(index, truncated);
@@ -286,7 +290,7 @@ impl<O: Instrumentation> Peer<O> {
         };
         let follower = &mut self.followers[at];
         follower.mark_active();
-        let (last, commit) =
+        let ExpectedIndexes { last, commit } =
             follower.expected_follower_indexes(self.log.last_index(), self.hard_state.commit);
         let needs_retransmission = rule!(
             self.instrumentation,
@@ -340,7 +344,8 @@ impl<O: Instrumentation> Peer<O> {
             self.hard_state.commit = to;
             self.report_commit(|peer| {
                 let matched = peer.values_by_voter(own, Progress::matched);
-                let has_entry = |voter| matched.iter().any(|pair| pair.0 == voter && pair.1 >= to);
+                let has_entry =
+                    |voter| matched.iter().any(|&(id, index)| id == voter && index >= to);
                 CommitEvidence::Quorum {
                     joint: JointCount::new(peer.membership.state(), &has_entry),
                     matched,
@@ -359,28 +364,25 @@ impl<O: Instrumentation> Peer<O> {
         own: LogIndex,
         value: impl Fn(&Progress) -> LogIndex,
     ) -> LogIndex {
-        let incoming =
-            self.majority_value(own, self.voter_sets.incoming, |f| f.voter_sets.incoming, &value);
+        let incoming = self.majority_value(own, |sets| sets.incoming, &value);
         if !self.membership.is_joint() {
             return incoming;
         }
-        let outgoing =
-            self.majority_value(own, self.voter_sets.outgoing, |f| f.voter_sets.outgoing, &value);
+        let outgoing = self.majority_value(own, |sets| sets.outgoing, &value);
         rule!(self.instrumentation, joint_quorum_index(incoming, outgoing))
     }
 
     fn majority_value(
         &mut self,
         own: LogIndex,
-        includes_self: bool,
-        is_member: impl Fn(&Progress) -> bool,
+        is_member: impl Fn(VoterSets) -> bool,
         value: impl Fn(&Progress) -> LogIndex,
     ) -> LogIndex {
         self.scratch.clear();
-        if includes_self {
+        if is_member(self.voter_sets) {
             self.scratch.push(own);
         }
-        let followers = self.followers.iter().filter(|follower| is_member(follower));
+        let followers = self.followers.iter().filter(|follower| is_member(follower.voter_sets));
         self.scratch.extend(followers.map(value));
         rule!(self.instrumentation, quorum_index(&mut self.scratch))
     }
@@ -404,8 +406,7 @@ impl<O: Instrumentation> Peer<O> {
                     .unwrap_or_default()
             }
         };
-        let voters = self.membership.voters();
-        voters.into_iter().map(|voter| (voter, value_of(voter))).collect()
+        self.membership.voters().into_iter().map(|voter| (voter, value_of(voter))).collect()
     }
 }
 
@@ -490,8 +491,7 @@ impl<O: Instrumentation> Peer<O> {
             self.id,
             prev.index
         );
-        let known = from.since(prev.index.next());
-        let known = usize::try_from(known).map_or(entries.len(), |known| known.min(entries.len()));
+        let known = entries.partition_point(|entry| entry.index < from);
         self.log.push_batch(entries.skip_first(known));
         self.report_appended_entries(from);
     }

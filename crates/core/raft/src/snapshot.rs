@@ -3,7 +3,8 @@
 use bytes::Bytes;
 use types::id::PeerId;
 use types::raft::{
-    AppendResult, CommitEvidence, EntryKind, LogPosition, Message, MessageBody, RaftFact, Snapshot,
+    AppendResult, CommitEvidence, EntryKind, LogIndex, LogPosition, Message, MessageBody, RaftFact,
+    Snapshot,
 };
 
 use crate::error::{CompactError, SnapshotError, StepError};
@@ -34,12 +35,9 @@ impl<O: Instrumentation> Peer<O> {
         if self.check_accepts_proposals().is_err() {
             return;
         }
-        let at = self.find_follower_position(to);
-        let is_waiting = |at: &usize| {
-            let state = self.followers[*at].state();
-            matches!(state, ProgressState::Snapshot { .. })
-        };
-        if let Some(at) = at.filter(|at| !is_waiting(at)) {
+        if let Some(at) = self.find_follower_position(to)
+            && !matches!(self.followers[at].state(), ProgressState::Snapshot { .. })
+        {
             self.followers[at].force_snapshot_after(self.log.last_index());
             self.report_follower_progress(at);
             self.append_as_leader(EntryKind::NoOp, Bytes::new());
@@ -50,7 +48,8 @@ impl<O: Instrumentation> Peer<O> {
     /// forced snapshot is requested only after the no-op entry from `force_snapshot` is applied.
     pub(crate) fn retry_snapshot_request(&mut self, at: usize) {
         let follower = &self.followers[at];
-        let (to, can_generate) = (follower.id(), follower.next() <= self.applied);
+        let to = follower.id();
+        let can_generate = follower.next() <= self.applied;
         if follower.is_awaiting_snapshot() && can_generate && !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
@@ -74,11 +73,12 @@ impl<O: Instrumentation> Peer<O> {
         to: PeerId,
         snapshot: Snapshot,
     ) -> Result<(), SnapshotError> {
-        let at = self.find_follower_position(to);
-        let Some(at) = at.filter(|&at| self.followers[at].is_awaiting_snapshot()) else {
-            return Err(SnapshotError::NotWanted { to });
-        };
-        let (last, truncated) = (snapshot.last, self.log.truncated());
+        let at = self
+            .find_follower_position(to)
+            .filter(|&at| self.followers[at].is_awaiting_snapshot())
+            .ok_or(SnapshotError::NotWanted { to })?;
+        let last = snapshot.last;
+        let truncated = self.log.truncated();
         if last.index < truncated.index {
             return Err(SnapshotError::TooOld { last, truncated });
         }
@@ -105,7 +105,7 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn compact(&mut self, to: types::raft::LogIndex) -> Result<(), CompactError> {
+    pub(crate) fn compact(&mut self, to: LogIndex) -> Result<(), CompactError> {
         let applied = self.applied.min(self.log.persisted());
         if to > applied {
             return Err(CompactError::NotApplied { to, applied });
@@ -171,7 +171,7 @@ impl<O: Instrumentation> Peer<O> {
     /// committed entries; uncommitted ones are discarded.
     fn restore(&mut self, snapshot: Box<Snapshot>) {
         let common_index = self.hard_state.commit;
-        let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
+        let Snapshot { last, prefix_hash, .. } = *snapshot;
         if self.is_bug_free() {
             assert!(
                 last.index > common_index,

@@ -85,27 +85,16 @@ impl Timer {
     /// Advances the timers. An expired timer fires once and restarts from zero, even if `ticks`
     /// spans several periods.
     pub(crate) fn advance(&mut self, ticks: u32, mode: TimerMode) -> Fired {
-        let advance_timer = |elapsed: &mut u32, limit: u32| {
-            *elapsed = elapsed.saturating_add(ticks);
-            let due = *elapsed >= limit;
-            if due {
-                *elapsed = 0;
+        let election = match mode {
+            TimerMode::Election => count_ticks(&mut self.elapsed, ticks, self.timeout),
+            TimerMode::Heartbeat => false,
+            TimerMode::HeartbeatAndQuorum => {
+                count_ticks(&mut self.elapsed, ticks, self.election_ticks)
             }
-            due
         };
-        let (elapsed, heartbeat) = (&mut self.elapsed, &mut self.heartbeat_elapsed);
-        match mode {
-            TimerMode::Election => {
-                Fired { election: advance_timer(elapsed, self.timeout), heartbeat: false }
-            }
-            TimerMode::Heartbeat => {
-                Fired { election: false, heartbeat: advance_timer(heartbeat, self.heartbeat_ticks) }
-            }
-            TimerMode::HeartbeatAndQuorum => Fired {
-                election: advance_timer(elapsed, self.election_ticks),
-                heartbeat: advance_timer(heartbeat, self.heartbeat_ticks),
-            },
-        }
+        let heartbeat = mode != TimerMode::Election
+            && count_ticks(&mut self.heartbeat_elapsed, ticks, self.heartbeat_ticks);
+        Fired { election, heartbeat }
     }
 
     /// Whether the leader contacted this peer within the minimum election timeout.
@@ -143,12 +132,23 @@ impl Timer {
         let threshold = bound.wrapping_neg() % bound;
         loop {
             let product = u64::from(self.rng.next_u32()) * u64::from(bound);
-            let (high, low) = ((product >> 32) as u32, product as u32);
+            let high = (product >> 32) as u32;
+            let low = product as u32;
             if low >= threshold {
                 return high;
             }
         }
     }
+}
+
+/// Adds `ticks` to a timer. If it reaches `limit`, restarts it and returns `true`.
+fn count_ticks(elapsed: &mut u32, ticks: u32, limit: u32) -> bool {
+    *elapsed = elapsed.saturating_add(ticks);
+    let is_due = *elapsed >= limit;
+    if is_due {
+        *elapsed = 0;
+    }
+    is_due
 }
 
 #[cfg(test)]

@@ -61,10 +61,13 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         self.disk_stalled_ticks = 0;
-        let eligible = self.followers.iter().filter(|follower| {
-            follower.voter_sets.incoming && follower.matched() >= self.hard_state.commit
-        });
-        let best = eligible.max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
+        let best = self
+            .followers
+            .iter()
+            .filter(|follower| {
+                follower.voter_sets.incoming && follower.matched() >= self.hard_state.commit
+            })
+            .max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
         if let Some(to) = best.map(Progress::id) {
             // The transfer request cannot be rejected, because the chosen follower is a voter.
             let _ = self.transfer_leader(to);
