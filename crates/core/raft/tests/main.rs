@@ -9,3 +9,6 @@ mod course;
 mod features;
 mod harness;
 mod hostile;
+// The scripts are files, which a browser cannot read.
+#[cfg(not(target_arch = "wasm32"))]
+mod transcripts;

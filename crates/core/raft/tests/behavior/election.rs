@@ -15,13 +15,6 @@ fn follower_in_term(term_num: u64) -> RawNode {
 }
 
 #[test]
-fn new_peer_starts_as_follower_in_term_zero() {
-    let node = new_node(1, 3, Restored::default());
-    assert_eq!((node.role(), node.leader()), (Role::Follower, None));
-    assert_eq!(node.hard_state(), HardState::default());
-}
-
-#[test]
 fn any_role_becomes_follower_on_higher_term_append() {
     let mut candidate = new_node(1, 3, Restored::default());
     candidate.campaign();
@@ -262,18 +255,6 @@ fn election_succeeds_only_if_majority_responds() {
 }
 
 #[test]
-fn each_peer_can_become_leader() {
-    let mut group = Group::traced(3);
-    for id in 1..=3 {
-        group.campaign(id);
-        let leaders: Vec<u64> =
-            (1..=3).filter(|&other| group.node(other).role() == Role::Leader).collect();
-        assert_eq!(leaders, [id]);
-    }
-    assert_eq!(group.terms(), [3, 3, 3]);
-}
-
-#[test]
 fn campaign_has_no_effect_on_leader() {
     let mut group = Group::traced(1);
     group.campaign(1);
@@ -326,19 +307,6 @@ fn isolated_candidate_adopts_leader_term_on_rejoin() {
 }
 
 #[test]
-fn response_to_stale_heartbeat_deposes_old_leader() {
-    let mut group = Group::traced(3);
-    group.campaign(1);
-    group.member(3).node.advance_ticks(19);
-    group.process_readys(3);
-    group.in_transit.clear();
-    assert_eq!((group.node(3).role(), group.node(3).term()), (Role::Candidate, term(2)));
-    group.member(3).node.step(message(1, 3, 1, heartbeat(0))).expect("step failed");
-    group.settle();
-    assert_eq!((group.node(1).role(), group.node(1).term()), (Role::Follower, term(2)));
-}
-
-#[test]
 fn stale_requests_are_answered_but_stale_responses_are_not() {
     let stale_bodies = [
         append(position(0, 0), entries(&[1]), 0),
@@ -364,21 +332,6 @@ fn stale_requests_are_answered_but_stale_responses_are_not() {
         }
         assert_eq!(node.log().last_index(), index(0));
     }
-}
-
-#[test]
-fn split_vote_resolves_in_next_term() {
-    let mut group = Group::traced(3);
-    group.campaign(1);
-    group.isolate(1);
-    group.member(2).node.campaign();
-    group.member(3).node.campaign();
-    group.settle();
-    assert_eq!(group.roles()[1..], [Role::Candidate, Role::Candidate]);
-    assert_eq!(group.terms()[1..], [2, 2]);
-    group.campaign(2);
-    assert_eq!(group.roles()[1..], [Role::Leader, Role::Follower]);
-    assert_eq!(group.terms()[1..], [3, 3]);
 }
 
 #[test]

@@ -285,19 +285,6 @@ fn idle_group_has_no_ready() {
 }
 
 #[test]
-fn followers_commit_despite_stalled_leader_disk() {
-    let mut group = Group::traced(3);
-    group.campaign(1);
-    group.member(1).is_slow = true;
-    group.propose(1, "word");
-    assert_eq!(group.commit_indexes(), [2, 2, 2]);
-    assert_eq!((group.applied_commands(1).len(), group.applied_commands(2).len()), (0, 1));
-    group.finish_write(1);
-    group.settle();
-    assert_eq!(group.applied_commands(1), ["word"]);
-}
-
-#[test]
 fn follower_does_not_ack_write_lost_in_crash() {
     let mut group = Group::traced(3);
     group.campaign(1);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use raft::Limits;
 use raft::progress::ProgressState;
 use raft::{CORRECT, ProposeError, Restored, Rules};
-use types::raft::{AppendResult, EntryKind, HardState, LogIndex, MessageBody, MessageKind, Role};
+use types::raft::{AppendResult, HardState, LogIndex, MessageBody, MessageKind, Role};
 
 use super::group::{
     Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
@@ -57,15 +57,6 @@ fn non_leader_rejects_proposal_with_leader_hint() {
     let other = Err(ProposeError::NotLeader { leader: Some(peer(2)) });
     assert_eq!(node.propose(Bytes::new()), other);
     assert_eq!(node.log().last_index(), index(0));
-}
-
-#[test]
-fn leader_starts_term_with_no_op() {
-    let mut node = new_node(1, 3, restored_log(&[1]));
-    elect_leader(&mut node);
-    let last = node.log().entry(index(2)).expect("no entry").clone();
-    assert_eq!((last.kind, last.term), (EntryKind::NoOp, term(2)));
-    assert!(last.data.is_empty());
 }
 
 #[test]
@@ -435,19 +426,6 @@ fn all_peers_apply_commands_in_log_order() {
     for id in 1..=3 {
         assert_eq!(group.applied_commands(id), ["one", "two"]);
     }
-}
-
-#[test]
-fn heartbeat_triggers_catch_up_after_partition() {
-    let mut group = Group::traced(5);
-    group.campaign(1);
-    group.isolate(5);
-    group.propose(1, "one");
-    group.propose(1, "two");
-    assert_eq!(group.commit_indexes(), [3, 3, 3, 3, 1]);
-    group.heal();
-    group.send_heartbeats(1);
-    assert_eq!(group.commit_indexes(), [3; 5]);
 }
 
 /// Returns a group in which the leader has committed a fully replicated entry, but the messages

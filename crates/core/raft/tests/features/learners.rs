@@ -125,22 +125,6 @@ fn learner_grants_requested_vote() {
 }
 
 #[test]
-fn promoted_learner_joins_quorum_and_can_campaign() {
-    let mut network = network_with_learner();
-    network.propose_conf_change(1, &add_voter(3));
-    for id in 1..=3 {
-        assert_eq!(network.node(id).voters(), peers(&[1, 2, 3]));
-        assert_eq!(network.node(id).conf_state().learners, []);
-    }
-    network.isolate(2);
-    network.propose(1, "with the vote of 3");
-    assert_eq!(network.node(1).commit(), index(4));
-    network.heal();
-    network.campaign(3);
-    assert_eq!(network.node(3).role(), Role::Leader);
-}
-
-#[test]
 fn acks_sent_before_promotion_count_toward_commit() {
     let mut node = leader_with_learners();
     node.propose("some data".into()).expect("propose failed");

@@ -178,18 +178,6 @@ fn single_voter_needs_no_pre_votes() {
 }
 
 #[test]
-fn isolated_peer_does_not_increment_term() {
-    let mut network = network_with_pre_vote();
-    network.campaign(1);
-    network.isolate(3);
-    for _ in 0..20 {
-        network.tick_until_election(3);
-        network.settle();
-    }
-    assert_eq!(network.terms(), [1; 3]);
-}
-
-#[test]
 fn rejoining_peer_with_shorter_log_does_not_depose_leader() {
     let mut network = network_with_pre_vote();
     network.campaign(1);
@@ -204,27 +192,6 @@ fn rejoining_peer_with_shorter_log_does_not_depose_leader() {
     network.send_heartbeats(1);
     assert_eq!(network.node(3).leader(), Some(peer(1)));
     assert_eq!(network.commit_indexes(), [2; 3]);
-}
-
-/// Check quorum protects the leader even from a candidate with an equally long log. The etcd preset
-/// enables both features.
-#[test]
-fn rejoining_peer_does_not_depose_leader_with_check_quorum() {
-    let mut network =
-        Network::with_config(3, |config| Config { check_quorum: true, ..with_pre_vote(config) });
-    network.campaign(1);
-    network.isolate(3);
-    for _ in 0..5 {
-        network.tick_until_election(3);
-        network.settle();
-    }
-    network.heal();
-    network.campaign(3);
-    assert_eq!(network.node(3).role(), Role::PreCandidate);
-    assert_eq!(network.node(1).role(), Role::Leader);
-    assert_eq!(network.terms(), [1; 3]);
-    network.send_heartbeats(1);
-    assert_eq!(network.node(3).leader(), Some(peer(1)));
 }
 
 #[test]

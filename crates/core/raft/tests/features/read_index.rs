@@ -6,9 +6,9 @@ use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
     Network, acknowledge_log, config, drain_messages, drain_readys, elect, elect_and_commit,
-    heartbeat, heartbeat_response, heartbeat_with_round, index, message, new_node, peer, peers,
-    position, preset_config, read_state, remove_member, request_vote, request_vote_response,
-    restored_with, start, step,
+    heartbeat, heartbeat_response, heartbeat_with_round, index, message, new_node, peers, position,
+    preset_config, read_state, remove_member, request_vote, request_vote_response, restored_with,
+    start, step,
 };
 
 fn elected_leader() -> RawNode {
@@ -26,40 +26,6 @@ fn network_with_leader() -> Network {
     network.campaign(1);
     network.propose(1, "some data");
     network
-}
-
-#[test]
-fn read_waits_for_heartbeat_round() {
-    let mut node = elected_leader();
-    request_read(&mut node, 7);
-    let taken = drain_readys(&mut node);
-    assert_eq!(taken.reads, []);
-    assert_eq!(
-        taken.messages,
-        [
-            message(1, 2, 1, heartbeat_with_round(1, 1)),
-            message(1, 3, 1, heartbeat_with_round(1, 1)),
-        ],
-    );
-    step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
-    // A second response to the same round confirms nothing new.
-    step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
-    assert_eq!(drain_readys(&mut node).reads, []);
-}
-
-#[test]
-fn heartbeats_have_no_round_without_pending_reads() {
-    let mut node = elected_leader();
-    request_read(&mut node, 7);
-    drain_messages(&mut node);
-    step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    drain_messages(&mut node);
-    node.advance_ticks(1);
-    assert_eq!(
-        drain_messages(&mut node),
-        [message(1, 2, 1, heartbeat(1)), message(1, 3, 1, heartbeat(1)),],
-    );
 }
 
 #[test]
@@ -145,14 +111,6 @@ fn single_voter_confirms_own_reads() {
 }
 
 #[test]
-fn follower_forwards_read_to_leader() {
-    let mut network = network_with_leader();
-    network.read_index(2, 7);
-    assert_eq!(network.member(2).reads, [read_state(7, 2)]);
-    assert_eq!(network.member(1).reads, []);
-}
-
-#[test]
 fn follower_read_requires_known_leader() {
     let mut node = new_node(2, 3, Restored::default());
     assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
@@ -186,21 +144,6 @@ fn confirmed_read_survives_step_down() {
 }
 
 #[test]
-fn deposed_leader_never_confirms_read() {
-    let mut network = network_with_leader();
-    network.isolate(1);
-    network.read_index(1, 7);
-    network.campaign(2);
-    network.propose(2, "the leader does not know this");
-    network.heal();
-    network.send_heartbeats(1);
-    network.send_heartbeats(2);
-    assert_eq!(network.node(1).leader(), Some(peer(2)));
-    assert_eq!(network.node(1).commit(), network.node(2).commit());
-    assert_eq!(network.member(1).reads, []);
-}
-
-#[test]
 fn re_elected_leader_drops_reads_from_earlier_term() {
     let mut node = elected_leader();
     request_read(&mut node, 7);
@@ -216,17 +159,6 @@ fn re_elected_leader_drops_reads_from_earlier_term() {
     step(&mut node, 3, 3, heartbeat_response(1, 1, 1));
     assert_eq!(drain_readys(&mut node).reads, []);
     assert_eq!(node.role(), Role::Leader);
-}
-
-#[test]
-fn lost_round_is_recovered_by_next_heartbeat() {
-    let mut network = network_with_leader();
-    network.drop_messages_of_kind(MessageKind::Heartbeat);
-    network.read_index(1, 7);
-    assert_eq!(network.member(1).reads, []);
-    network.heal();
-    network.send_heartbeats(1);
-    assert_eq!(network.member(1).reads, [read_state(7, 2)]);
 }
 
 #[test]

@@ -268,17 +268,6 @@ mod leader_side {
     }
 
     #[test]
-    fn lagging_follower_gets_snapshot_after_compaction() {
-        let mut network = network_with_lagging_follower(2, 10);
-        network.send_heartbeats(1);
-        network.propose(1, "behind it");
-        assert_eq!(network.count_sent_messages(MessageKind::Snapshot), 1);
-        assert_eq!(network.commit_indexes(), [12; 3]);
-        assert_eq!(network.node(2).log().truncated(), position(11, 1));
-        assert_eq!(network.applied_commands(2), ["behind it"]);
-    }
-
-    #[test]
     fn compacting_past_sent_snapshot_triggers_new_snapshot() {
         let mut node = leader_with_snapshot_in_flight();
         node.compact(index(11)).expect("compact failed");

@@ -304,12 +304,18 @@ impl<O: Instrumentation> Network<O> {
         panic!("too many messages; the next one is {:?}", self.in_transit[0]);
     }
 
-    /// Delivers one message, unless the test has cut its link or is dropping messages of its kind.
+    /// Whether the test has cut the link of a message, or is dropping messages of its kind.
+    pub(crate) fn is_lost(&self, message: &Message) -> bool {
+        let link = (message.from.get(), message.to.get());
+        self.cuts.contains(&link) || self.ignored.contains(&message.body.kind())
+    }
+
+    /// Delivers one message, unless it is lost.
     pub(crate) fn deliver(&mut self, message: Message) {
-        let (from, to) = (message.from.get(), message.to.get());
-        let is_lost =
-            self.cuts.contains(&(from, to)) || self.ignored.contains(&message.body.kind());
-        if let (false, Some(member)) = (is_lost, self.members.get_mut(&to)) {
+        let to = message.to.get();
+        if !self.is_lost(&message)
+            && let Some(member) = self.members.get_mut(&to)
+        {
             match member.node.step(message) {
                 // `UnknownPeer` is not a failure, because a removed peer may still send responses.
                 Ok(()) | Err(raft::StepError::UnknownPeer { .. }) => {}
@@ -422,7 +428,7 @@ impl<O: Instrumentation> Network<O> {
 
     /// Asserts Election Safety and State Machine Safety (Raft paper, figure 3): no two peers were
     /// leader in the same term or applied different entries at the same index.
-    fn assert_raft_safety(&self) {
+    pub(crate) fn assert_raft_safety(&self) {
         for (term, leaders) in &self.leaders {
             assert_eq!(leaders.len(), 1, "{leaders:?} led in {term}");
         }

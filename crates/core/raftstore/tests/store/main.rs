@@ -21,3 +21,6 @@ mod removed;
 mod replica_reads;
 mod settings;
 mod snapshots;
+// The scripts are files, which a browser cannot read.
+#[cfg(not(target_arch = "wasm32"))]
+mod transcripts;

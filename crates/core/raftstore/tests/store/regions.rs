@@ -1,15 +1,15 @@
 //! Multi-region tests: membership changes, compaction, snapshots, splits and peer removal.
 
 use types::{
-    id::{PeerId, RegionId, StoreId},
+    id::{PeerId, StoreId},
     io::{Input, StoreOptions},
     raft::{LogIndex, Message, MessageBody, RaftFact, Role, Term},
     scheduler::{FromScheduler, OperatorStep, ToScheduler},
     store::{
         AdminCommand, AdminRequest, Change, ColumnFamily, Command, CommandResult, PeerMessage,
-        PeerMeta, Proposal, ReadMode, RegionEpoch, ReplyError, Request, StoreMessage,
+        PeerMeta, ReadMode, RegionEpoch, ReplyError, Request, StoreMessage,
     },
-    view::{FIRST_TERM, FactBody, LogEntryView},
+    view::{FIRST_TERM, FactBody},
 };
 
 use raftstore::{Refused, rows::PeerState};
@@ -261,25 +261,6 @@ fn joint_change_replaces_multiple_peers() {
 }
 
 #[test]
-fn learner_replicates_and_can_be_promoted() {
-    let mut env = four_store_cluster(3);
-    env.write(R1, "a", "1");
-    env.run_step(R1, OperatorStep::AddLearner { peer: peer_at(7, 4) });
-    env.run_ms(1_000);
-    assert_eq!(env.keys_on(4, R1), ["a"]);
-    let row = env.node(4).region_state(R1).expect("row should exist");
-    assert_eq!(row.conf_state.learners, [PeerId::new(7)]);
-    env.run_step(R1, OperatorStep::PromoteLearner { peer: peer_at(7, 4) });
-    env.run_ms(500);
-    let row = env.node(4).region_state(R1).expect("row should exist");
-    assert!(row.conf_state.learners.is_empty() && row.conf_state.is_voter(PeerId::new(7)));
-    env.restart(4);
-    env.run_ms(1_000);
-    assert_eq!(env.keys_on(4, R1), ["a"]);
-    env.assert_consistent();
-}
-
-#[test]
 fn lagging_store_gets_snapshot_after_compaction() {
     let options = StoreOptions { log_gc_entries: 10, ..base_options() };
     let mut env = TestEnv::with_options(3, 3, options);
@@ -305,38 +286,6 @@ fn lagging_store_gets_snapshot_after_compaction() {
     env.restart(lagging);
     env.run_ms(1_000);
     assert_eq!(env.keys_on(lagging, R1), keys);
-    env.assert_consistent();
-}
-
-#[test]
-fn split_creates_independent_regions() {
-    let mut env = four_store_cluster(3);
-    for key in ["a", "b", "m", "x"] {
-        env.write(R1, key, key);
-    }
-    env.split_region("m", &[11, 12, 13]);
-    env.run_ms(500);
-    assert_eq!(env.read(R1, "b").as_deref(), Some("b"));
-    assert_eq!(env.read(R2, "x").as_deref(), Some("x"));
-    for n in 1..=3 {
-        let log = env.node(n).peer(R1).expect("peer should exist").log;
-        let is_split = |entry: &LogEntryView| matches!(entry.proposal, Some(Proposal::Split(_)));
-        assert_eq!(log.iter().filter(|entry| is_split(entry)).count(), 1);
-        assert_eq!(env.keys_on(n, R1), ["a", "b"]);
-        assert_eq!(env.keys_on(n, R2), ["m", "x"]);
-        let (left, right) = (env.region_on(n, R1), env.region_on(n, R2));
-        assert_eq!((left.end, right.start), (to_bytes("m"), to_bytes("m")));
-        assert_eq!((left.epoch.version, right.epoch.version), (2, 2));
-    }
-    let wrong = env.call_region(R1, get("x"));
-    assert_eq!(wrong, Err(ReplyError::KeyNotInRegion { region: R1 }));
-    for n in 1..=3 {
-        env.restart(n);
-    }
-    env.run_ms(2_000);
-    env.write(R2, "z", "z");
-    assert_eq!(env.read(R1, "a").as_deref(), Some("a"));
-    assert_eq!(env.read(R2, "z").as_deref(), Some("z"));
     env.assert_consistent();
 }
 
@@ -403,24 +352,6 @@ fn cross_region_batch_is_rejected_before_proposal() {
     assert_eq!(refused, Err(ReplyError::KeyNotInRegion { region: R1 }));
     let view = env.node(leader).peer(R1).expect("leader should exist");
     assert_eq!((view.last, view.data_len), (last, 0));
-}
-
-#[test]
-fn epoch_not_match_error_lists_region_containing_key() {
-    let mut env = four_store_cluster(3);
-    env.write(R1, "a", "1");
-    env.split_region("m", &[11, 12, 13]);
-    let leader = env.wait_for_leader_of(R1);
-    let old = env.submit(leader, get("x"));
-    env.settle();
-    let responses = env.replies_to(old);
-    match &responses[0].result {
-        Err(ReplyError::EpochNotMatch { current }) => {
-            let ids: Vec<RegionId> = current.iter().map(|region| region.id).collect();
-            assert_eq!(ids, [R1, R2]);
-        }
-        other => panic!("{other:?}"),
-    }
 }
 
 #[test]
