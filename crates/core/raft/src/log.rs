@@ -340,6 +340,12 @@ impl<O: Instrumentation> Log<O> {
         self.assert_consistent();
     }
 
+    /// Only for [`crate::RawNode::canonical_hash`].
+    pub(crate) fn clear_batching(&mut self) {
+        self.tail = self.entries(self.first_index(), self.last.index).cloned().collect();
+        self.batches.clear();
+    }
+
     /// Records the term, position and hash of a newly appended entry.
     fn record_appended(&mut self, entry: &Entry) {
         assert!(

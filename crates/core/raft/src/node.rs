@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use serde::Serialize;
+use types::codec;
 use types::id::PeerId;
 use types::raft::{
     ConfChange, ConfState, Entries, HardState, LogIndex, LogPosition, Message, RaftFact, ReadId,
@@ -537,6 +538,19 @@ impl<O: Instrumentation> RawNode<O> {
     /// Merges log batches so that clones of this peer use less memory. Does not affect behavior.
     pub fn merge_log_batches(&mut self) {
         self.peer.log.merge_batches();
+    }
+
+    /// A hash of the state without the random election timeout, the numbering of the Readys and the
+    /// batching of the log. Peers with the same hash make the same decisions, except for when their
+    /// election timer fires, so a model checker can treat them as one state.
+    #[must_use]
+    pub fn canonical_hash(&self) -> u64 {
+        let mut node = self.clone();
+        node.number = 0;
+        node.peer.writes.clear_numbers();
+        node.peer.timer.clear_randomness();
+        node.peer.log.clear_batching();
+        codec::hash_of(&node)
     }
 
     /// The replication progress of each follower, sorted by ID. Empty if this peer is not the

@@ -124,6 +124,12 @@ impl Timer {
         self.timeout = self.election_ticks + self.random_below(self.election_ticks);
     }
 
+    /// Only for [`crate::RawNode::canonical_hash`].
+    pub(crate) fn clear_randomness(&mut self) {
+        self.rng = Xoshiro256StarStar::seed_from_u64(0);
+        self.timeout = self.election_ticks;
+    }
+
     /// Returns a uniformly random number in [0, bound), using the high half of a 64-bit product and
     /// rejection sampling to avoid bias (Lemire, "Fast Random Integer Generation in an Interval",
     /// 2019).

@@ -44,6 +44,13 @@ impl Writes {
         }
     }
 
+    /// Only for [`crate::RawNode::canonical_hash`].
+    pub(crate) fn clear_numbers(&mut self) {
+        for write in &mut self.pending {
+            write.number = 0;
+        }
+    }
+
     /// Removes the oldest write if it belongs to Ready `number` or an earlier one.
     pub(crate) fn pop_completed(&mut self, number: u64) -> Option<Write> {
         if self.pending.front()?.number <= number { self.pending.pop_front() } else { None }
