@@ -109,8 +109,8 @@ impl Flavor for SliceFlavor<'_> {
 
     #[inline]
     fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        let slot = self.bytes.get_mut(self.len);
-        *slot.ok_or(postcard::Error::SerializeBufferFull)? = byte;
+        let slot = self.bytes.get_mut(self.len).ok_or(postcard::Error::SerializeBufferFull)?;
+        *slot = byte;
         self.len += 1;
         Ok(())
     }
@@ -121,8 +121,7 @@ impl Flavor for SliceFlavor<'_> {
             return bytes.iter().try_for_each(|byte| self.try_push(*byte));
         }
         let end = self.len + bytes.len();
-        let slot = self.bytes.get_mut(self.len..end);
-        let slot = slot.ok_or(postcard::Error::SerializeBufferFull)?;
+        let slot = self.bytes.get_mut(self.len..end).ok_or(postcard::Error::SerializeBufferFull)?;
         slot.copy_from_slice(bytes);
         self.len = end;
         Ok(())

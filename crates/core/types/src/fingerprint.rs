@@ -37,8 +37,7 @@ pub fn hash<T: Serialize + ?Sized>(value: &T) -> u64 {
 pub fn chain<T: Serialize + ?Sized>(previous: u64, value: &T) -> u64 {
     let mut hasher = Hasher(previous);
     hasher.write_u64(1);
-    let result = value.serialize(&mut hasher);
-    result.expect("failed to hash value");
+    value.serialize(&mut hasher).expect("failed to hash value");
     hasher.0
 }
 
@@ -204,8 +203,10 @@ impl Serializer for &mut Hasher {
 
     #[inline]
     fn serialize_seq(self, len: Option<usize>) -> Result<Self, HashError> {
-        let unknown = || ser::Error::custom("sequence length is unknown");
-        self.write_len(len.ok_or_else(unknown)?);
+        let Some(len) = len else {
+            return Err(ser::Error::custom("sequence length is unknown"));
+        };
+        self.write_len(len);
         Ok(self)
     }
 

@@ -12,7 +12,7 @@
 //! * Output for the page and the checkers: [`frame`], [`view`], [`verdict`], [`export`],
 //!   [`recovery`].
 //! * Deterministic encoding and hashing: [`codec`] and [`fingerprint`].
-//! * Collections that keep the WebAssembly programs small: [`sorted`] and [`sort`].
+//! * Maps and sets that are fast with few entries: [`sorted`].
 
 #![deny(clippy::float_arithmetic)]
 

@@ -45,8 +45,7 @@ impl Region {
     /// Whether both regions have their peers on the same stores.
     #[must_use]
     pub fn is_aligned_with(&self, other: &Self) -> bool {
-        let mut peers = self.peers.iter();
         self.peers.len() == other.peers.len()
-            && peers.all(|peer| other.peer_on(peer.store).is_some())
+            && self.peers.iter().all(|peer| other.peer_on(peer.store).is_some())
     }
 }

@@ -67,8 +67,11 @@ impl Permission {
         if text == NONE {
             return Some(Vec::new());
         }
-        let find = |name| PERMISSIONS.iter().find(|(known, _)| *known == name);
-        let permissions = text.split_whitespace().map(|name| Some(find(name)?.1));
-        permissions.collect::<Option<Vec<Self>>>().filter(|permissions| !permissions.is_empty())
+        let mut permissions = Vec::new();
+        for name in text.split_whitespace() {
+            let (_, permission) = PERMISSIONS.iter().find(|(known, _)| *known == name)?;
+            permissions.push(*permission);
+        }
+        (!permissions.is_empty()).then_some(permissions)
     }
 }

@@ -64,10 +64,9 @@ impl Command {
         let Self::ReplicaRead { cf, key, scan, .. } = self else {
             return Cow::Borrowed(self);
         };
-        let (cf, key) = (*cf, key.clone());
         Cow::Owned(match scan.clone() {
-            None => Self::Get { cf, key },
-            Some((end, limit)) => Self::Scan { cf, start: key, end, limit },
+            None => Self::Get { cf: *cf, key: key.clone() },
+            Some((end, limit)) => Self::Scan { cf: *cf, start: key.clone(), end, limit },
         })
     }
 

@@ -182,9 +182,10 @@ impl SettingSpec {
     ///
     /// Returns [`SettingError::Unknown`] if there is no such setting.
     pub fn by_name(name: &str) -> Result<&'static Self, SettingError> {
-        let unknown = || SettingError::Unknown { name: name.to_owned() };
-        let row = TABLE.iter().find(|spec| spec.name == name);
-        row.ok_or_else(unknown)
+        TABLE
+            .iter()
+            .find(|spec| spec.name == name)
+            .ok_or_else(|| SettingError::Unknown { name: name.to_owned() })
     }
 
     /// The unit of the value, such as `ms`, or an empty string if it has none.
@@ -227,8 +228,7 @@ impl SettingSpec {
     pub fn set(&self, settings: &mut Settings, value: u64) -> Result<(), SettingError> {
         let Domain { min, max, .. } = self.domain;
         if !(min..=max).contains(&value) {
-            let name = self.name.to_owned();
-            return Err(SettingError::OutOfRange { name, value, min, max });
+            return Err(SettingError::OutOfRange { name: self.name.to_owned(), value, min, max });
         }
         (self.set)(settings, value);
         Ok(())
@@ -246,12 +246,12 @@ impl SettingSpec {
             "" if self.option_names().contains(&"on") => "on",
             trimmed => trimmed,
         };
-        let choices = (0..).zip(self.option_names());
-        if let Some((value, _)) = choices.into_iter().find(|(_, name)| **name == trimmed) {
-            return Ok(value);
+        if let Some(index) = self.option_names().iter().position(|name| *name == trimmed) {
+            return Ok(index as u64);
         }
         trimmed.parse().map_err(|_| {
-            let (name, text) = (self.name.to_owned(), text.to_owned());
+            let name = self.name.to_owned();
+            let text = text.to_owned();
             if self.option_names().is_empty() {
                 return SettingError::NotANumber { name, text };
             }
@@ -350,8 +350,10 @@ impl Settings {
         for (smaller, larger, min_gap) in ordered {
             let is_disabled = larger == "region_max_bytes" && self.region_max_bytes == 0;
             if !is_disabled && self.get(smaller).map(|value| value + min_gap) > self.get(larger) {
-                let (smaller, larger) = (smaller.to_owned(), larger.to_owned());
-                return Err(SettingError::Order { smaller, larger });
+                return Err(SettingError::Order {
+                    smaller: smaller.to_owned(),
+                    larger: larger.to_owned(),
+                });
             }
         }
         Ok(self)

@@ -1,9 +1,9 @@
 //! Small maps and sets backed by sorted vectors.
 //!
-//! Most maps in a cluster have one entry per store or region. At that size, a vector is faster than
-//! a tree and generates a tenth of the code. With trees, the WebAssembly module that runs the
-//! cluster would be a third larger. For many thousands of entries, use a
-//! [`BTreeMap`](std::collections::BTreeMap).
+//! Most maps in a cluster have one entry per store or region, and the engine iterates over them
+//! and clones them often. With up to 100 small entries, a vector does both faster than a tree, and
+//! keeps up in lookups and updates. An insertion or removal takes linear time, so use a
+//! [`BTreeMap`](std::collections::BTreeMap) for thousands of entries.
 //!
 //! The methods and serialized form match `BTreeMap` and `BTreeSet`.
 

@@ -59,12 +59,9 @@ impl ClockRate {
     /// between 0.5 and 2.
     #[must_use]
     pub const fn is_valid(self) -> bool {
-        self.numer >= 1
-            && self.denom >= 1
-            && self.numer <= Self::MAX_COMPONENT
-            && self.denom <= Self::MAX_COMPONENT
-            && self.numer <= 2 * self.denom
-            && self.denom <= 2 * self.numer
+        let is_in_range = matches!(self.numer, 1..=Self::MAX_COMPONENT)
+            && matches!(self.denom, 1..=Self::MAX_COMPONENT);
+        is_in_range && self.numer <= 2 * self.denom && self.denom <= 2 * self.numer
     }
 }
 
@@ -119,7 +116,8 @@ fn scale_duration(us: u64, numer: u32, denom: u32, round_up: bool) -> u64 {
     if numer == denom {
         return us;
     }
-    let (product, denom) = (u128::from(us) * u128::from(numer), u128::from(denom.max(1)));
+    let product = u128::from(us) * u128::from(numer);
+    let denom = u128::from(denom.max(1));
     let quotient = if round_up { product.div_ceil(denom) } else { product / denom };
     u64::try_from(quotient).unwrap_or(u64::MAX)
 }

@@ -77,7 +77,7 @@ impl UntilEvent {
         Until { event: self, store: None, region: None }
     }
 
-    fn matches_fact(self, body: &FactBody, before: (Term, LogIndex)) -> bool {
+    fn matches_fact(self, body: &FactBody, term_before: Term, commit_before: LogIndex) -> bool {
         match (self, body) {
             (Self::Split, FactBody::RegionChanged { by, .. }) => *by == RegionChange::Split,
             (_, FactBody::Raft(fact)) => match (self, fact) {
@@ -90,10 +90,10 @@ impl UntilEvent {
                     matches!(evidence, CommitEvidence::Quorum { .. })
                 }
                 (Self::Term(term), RaftFact::TermChanged { to, .. }) => {
-                    before.0 < term && term <= *to
+                    term_before < term && term <= *to
                 }
                 (Self::Index(index), RaftFact::Committed { to, .. }) => {
-                    before.1 < index && index <= *to
+                    commit_before < index && index <= *to
                 }
                 (Self::Snapshot, RaftFact::SnapshotSent { .. })
                 | (Self::Members, RaftFact::ConfChanged { .. }) => true,
@@ -115,14 +115,13 @@ impl Until {
         let store_matches = self.store.is_none_or(|only| store == Some(only));
         let region_matches =
             region.is_none_or(|region| self.region.is_none_or(|only| region == only));
-        store_matches
-            && region_matches
-            && match occurrence {
-                Occurrence::Fact { fact, before } => {
-                    self.event.matches_fact(&fact.fact.body, *before)
-                }
-                Occurrence::Other(other) => other.event == self.event,
+        let event_matches = match occurrence {
+            Occurrence::Fact { fact, before: (term, commit) } => {
+                self.event.matches_fact(&fact.fact.body, *term, *commit)
             }
+            Occurrence::Other(other) => other.event == self.event,
+        };
+        store_matches && region_matches && event_matches
     }
 }
 

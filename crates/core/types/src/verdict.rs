@@ -474,7 +474,8 @@ mod tests {
             Invariant::ALL.into_iter().filter(|invariant| invariant.label_prefix() == 'R');
         let numbers: Vec<u8> = single_group.map(Invariant::number).collect();
         assert_eq!(numbers, (1..=17).collect::<Vec<u8>>());
-        let multi_region = Invariant::ALL.into_iter().filter(|it| it.label_prefix() == 'M');
+        let multi_region =
+            Invariant::ALL.into_iter().filter(|invariant| invariant.label_prefix() == 'M');
         let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();
         numbers.sort_unstable();
         assert_eq!(numbers, (1..=15).collect::<Vec<u8>>());

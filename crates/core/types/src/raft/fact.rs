@@ -19,8 +19,13 @@ impl JointCount {
     #[must_use]
     pub fn new(members: &ConfState, agrees: &dyn Fn(PeerId) -> bool) -> Option<Self> {
         let count = |voters: &[PeerId]| {
-            let add = |(yes, all), voter: &PeerId| (yes + u32::from(agrees(*voter)), all + 1);
-            voters.iter().fold((0, 0), add)
+            let mut agreeing = 0;
+            let mut total = 0;
+            for voter in voters {
+                agreeing += u32::from(agrees(*voter));
+                total += 1;
+            }
+            (agreeing, total)
         };
         members
             .is_joint()

@@ -4,7 +4,6 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use crate::id::PeerId;
-use crate::sort;
 
 /// The membership of a group (etcd: `ConfState`). All lists are sorted.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -24,7 +23,7 @@ impl ConfState {
     /// Creates a membership with the given voters and no learners.
     #[must_use]
     pub fn from_voters(mut voters: Vec<PeerId>) -> Self {
-        sort::ascending(&mut voters);
+        voters.sort();
         Self { voters, ..Self::default() }
     }
 

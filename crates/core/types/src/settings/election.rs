@@ -77,13 +77,11 @@ impl Settings {
         let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
         let fails = |p_win: u64| probability_pow(PPM_SCALE - p_win, attempts) > MAX_FAILURE_PPM;
         if fails(PPM_SCALE * 9 / 10) {
-            let timeout_ms = 2 * timeout_ms;
-            Some(ElectionWarning::TimeoutTooLong { timeout_ms })
+            Some(ElectionWarning::TimeoutTooLong { timeout_ms: 2 * timeout_ms })
         } else if fails(uncontested) {
             Some(too_slow)
         } else if fails(uncontested * quorum_responds / PPM_SCALE) {
-            let loss_permille = self.loss_permille;
-            Some(ElectionWarning::TooLossy { loss_permille })
+            Some(ElectionWarning::TooLossy { loss_permille: self.loss_permille })
         } else {
             None
         }

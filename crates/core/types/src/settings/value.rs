@@ -42,8 +42,7 @@ pub(super) struct Domain {
 
 /// Returns the domain of a numeric setting: the integers from `min` to `max`, inclusive.
 pub(super) const fn range(min: u64, max: u64, unit: &'static str) -> Domain {
-    let names = &[];
-    Domain { unit, min, max, names }
+    Domain { unit, min, max, names: &[] }
 }
 
 /// Returns the domain of a setting whose options are the values of `T`.
@@ -79,9 +78,7 @@ pub(super) trait Choice: Copy + PartialEq + 'static {
 
 impl<T: Choice> Value for T {
     fn to_number(self) -> u64 {
-        let numbers = (0..).zip(Self::VALUES);
-        let mut found = numbers.filter(|(_, value)| **value == self);
-        found.next().map_or(0, |(number, _)| number)
+        Self::VALUES.iter().position(|value| *value == self).map_or(0, |index| index as u64)
     }
 
     fn from_number(number: u64) -> Option<Self> {
