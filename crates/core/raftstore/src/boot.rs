@@ -158,11 +158,9 @@ impl Store {
                 continue;
             }
             let region = &state.region;
-            let mut others = self.ranges.overlapping(&region.start, &region.end);
-            if let Some(other) = others.next() {
+            if let Some(other) = self.ranges.overlapping(&region.start, &region.end).next() {
                 return Err(inconsistency_error(region.id, format!("it overlaps {other}")));
             }
-            drop(others);
             self.ranges.insert(region);
         }
         Ok(())
@@ -200,19 +198,17 @@ impl Store {
         let meta = row.region.peer_on(self.id).filter(|_| row.state.has_range());
         let (meta, conf_state) = match (meta, row.state) {
             (Some(meta), _) => (meta, Some(row.conf_state)),
-            (None, PeerState::Uninitialized) => {
-                let (id, store) = (row.peer, self.id);
-                (PeerMeta { id, store }, None)
-            }
+            (None, PeerState::Uninitialized) => (PeerMeta { id: row.peer, store: self.id }, None),
             (None, _) => return Err(missing_peer_error(id, self.id)),
         };
         let state = InitialState { region: row.region, storage, data, sessions };
         let mut peer = make_peer(self, meta, state, entries, conf_state)?;
         if let PeerState::Merging { prepare } = row.state {
             peer.merge.prepared = Some(prepare);
-            let missing =
-                || inconsistency_error(id, format!("its merge entry {prepare} is missing"));
-            peer.prepared_merge().ok_or_else(missing)?;
+            if peer.prepared_merge().is_none() {
+                let reason = format!("its merge entry {prepare} is missing");
+                return Err(inconsistency_error(id, reason));
+            }
         }
         match snapshot {
             StoredSnapshot::None => {}
@@ -288,14 +284,12 @@ impl StoredSnapshot {
         let state = rows.region.as_ref().map(|state| state.state);
         if state == Some(PeerState::Applying) {
             let reason = "the snapshot being applied is unreadable".to_owned();
-            let installing = Installing::from_rows(rows);
-            return installing
+            return Installing::from_rows(rows)
                 .map(|installing| Self::Installing(Box::new(installing)))
                 .ok_or_else(|| inconsistency_error(region, reason));
         }
         let Some(origin) = rows.snapshot.clone() else {
-            let is_empty = rows.chunks.is_empty();
-            return Ok(if is_empty { Self::None } else { Self::Inconsistent });
+            return Ok(if rows.chunks.is_empty() { Self::None } else { Self::Inconsistent });
         };
         let receiving = Receiving::from_rows(origin, &rows.chunks);
         Ok(receiving.map_or(Self::Inconsistent, |receiving| Self::Receiving(Box::new(receiving))))
@@ -324,14 +318,17 @@ pub(crate) fn make_peer(
     store: &Store,
     meta: PeerMeta,
     state: InitialState,
-    entries: Vec<Entry>,
+    mut entries: Vec<Entry>,
     conf_state: Option<ConfState>,
 ) -> Result<Peer, Stop> {
     let region = state.region.id;
     let options = &store.options;
     let voters: Vec<_> = state.region.peers.iter().map(|peer| peer.id).collect();
-    let from_voters = || ConfState::from_voters(voters.clone());
-    let conf_state = (!voters.is_empty()).then(|| conf_state.unwrap_or_else(from_voters));
+    let conf_state = if voters.is_empty() {
+        None
+    } else {
+        conf_state.or_else(|| Some(ConfState::from_voters(voters.clone())))
+    };
     let refusal_us = u64::from(options.election_ticks) * options.tick_us;
     let lease = needs_lease(options.read_mode)
         .then_some(Lease { duration_us: refusal_us / LEASE_DIVISOR, refusal_us });
@@ -346,10 +343,9 @@ pub(crate) fn make_peer(
     };
     let apply = state.storage.apply_state();
     let rules = store.rules;
-    let (truncated, last) = (apply.truncated.index, state.storage.last_index());
-    let end = (rules.last_index_on_restart)(truncated, last);
+    let truncated = apply.truncated.index;
+    let end = (rules.last_index_on_restart)(truncated, state.storage.last_index());
     let applied = (rules.applied_index_on_restart)(truncated, apply.applied);
-    let mut entries = entries;
     entries.retain(|entry| entry.index <= end);
     let restored = Restored {
         hard_state: state.storage.hard_state(),
@@ -362,6 +358,5 @@ pub(crate) fn make_peer(
     let instrumentation = Instrumented { rules: rules.raft, ..Instrumented::TRACED };
     let raft = RawNode::with_instrumentation(raft_config, restored, instrumentation)
         .map_err(|error| inconsistency_error(region, error.to_string()))?;
-    let since = (applied, store.ticks());
-    Ok(Peer::new(meta, rules, raft, state, since))
+    Ok(Peer::new(meta, rules, raft, state, applied, store.ticks()))
 }

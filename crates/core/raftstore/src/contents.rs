@@ -148,8 +148,7 @@ pub(crate) fn join_log_runs(
     for (first, run) in runs {
         let next = starts.next();
         if first.since(end.index) > 1 {
-            let (from, to) = (end.index.next(), first.prev());
-            return Err(Inconsistency::Gap { from, to });
+            return Err(Inconsistency::Gap { from: end.index.next(), to: first.prev() });
         }
         let valid = |entry: &&Entry| next.is_none_or(|next| entry.index < *next);
         for entry in run.entries.iter().take_while(valid) {
@@ -172,7 +171,9 @@ pub(crate) fn find_state_inconsistencies(
     apply: &ApplyState,
 ) -> Vec<Inconsistency> {
     let mut found = Vec::new();
-    let (last, commit, applied) = (raft.last.index, raft.hard_state.commit, apply.applied);
+    let last = raft.last.index;
+    let commit = raft.hard_state.commit;
+    let applied = apply.applied;
     let truncated = apply.truncated.index;
     if applied > last {
         found.push(Inconsistency::AppliedAboveLast { applied, last });
@@ -187,8 +188,7 @@ pub(crate) fn find_state_inconsistencies(
         found.push(Inconsistency::TruncatedAboveApplied { truncated, applied });
     }
     if raft.last.term > raft.hard_state.term {
-        let (last, term) = (raft.last.term, raft.hard_state.term);
-        found.push(Inconsistency::TermAhead { last, term });
+        found.push(Inconsistency::TermAhead { last: raft.last.term, term: raft.hard_state.term });
     }
     found
 }

@@ -42,6 +42,13 @@ pub(crate) struct RowBatch {
     pub(crate) is_last: bool,
 }
 
+/// The amount of applied data that has not been written yet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) struct DirtyStats {
+    pub(crate) keys: u64,
+    pub(crate) bytes: u64,
+}
+
 /// Returns a key that sorts after every valid client key.
 fn max_key_bound() -> Bytes {
     let longest = usize::try_from(MAX_KEY_BYTES).unwrap_or(usize::MAX);
@@ -82,8 +89,7 @@ impl Data {
             None => family.remove(key),
         }
         let after = family.sums();
-        let hash = self.hash.wrapping_sub(before.hash);
-        self.hash = hash.wrapping_add(after.hash);
+        self.hash = self.hash.wrapping_sub(before.hash).wrapping_add(after.hash);
         self.bytes = self.bytes - before.bytes + after.bytes;
     }
 
@@ -134,8 +140,7 @@ impl Data {
     /// returns the first key, which would produce an empty region. Only the largest column family
     /// is scanned, with `bytes` scaled to its share of the data.
     pub(crate) fn find_split_key(&self, bytes: u64) -> Option<Bytes> {
-        let size = |pairs: &&Pairs| pairs.sums().bytes;
-        let pairs = self.families.values().max_by_key(size)?;
+        let pairs = self.families.values().max_by_key(|pairs| pairs.sums().bytes)?;
         let share = bytes.saturating_mul(pairs.sums().bytes) / self.bytes.max(1);
         pairs.find_split_key(share).cloned()
     }
@@ -161,12 +166,12 @@ impl Data {
         pair: Option<&'a (ColumnFamily, Bytes)>,
     ) -> impl Iterator<Item = (ColumnFamily, &'a Bytes, &'a Bytes)> {
         let first = pair.map_or(ColumnFamily::ALL[0], |(cf, _)| *cf);
-        let families = self.families.range(first..);
-        families.flat_map(move |(cf, pairs)| {
-            let from = pair.filter(|(after, _)| after == cf);
-            let from = from.map_or(Bound::Unbounded, |(_, key)| Bound::Excluded(key));
-            let pairs = pairs.range(from, Bound::Unbounded);
-            pairs.map(|(key, value)| (*cf, key, value))
+        self.families.range(first..).flat_map(move |(cf, pairs)| {
+            let from = match pair {
+                Some((last_cf, last_key)) if last_cf == cf => Bound::Excluded(last_key),
+                _ => Bound::Unbounded,
+            };
+            pairs.range(from, Bound::Unbounded).map(|(key, value)| (*cf, key, value))
         })
     }
 
@@ -185,9 +190,8 @@ impl Data {
                 return batch;
             }
             batch.end = Some((cf, key.clone()));
-            let key = key.clone();
             let content = Content::Data(value.clone());
-            let row = rows::encode(RowKey::Data { cf, key }, &content);
+            let row = rows::encode(RowKey::Data { cf, key: key.clone() }, &content);
             batch.rows.push(RowOp::Put(row));
         }
         batch.is_last = true;
@@ -197,8 +201,7 @@ impl Data {
     /// Returns the operations that delete all data rows in the region's range, `start` to `end`.
     pub(crate) fn delete_range_ops(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
         let has_rows = |cf: &ColumnFamily| {
-            let pairs = self.families.get(cf);
-            let has_pairs = pairs.is_some_and(|pairs| pairs.sums().len > 0);
+            let has_pairs = self.families.get(cf).is_some_and(|pairs| pairs.sums().len > 0);
             has_pairs || self.dirty.iter().any(|(dirty, _)| dirty == cf)
         };
         clear_range_ops(ColumnFamily::ALL.into_iter().filter(has_rows), start, end)
@@ -232,8 +235,7 @@ impl Data {
 
     /// The number of key-value pairs.
     pub(crate) fn len(&self) -> u64 {
-        let families = self.families.values();
-        families.map(|family| family.sums().len).sum()
+        self.families.values().map(|family| family.sums().len).sum()
     }
 
     /// The hash of all pairs. Replicas that have applied the same entries have the same hash.
@@ -242,22 +244,24 @@ impl Data {
     }
 
     /// Returns the number of dirty keys and an upper bound on their size in bytes.
-    pub(crate) fn dirty_stats(&self) -> (u64, u64) {
-        (self.dirty.len() as u64, self.dirty_bytes)
+    pub(crate) fn dirty_stats(&self) -> DirtyStats {
+        DirtyStats { keys: self.dirty.len() as u64, bytes: self.dirty_bytes }
     }
 
     /// Returns the row operations for all changes since the last flush.
     pub(crate) fn flush(&mut self) -> Vec<RowOp> {
         self.dirty_bytes = 0;
         let dirty = std::mem::take(&mut self.dirty);
-        let op = |(cf, key): (ColumnFamily, Bytes)| match self.get(cf, &key) {
-            Some(value) => {
-                let content = Content::Data(value.clone());
-                RowOp::Put(rows::encode(RowKey::Data { cf, key }, &content))
-            }
-            None => RowOp::Delete(RowKey::Data { cf, key }),
-        };
-        dirty.into_iter().map(op).collect()
+        dirty
+            .into_iter()
+            .map(|(cf, key)| match self.get(cf, &key) {
+                Some(value) => {
+                    let content = Content::Data(value.clone());
+                    RowOp::Put(rows::encode(RowKey::Data { cf, key }, &content))
+                }
+                None => RowOp::Delete(RowKey::Data { cf, key }),
+            })
+            .collect()
     }
 }
 
@@ -276,11 +280,13 @@ pub(crate) fn clear_range_ops(
     end: &Bytes,
 ) -> Vec<RowOp> {
     let end = if end.is_empty() { max_key_bound() } else { end.clone() };
-    let range = |cf: ColumnFamily| {
-        let key = |key: &Bytes| RowKey::Data { cf, key: key.clone() };
-        RowOp::DeleteRange { from: key(start), to: key(&end) }
-    };
-    families.into_iter().map(range).collect()
+    families
+        .into_iter()
+        .map(|cf| RowOp::DeleteRange {
+            from: RowKey::Data { cf, key: start.clone() },
+            to: RowKey::Data { cf, key: end.clone() },
+        })
+        .collect()
 }
 
 #[cfg(test)]
@@ -317,11 +323,11 @@ mod tests {
         data.put(CF, &static_bytes("b"), static_bytes(""));
         data.delete(CF, &static_bytes("b"));
         data.delete(CF, &static_bytes("never"));
-        assert_eq!(data.dirty_stats().0, 2);
+        assert_eq!(data.dirty_stats().keys, 2);
         let ops = data.flush();
         assert!(matches!(&ops[0], RowOp::Put(row) if row.value.bytes == static_bytes("2")));
         assert!(matches!(&ops[1], RowOp::Delete(_)) && ops.len() == 2);
-        assert!(data.flush().is_empty() && data.dirty_stats() == (0, 0));
+        assert!(data.flush().is_empty() && data.dirty_stats() == DirtyStats::default());
     }
 
     #[test]

@@ -32,8 +32,7 @@ impl MemoryDisk {
     /// Returns [`Stop::CorruptRow`] if the image's last-cycle row is missing or corrupt.
     pub fn from_image(image: &DiskImage) -> Result<Self, Stop> {
         let cycle = rows::last_cycle(image)?;
-        let rows = image.rows.iter().cloned();
-        let rows = rows.map(|row| (row.key, row.value)).collect();
+        let rows = image.rows.iter().cloned().map(|row| (row.key, row.value)).collect();
         Ok(Self { rows, cycle })
     }
 
@@ -77,8 +76,8 @@ impl MemoryDisk {
             RowOp::DeleteRange { from, to } => {
                 assert_eq!(from.table(), to.table(), "range spans two tables");
                 if from < to {
-                    let range = self.rows.range(from..to);
-                    let deleted: Vec<RowKey> = range.map(|(key, _)| key.clone()).collect();
+                    let deleted: Vec<RowKey> =
+                        self.rows.range(from..to).map(|(key, _)| key.clone()).collect();
                     for key in &deleted {
                         self.rows.remove_mut(key);
                     }
@@ -90,8 +89,7 @@ impl MemoryDisk {
     /// Flips one bit in the row selected by [`row_with_flipped_bit`]. Returns `false` if the disk
     /// is empty.
     pub fn corrupt_row(&mut self, nth: u64) -> bool {
-        let row = row_with_flipped_bit(&self.image(), nth);
-        let Some(row) = row else { return false };
+        let Some(row) = row_with_flipped_bit(&self.image(), nth) else { return false };
         self.rows.insert_mut(row.key, row.value);
         true
     }

@@ -102,7 +102,6 @@ mod apply;
 pub mod audit;
 mod boot;
 mod contents;
-mod crc32;
 mod data;
 pub mod image;
 mod pairs;

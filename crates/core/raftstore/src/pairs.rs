@@ -94,8 +94,7 @@ impl Pairs {
 
     /// The lower bound of the block that a key belongs to.
     fn block_start_key(&self, key: &Bytes) -> Option<&Bytes> {
-        let mut before = self.blocks.range::<Bytes, _>(..=key);
-        before.next_back().map(|(start, _)| start)
+        self.blocks.range::<Bytes, _>(..=key).next_back().map(|(start, _)| start)
     }
 
     pub(crate) fn get(&self, key: &Bytes) -> Option<&Bytes> {
@@ -179,11 +178,11 @@ impl Pairs {
         from: Bound<&'a Bytes>,
         to: Bound<&'a Bytes>,
     ) -> impl Iterator<Item = (&'a Bytes, &'a Bytes)> {
-        let first = match from {
+        let first_block = match from {
             Bound::Included(key) | Bound::Excluded(key) => self.block_start_key(key),
             Bound::Unbounded => None,
         };
-        let first = first.map_or(Bound::Unbounded, Bound::Included);
+        let first = first_block.map_or(Bound::Unbounded, Bound::Included);
         let blocks = self.blocks.range::<Bytes, _>((first, Bound::Unbounded));
         let pairs = blocks.flat_map(move |(_, block)| {
             let is_before = |pair: &Pair| match from {
@@ -199,14 +198,14 @@ impl Pairs {
             Bound::Excluded(key) => pair.key < *key,
             Bound::Unbounded => true,
         };
-        let pairs = pairs.take_while(is_within);
-        pairs.map(|pair| (&pair.key, &pair.value))
+        pairs.take_while(is_within).map(|pair| (&pair.key, &pair.value))
     }
 
     /// Returns the first key at which the cumulative size exceeds `bytes`. Never returns the map's
     /// first key.
     pub(crate) fn find_split_key(&self, bytes: u64) -> Option<&Bytes> {
-        let (mut sum, mut nth) = (0, 0_u64);
+        let mut sum = 0;
+        let mut nth = 0_u64;
         for block in self.blocks.values() {
             // Skip whole blocks that fit within `bytes`. Always scan the first block, so that `nth`
             // is zero only at the first key.

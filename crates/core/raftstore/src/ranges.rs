@@ -53,8 +53,11 @@ impl Ranges {
         let upper = if end.is_empty() { Bound::Unbounded } else { Bound::Excluded(end) };
         let is_nonempty = end.is_empty() || start < end;
         let lower = Bound::Excluded(start);
-        let later = is_nonempty.then(|| self.by_start.range::<Bytes, _>((lower, upper)));
-        let later = later.into_iter().flatten().map(|(_, (_, id))| *id);
+        let later = is_nonempty
+            .then(|| self.by_start.range::<Bytes, _>((lower, upper)))
+            .into_iter()
+            .flatten()
+            .map(|(_, (_, id))| *id);
         first.into_iter().chain(later)
     }
 

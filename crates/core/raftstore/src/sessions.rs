@@ -78,8 +78,7 @@ impl Sessions {
     /// The rows of all sessions that changed since the last call.
     pub(crate) fn flush(&mut self, region: RegionId) -> Vec<RowOp> {
         let dirty = std::mem::take(&mut self.dirty);
-        let row = |client: ClientId| self.put_session_op(region, client);
-        dirty.into_iter().map(row).collect()
+        dirty.into_iter().map(|client| self.put_session_op(region, client)).collect()
     }
 
     /// Returns the rows of all sessions and clears the dirty set.

@@ -59,13 +59,17 @@ impl Header {
     /// Decodes a header. Returns `None` if it is malformed or inconsistent.
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         let header: Self = codec::decode(bytes).ok()?;
-        let inline = header.inline.as_ref();
-        let is_valid = header.bytes > 0
-            && header.chunk_bytes > 0
-            && u32::try_from(header.chunk_count_u64()).is_ok_and(|chunks| chunks < u32::MAX)
-            && inline
-                .is_none_or(|inline| header.is_valid_chunk(0, inline) && header.chunk_count() == 1);
-        is_valid.then_some(header)
+        if header.bytes == 0 || header.chunk_bytes == 0 {
+            return None;
+        }
+        if header.chunk_count_u64() >= u64::from(u32::MAX) {
+            return None;
+        }
+        let is_inline_valid = header
+            .inline
+            .as_ref()
+            .is_none_or(|inline| header.is_valid_chunk(0, inline) && header.chunk_count() == 1);
+        is_inline_valid.then_some(header)
     }
 
     /// Decodes the header in a Raft snapshot message.
@@ -104,9 +108,8 @@ impl Header {
     /// are in `snapshot`'s configuration.
     pub(crate) fn matches_membership(&self, snapshot: &Snapshot, to: PeerId) -> bool {
         let conf_state = &snapshot.conf_state;
-        let mut members = self.region.peers.iter();
         self.region.peer(to).is_some()
-            && members.all(|peer| conf_state.contains(peer.id))
+            && self.region.peers.iter().all(|peer| conf_state.contains(peer.id))
             && conf_state.contains(to)
     }
 }

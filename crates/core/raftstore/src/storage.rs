@@ -44,10 +44,16 @@ pub(crate) struct PendingWrite {
     cause: EventId,
     /// The applied index and the rows of a split, membership change or snapshot. The peer is
     /// blocked until they are durable.
-    barrier: Option<(LogIndex, Vec<RowOp>)>,
+    barrier: Option<Barrier>,
     /// Row operations that no outgoing message waits for, such as snapshot chunks. They are placed
     /// first in the write.
     rows: Vec<RowOp>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct Barrier {
+    applied: LogIndex,
+    ops: Vec<RowOp>,
 }
 
 /// The peer's part of the store's in-flight write, which has been issued but is not yet durable.
@@ -163,9 +169,11 @@ impl PeerStorage {
             (PeerRow::Session, sessions::delete_all_op(region)),
             (PeerRow::Snapshot, snapshot::delete_rows_op(region)),
         ];
-        let deleted =
-            candidates.into_iter().filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row));
-        let mut ops: Vec<RowOp> = deleted.map(|(_, op)| op).collect();
+        let mut ops: Vec<RowOp> = candidates
+            .into_iter()
+            .filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row))
+            .map(|(_, op)| op)
+            .collect();
         ops.push(self.region_state_op(tombstone));
         ops
     }
@@ -206,7 +214,7 @@ impl PeerStorage {
         if self.pending.number == 0 {
             self.pending.cause = event;
         }
-        self.pending.barrier = Some((applied, ops));
+        self.pending.barrier = Some(Barrier { applied, ops });
     }
 
     /// Returns the operations that flush the data with the applied index and delete compacted log
@@ -230,8 +238,7 @@ impl PeerStorage {
             if self.runs.first().is_some_and(|first| *first < first_kept) {
                 self.runs.retain(|first| *first >= first_kept);
                 let key = |first| RowKey::RaftLog { region: self.region, first };
-                let (from, to) = (key(LogIndex::ZERO), key(first_kept));
-                ops.push(RowOp::DeleteRange { from, to });
+                ops.push(RowOp::DeleteRange { from: key(LogIndex::ZERO), to: key(first_kept) });
             }
         }
         ops
@@ -368,14 +375,14 @@ impl PeerStorage {
 
     /// Appends rows to the staged barrier, if there is one.
     pub(crate) fn extend_barrier(&mut self, more: Vec<RowOp>) {
-        if let Some((_, ops)) = &mut self.pending.barrier {
+        if let Some(Barrier { ops, .. }) = &mut self.pending.barrier {
             ops.extend(more);
         }
     }
 
     /// Removes the key-value pairs in the range of `region` from the staged barrier.
     pub(crate) fn unstage_pairs(&mut self, region: &Region) {
-        if let Some((_, ops)) = &mut self.pending.barrier {
+        if let Some(Barrier { ops, .. }) = &mut self.pending.barrier {
             ops.retain(|op| match op {
                 RowOp::Put(Row { key: RowKey::Data { key, .. }, .. }) => !region.contains(key),
                 _ => true,
@@ -395,8 +402,7 @@ impl PeerStorage {
 
     /// Removes and returns the rows of the staged barrier.
     pub(crate) fn take_barrier(&mut self) -> Vec<RowOp> {
-        let barrier = self.pending.barrier.take();
-        barrier.map(|(_, ops)| ops).unwrap_or_default()
+        self.pending.barrier.take().map(|barrier| barrier.ops).unwrap_or_default()
     }
 
     /// Whether the log was compacted since the last flush, so that the next flush must persist the
@@ -421,11 +427,11 @@ impl PeerStorage {
         let has_no_ready = pending.number == 0;
         let is_barrier = pending.barrier.is_some();
         let mut ops = pending.rows;
-        let barrier = pending.barrier.map(|(applied, rows)| {
-            ops.extend(rows);
-            applied
-        });
-        let flushes = flush.as_ref().map(|(applied, _)| *applied).max(barrier);
+        let mut flushes = flush.as_ref().map(|(applied, _)| *applied);
+        if let Some(barrier) = pending.barrier {
+            ops.extend(barrier.ops);
+            flushes = flushes.max(Some(barrier.applied));
+        }
         let has_entries = !pending.entries.is_empty();
         if has_entries {
             self.push_log_ops(pending.entries, &mut ops);
@@ -443,8 +449,7 @@ impl PeerStorage {
                 self.last.index,
                 self.written_commit
             );
-            let flush = self.flush_ops(Flush::Data, applied, data);
-            ops.extend(flush);
+            ops.extend(self.flush_ops(Flush::Data, applied, data));
         }
         if ops.is_empty() && has_no_ready {
             return None;

@@ -26,8 +26,7 @@ impl Store {
     #[must_use]
     pub fn view(&self) -> StoreView {
         let heartbeat_ticks = self.options.heartbeat_ticks;
-        let peers = self.peers.values();
-        let peers = peers.map(|peer| peer_view(peer, heartbeat_ticks));
+        let peers = self.peers.values().map(|peer| peer_view(peer, heartbeat_ticks));
         StoreView {
             store: self.id,
             incarnation: self.incarnation,

@@ -31,20 +31,24 @@ pub(super) fn check_replicas_agree(replicas: &[Replica], findings: &mut Vec<Find
 fn group_by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
     let mut groups: BTreeMap<RegionId, Vec<&Replica>> = BTreeMap::new();
     for replica in replicas {
-        let group = groups.entry(replica.state.region.id).or_default();
-        group.push(replica);
+        groups.entry(replica.state.region.id).or_default().push(replica);
     }
     groups
 }
 
 fn compare_replicas(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
-    let (a, b) = (&left.state.region, &right.state.region);
-    if a.epoch.generation != b.epoch.generation {
+    let left_region = &left.state.region;
+    let right_region = &right.state.region;
+    if left_region.epoch.generation != right_region.epoch.generation {
         // An unsafe recovery has started a new log.
         return;
     }
-    if a.epoch == b.epoch && a != b {
-        findings.push(Finding::ShapesDiffer { region: a.id, one: left.store, other: right.store });
+    if left_region.epoch == right_region.epoch && left_region != right_region {
+        findings.push(Finding::ShapesDiffer {
+            region: left_region.id,
+            one: left.store,
+            other: right.store,
+        });
     }
     compare_logs(left, right, findings);
     compare_data(left, right, findings);
@@ -65,37 +69,21 @@ fn shared_entries<'a>(
 
 fn compare_logs(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
     let region = left.state.region.id;
-    let (one_store, other_store) = (left.store, right.store);
+    let one = left.store;
+    let other = right.store;
     let committed = left.raft.hard_state.commit.min(right.raft.hard_state.commit);
     let pairs: Vec<(&Entry, &Entry)> = shared_entries(left, right).collect();
-    let agree = pairs.iter().rev().find(|(a, b)| a.term == b.term);
-    let agree = agree.map_or(LogIndex::ZERO, |(a, _)| a.index);
+    let agree =
+        pairs.iter().rfind(|(a, b)| a.term == b.term).map_or(LogIndex::ZERO, |(a, _)| a.index);
     for (a, b) in pairs.into_iter().filter(|(a, b)| a != b) {
         let index = a.index;
         if a.term == b.term {
-            findings.push(Finding::EntriesDiffer {
-                region,
-                one: one_store,
-                other: other_store,
-                index,
-                term: a.term,
-            });
+            findings.push(Finding::EntriesDiffer { region, one, other, index, term: a.term });
         } else if index < agree {
-            findings.push(Finding::PrefixesDiffer {
-                region,
-                one: one_store,
-                other: other_store,
-                index,
-                agree,
-            });
+            findings.push(Finding::PrefixesDiffer { region, one, other, index, agree });
         }
         if index <= committed {
-            findings.push(Finding::CommittedDiffer {
-                region,
-                one: one_store,
-                other: other_store,
-                index,
-            });
+            findings.push(Finding::CommittedDiffer { region, one, other, index });
         }
     }
 }
@@ -132,7 +120,8 @@ fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
 /// Applies the log up to `to`, stopping before any split or merge. Returns the data and the index
 /// reached.
 fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
-    let (mut data, mut sessions) = (replica.data.clone(), replica.sessions.clone());
+    let mut data = replica.data.clone();
+    let mut sessions = replica.sessions.clone();
     let mut reached = replica.apply.applied;
     for entry in &replica.entries {
         if entry.index <= replica.apply.applied || entry.index > to {
@@ -164,16 +153,15 @@ fn replay_log(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
 }
 
 fn first_difference(left: &Data, right: &Data) -> Option<String> {
-    let (mut ours, mut theirs) = (left.iter(), right.iter());
+    let mut left_pairs = left.iter();
+    let mut right_pairs = right.iter();
     loop {
-        let (a, b) = (ours.next(), theirs.next());
-        if a == b {
-            a?;
-            continue;
+        let left_pair = left_pairs.next();
+        let right_pair = right_pairs.next();
+        if left_pair.is_none() || left_pair != right_pair {
+            let (_, key, _) = left_pair.into_iter().chain(right_pair).min()?;
+            return Some(escape_bytes(key));
         }
-        let pairs = a.into_iter().chain(b);
-        let (_, key) = pairs.map(|(cf, key, _)| (cf, key)).min()?;
-        return Some(escape_bytes(key));
     }
 }
 
@@ -190,11 +178,8 @@ impl<'a> ReplicaWrites<'a> {
     fn new(replica: &'a Replica) -> Self {
         let requests = replica.entries.iter().filter_map(decode_request);
         let writes = requests.flat_map(|request| explicit_writes(request.command));
-        Self {
-            replica,
-            data: replay_log(replica, replica.raft.last.index).0,
-            logged: writes.collect(),
-        }
+        let (data, _) = replay_log(replica, replica.raft.last.index);
+        Self { replica, data, logged: writes.collect() }
     }
 
     fn contains(&self, write: &Acknowledged) -> bool {
@@ -213,9 +198,7 @@ fn explicit_writes(command: Command) -> Vec<Acknowledged> {
             vec![write(ColumnFamily::Default, key, Some(new))]
         }
         Command::Batch { changes } => {
-            let changes = changes.into_iter();
-            let write = |change: Change| write(change.cf, change.key, change.value);
-            changes.map(write).collect()
+            changes.into_iter().map(|Change { cf, key, value }| write(cf, key, value)).collect()
         }
         Command::Append { .. }
         | Command::Get { .. }
@@ -237,7 +220,8 @@ pub(super) fn check_acknowledged(
     for write in acknowledged {
         let candidates =
             states.iter().filter(|state| state.replica.state.region.contains(&write.key));
-        let (mut peers, mut holders) = (0, 0);
+        let mut peers = 0;
+        let mut holders = 0;
         for candidate in candidates {
             peers = peers.max(candidate.replica.state.region.peers.len() as u64);
             holders += u64::from(candidate.contains(write));

@@ -52,12 +52,10 @@ pub(super) fn check_disk(
             reason: format!("leftover {kind} of a removed peer"),
         }));
     }
-    let owns_range = |rows: &RegionRows| {
-        let state = rows.region.as_ref().map(|state| state.state);
-        state.is_none_or(PeerState::has_range)
-    };
-    let regions = contents.regions.iter();
-    for (id, rows) in regions.filter(|(_, rows)| owns_range(rows)) {
+    for (id, rows) in &contents.regions {
+        if rows.region.as_ref().is_some_and(|row| !row.state.has_range()) {
+            continue;
+        }
         let data = region_data.remove(id).unwrap_or_default();
         let mut problems = Vec::new();
         let replica = check_region(store, rows, data, &mut problems);
@@ -98,8 +96,7 @@ fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>)
     let has = |key: &RowKey| image.rows.iter().any(|row| row.key == *key);
     for (key, row) in [(RowKey::StoreIdent, "store ident"), (RowKey::LastCycle, "last cycle")] {
         if !image.rows.is_empty() && !has(&key) {
-            let row = row.to_owned();
-            findings.push(Finding::Missing { store, row });
+            findings.push(Finding::Missing { store, row: row.to_owned() });
         }
     }
     if let Some(ident) = contents.ident.filter(|ident| ident.store != store) {
@@ -111,17 +108,15 @@ fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>)
 
 /// Lists the kinds of rows that should have been deleted with a removed peer but are still on disk.
 fn leftover_rows(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
-    let state = rows.region.as_ref().map(|state| state.state);
-    let is_removed = state.is_some_and(PeerState::is_tombstone);
-    let left = [
+    let is_removed = rows.region.as_ref().is_some_and(|row| row.state.is_tombstone());
+    let kinds = [
         ("log", !rows.runs.is_empty()),
         ("raft state", rows.raft.is_some()),
         ("apply state", rows.apply.is_some()),
         ("sessions", !rows.sessions.is_empty()),
         ("snapshot", rows.snapshot.is_some() || !rows.chunks.is_empty()),
     ];
-    let left = left.into_iter().filter(move |(_, exists)| is_removed && *exists);
-    left.map(|(kind, _)| kind)
+    kinds.into_iter().filter(move |(_, exists)| is_removed && *exists).map(|(kind, _)| kind)
 }
 
 /// Groups the data by region. Keys outside every region are reported as findings.
@@ -133,9 +128,9 @@ fn group_data_by_region(
     let mut region_data: BTreeMap<RegionId, Data> = BTreeMap::new();
     for ((cf, key), value) in &contents.data {
         let owner = contents.regions.iter().find(|(_, rows)| {
-            let state = rows.region.as_ref();
-            let state = state.filter(|state| state.state.has_range());
-            state.is_some_and(|state| state.region.contains(key))
+            rows.region
+                .as_ref()
+                .is_some_and(|row| row.state.has_range() && row.region.contains(key))
         });
         match owner {
             Some((id, _)) => {
@@ -154,7 +149,7 @@ fn group_data_by_region(
 fn check_region(
     store: StoreId,
     rows: &RegionRows,
-    data: Data,
+    mut data: Data,
     problems: &mut Vec<String>,
 ) -> Option<Replica> {
     let mut missing = |name| problems.push(Inconsistency::Missing(name).to_string());
@@ -167,7 +162,9 @@ fn check_region(
     if rows.apply.is_none() {
         missing("apply state");
     }
-    let (state, raft, apply) = (rows.region.clone()?, rows.raft?, rows.apply?);
+    let state = rows.region.clone()?;
+    let raft = rows.raft?;
+    let apply = rows.apply?;
     if state.region.peer_on(store).is_none() {
         problems.push(format!("the region has no peer on {store}"));
     }
@@ -184,7 +181,6 @@ fn check_region(
     for (client, session) in &rows.sessions {
         sessions.load(*client, session.clone());
     }
-    let mut data = data;
     if state.state == PeerState::Applying {
         // The data rows may be partially installed; only the snapshot has the complete data.
         match Installing::from_rows(rows) {

@@ -65,9 +65,12 @@ impl Peer {
             OperatorStep::Split { key: Some(key) } => self.request_split(key.clone(), ctx),
             OperatorStep::Split { key: None } => {
                 self.check_leader()?;
-                let middle = self.data.find_split_key(self.data.bytes() / 2);
-                let middle = middle.filter(|key| *key > self.region.start);
-                self.request_split(middle.ok_or(AdminError::TooFewKeys)?, ctx)
+                let middle = self
+                    .data
+                    .find_split_key(self.data.bytes() / 2)
+                    .filter(|key| *key > self.region.start)
+                    .ok_or(AdminError::TooFewKeys)?;
+                self.request_split(middle, ctx)
             }
         }
     }
@@ -135,9 +138,7 @@ impl Peer {
         if key <= self.region.start || !self.region.contains(&key) {
             return Err(AdminError::BadSplitKey);
         }
-        let region = self.region.clone();
-        let message = ToScheduler::AskSplit { region, key };
-        ctx.output.to_scheduler.push(message);
+        ctx.output.to_scheduler.push(ToScheduler::AskSplit { region: self.region.clone(), key });
         Ok(())
     }
 
@@ -148,10 +149,10 @@ impl Peer {
         }
         // The scheduler repeats a step until it has taken effect, with new IDs each time.
         let is_same = |pending| match pending {
-            Proposal::Split(it) => it.epoch == split.epoch && it.key == split.key,
+            Proposal::Split(other) => other.epoch == split.epoch && other.key == split.key,
             _ => false,
         };
-        if self.has_pending_proposal(&is_same) {
+        if self.has_pending_proposal(is_same) {
             return Ok(());
         }
         self.propose_internal(&Proposal::Split(split))
@@ -172,13 +173,16 @@ impl Peer {
     ) -> Result<(), AdminError> {
         self.check_stable_leader()?;
         let members = self.raft.conf_state();
-        let step =
-            |&peer: &PeerMeta| match (members.is_voter(peer.id), voters.contains(&peer.store)) {
-                (false, true) => Some(OperatorStep::PromoteLearner { peer }),
-                (true, false) => Some(OperatorStep::RemovePeer { peer }),
-                _ => None,
-            };
-        let steps = self.region.peers.iter().filter_map(step).collect();
+        let mut steps = Vec::new();
+        for &peer in &self.region.peers {
+            let is_voter = members.is_voter(peer.id);
+            let should_vote = voters.contains(&peer.store);
+            if should_vote && !is_voter {
+                steps.push(OperatorStep::PromoteLearner { peer });
+            } else if is_voter && !should_vote {
+                steps.push(OperatorStep::RemovePeer { peer });
+            }
+        }
         let mut added = voters.to_vec();
         added.retain(|store| self.region.peer_on(*store).is_none());
         self.start_conf_change(added, steps, true, ctx)
@@ -203,8 +207,7 @@ impl Peer {
             steps,
             jointly,
         };
-        let message = ToScheduler::AskPeerIds(change);
-        ctx.output.to_scheduler.push(message);
+        ctx.output.to_scheduler.push(ToScheduler::AskPeerIds(change));
         Ok(())
     }
 
@@ -218,10 +221,8 @@ impl Peer {
         if change.conf_ver != self.region.epoch.conf_ver {
             return Err(AdminError::RegionChanged);
         }
-        let added = (0..).zip(&change.added).map(|(nth, &store)| {
-            let id = first.plus(nth);
-            let peer = PeerMeta { id, store };
-            OperatorStep::AddPeer { peer }
+        let added = (0..).zip(&change.added).map(|(nth, &store)| OperatorStep::AddPeer {
+            peer: PeerMeta { id: first.plus(nth), store },
         });
         let steps: Vec<_> = added.chain(change.steps.iter().cloned()).collect();
         self.propose_change(&steps, change.jointly, ctx)
@@ -229,8 +230,10 @@ impl Peer {
 
     /// Proposes an internal command, such as a split or a log compaction.
     pub(super) fn propose_internal(&mut self, proposal: &Proposal) -> Result<(), AdminError> {
-        let result = self.raft.propose(codec::encode(proposal).into());
-        result.map(drop).map_err(|error| self.to_admin_error(&error))
+        self.raft
+            .propose(codec::encode(proposal).into())
+            .map_err(|error| self.to_admin_error(&error))?;
+        Ok(())
     }
 
     pub(super) const fn to_admin_error(&self, error: &ProposeError) -> AdminError {

@@ -106,10 +106,13 @@ impl Peer {
         }
         match decode_proposal(entry).ok_or_else(|| self.missing_command_error(entry))? {
             Proposal::Request(request) => {
-                let (data, sessions) = (&mut self.data, &mut self.sessions);
-                let region = &self.region;
-                let result =
-                    apply::execute_request_once(self.rules, region, data, sessions, &request);
+                let result = apply::execute_request_once(
+                    self.rules,
+                    &self.region,
+                    &mut self.data,
+                    &mut self.sessions,
+                    &request,
+                );
                 return Ok(Some(result));
             }
             Proposal::CompactLog { to } => self.apply_compaction(to),

@@ -51,6 +51,12 @@ pub(super) struct IdleSince {
     since: u64,
 }
 
+impl IdleSince {
+    fn is_at(&self, term: Term, last: LogPosition) -> bool {
+        self.term == term && self.last == last
+    }
+}
+
 impl Peer {
     /// Whether the peer's timers are suspended.
     pub(crate) const fn is_hibernating(&self) -> bool {
@@ -87,9 +93,8 @@ impl Peer {
 
     /// Wakes a peer whose region is no longer idle.
     pub(crate) fn wake_if_not_idle(&mut self, ticks: u64) {
-        let is_idle = self.idle.term == self.raft.term()
-            && self.idle.last == self.raft.log().last()
-            && self.has_no_pending_work();
+        let is_idle =
+            self.idle.is_at(self.raft.term(), self.raft.log().last()) && self.has_no_pending_work();
         if self.is_hibernating() && !is_idle {
             self.wake(ticks);
         }
@@ -130,13 +135,13 @@ impl Peer {
         if self.is_hibernating() {
             return;
         }
-        let (term, last) = (self.raft.term(), self.raft.log().last());
+        let term = self.raft.term();
+        let last = self.raft.log().last();
         let is_idle = self.raft.role() == Role::Leader
             && self.has_no_pending_work()
             && self.is_fully_replicated();
-        if !is_idle || (self.idle.term, self.idle.last) != (term, last) {
-            let since = ctx.ticks;
-            self.idle = IdleSince { term, last, since };
+        if !is_idle || !self.idle.is_at(term, last) {
+            self.idle = IdleSince { term, last, since: ctx.ticks };
             self.hibernate_state = HibernateState::Awake;
             return;
         }
@@ -184,8 +189,7 @@ impl Peer {
                 self.send_hibernate_message(to, message.clone(), ctx);
             }
         }
-        let at = ctx.ticks;
-        self.hibernate_state = HibernateState::Requesting { at, agreed };
+        self.hibernate_state = HibernateState::Requesting { at: ctx.ticks, agreed };
     }
 
     pub(crate) fn handle_hibernate_message(
@@ -200,7 +204,7 @@ impl Peer {
             }
             HibernateMessage::Agree { term, last } => {
                 if let HibernateState::Requesting { agreed, .. } = &mut self.hibernate_state
-                    && (self.idle.term, self.idle.last) == (term, last)
+                    && self.idle.is_at(term, last)
                     && self.raft.progress().any(|peer| peer.id() == from.id)
                 {
                     agreed.insert(from.id);
@@ -224,8 +228,7 @@ impl Peer {
         if !follows || !has_same_log || !self.has_no_pending_work() {
             return;
         }
-        let since = ctx.ticks;
-        self.idle = IdleSince { term, last, since };
+        self.idle = IdleSince { term, last, since: ctx.ticks };
         self.hibernate_state = HibernateState::Following(leader.store);
         self.send_hibernate_message(leader, HibernateMessage::Agree { term, last }, ctx);
     }
@@ -238,16 +241,13 @@ impl Peer {
         let is_done = self.raft.commit() == last && self.applied == last && log.persisted() == last;
         let is_written =
             !self.is_blocked && self.in_flight.is_none() && !self.has_unwritten_changes();
-        let has_no_requests = self.waiting.is_empty() && self.pending.is_empty();
-        is_done
-            && is_written
-            && has_no_requests
-            && self.reads.is_empty()
-            && self.replica_reads.is_empty()
-            && self.merge.is_idle()
-            && self.receiving.is_none()
-            && self.installing.is_none()
-            && self.sending.is_idle()
+        let has_no_writes = self.waiting.is_empty() && self.pending.is_empty();
+        let has_no_reads = self.reads.is_empty() && self.replica_reads.is_empty();
+        let has_no_snapshots =
+            self.receiving.is_none() && self.installing.is_none() && self.sending.is_idle();
+        let has_no_tasks =
+            has_no_writes && has_no_reads && has_no_snapshots && self.merge.is_idle();
+        is_done && is_written && has_no_tasks
     }
 
     /// Whether all followers have the leader's whole log, and no leadership transfer or joint

@@ -227,8 +227,10 @@ impl Peer {
         let index = LogIndex::new(self.applied.get().saturating_sub(keep));
         let index = self.max_compactable_index(index, MAX_RETAINED_LOG_BYTES);
         let log = self.raft.log();
-        let term = log.term(index).filter(|_| index > log.truncated().index);
-        let term = term.ok_or(AdminError::NothingToCompact)?;
+        if index <= log.truncated().index {
+            return Err(AdminError::NothingToCompact);
+        }
+        let term = log.term(index).ok_or(AdminError::NothingToCompact)?;
         let to = LogPosition { index, term };
         self.propose_internal(&Proposal::CompactLog { to })
     }
@@ -246,9 +248,12 @@ impl Peer {
 
     pub(super) fn send_region_heartbeat(&self, ctx: &mut PeerContext<'_>) {
         let truncated = self.raft.log().truncated().index;
-        let is_pending = |follower: &&raft::progress::Progress| follower.matched() < truncated;
-        let pending = self.raft.progress().filter(is_pending);
-        let pending: Vec<PeerId> = pending.map(raft::progress::Progress::id).collect();
+        let pending: Vec<PeerId> = self
+            .raft
+            .progress()
+            .filter(|follower| follower.matched() < truncated)
+            .map(raft::progress::Progress::id)
+            .collect();
         let heartbeat = RegionHeartbeat {
             region: self.region.clone(),
             leader: self.meta,

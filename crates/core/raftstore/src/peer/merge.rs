@@ -54,6 +54,12 @@ struct ReplicaCheck {
     deadline: u64,
 }
 
+/// The last log index that a snapshot covers, and the region's epoch at that index.
+pub(super) struct SnapshotPoint {
+    pub(super) index: LogIndex,
+    pub(super) epoch: RegionEpoch,
+}
+
 impl Peer {
     pub(super) const fn check_not_merging(&self) -> Result<(), AdminError> {
         match self.merge.prepared {
@@ -69,8 +75,8 @@ impl Peer {
         if self.region.end.is_empty() {
             return Err(AdminError::NotAdjacent);
         }
-        let target = target.filter(|target| target.is_initialized());
-        let target = target.ok_or(AdminError::NotAligned)?;
+        let target =
+            target.filter(|target| target.is_initialized()).ok_or(AdminError::NotAligned)?;
         if !self.region.is_left_neighbor_of(&target.region) {
             return Err(AdminError::NotAdjacent);
         }
@@ -81,15 +87,19 @@ impl Peer {
             return Err(AdminError::ChangeInProgress);
         }
         let is_voter = |peer: &Self, store| {
-            let member = peer.region.peer_on(store);
-            member.is_some_and(|member| peer.raft.conf_state().is_voter(member.id))
+            peer.region
+                .peer_on(store)
+                .is_some_and(|member| peer.raft.conf_state().is_voter(member.id))
         };
         let mut stores = self.region.peers.iter().map(|peer| peer.store);
         // In a merged region of a later generation, a lagging source would count as superseded.
         let is_aligned = self.region.epoch.generation == target.region.epoch.generation
             && self.region.is_aligned_with(&target.region)
             && stores.all(|store| is_voter(self, store) == is_voter(target, store));
-        is_aligned.then(|| target.region.clone()).ok_or(AdminError::NotAligned)
+        if !is_aligned {
+            return Err(AdminError::NotAligned);
+        }
+        Ok(target.region.clone())
     }
 
     pub(crate) fn start_replica_check(
@@ -117,9 +127,10 @@ impl Peer {
 
     /// Records that the store of `from` has persisted the target at this epoch, and the source at
     /// its current epoch.
-    pub(crate) fn on_replica_ready(&mut self, from: PeerId, target: (RegionId, RegionEpoch)) {
+    pub(crate) fn on_replica_ready(&mut self, from: PeerId, target: RegionId, epoch: RegionEpoch) {
         if let Some(check) = &mut self.merge.check
-            && (check.target.id, check.target.epoch) == target
+            && check.target.id == target
+            && check.target.epoch == epoch
             && !check.ready.contains(&from)
         {
             check.ready.push(from);
@@ -156,7 +167,7 @@ impl Peer {
     }
 
     fn send_replica_checks(&self, check: &ReplicaCheck, ctx: &mut PeerContext<'_>) {
-        let (target, epoch) = (check.target.id, check.target.epoch);
+        let Region { id: target, epoch, .. } = check.target;
         for to in self.region.peers.iter().filter(|peer| !check.ready.contains(&peer.id)) {
             if *to == self.meta {
                 ctx.effects.push(Effect::CheckOwnReplica { target, epoch });
@@ -174,16 +185,20 @@ impl Peer {
         }
         let log = self.raft.log();
         let matched = |peer: &PeerMeta| {
-            let progress = self.raft.progress().find(|progress| progress.id() == peer.id);
-            progress.map_or(log.persisted(), raft::progress::Progress::matched)
+            self.raft
+                .progress()
+                .find(|progress| progress.id() == peer.id)
+                .map_or(log.persisted(), raft::progress::Progress::matched)
         };
-        let (mut base, mut slowest) = (log.last_index(), self.meta.store);
+        let mut base = log.last_index();
+        let mut slowest = self.meta.store;
         for peer in &self.region.peers {
             if !check.ready.contains(&peer.id) {
                 return Err(AdminError::ReplicaBehind(peer.store));
             }
             if matched(peer) < base {
-                (base, slowest) = (matched(peer), peer.store);
+                base = matched(peer);
+                slowest = peer.store;
             }
         }
         let tail = || log.entries(base.next(), log.last_index());
@@ -202,16 +217,17 @@ impl Peer {
 
     /// Whether an unapplied entry of the current term matches. An entry from an earlier term does
     /// not count, because it may not commit without a new entry.
-    pub(super) fn has_pending_proposal(&self, matches: &dyn Fn(Proposal) -> bool) -> bool {
+    pub(super) fn has_pending_proposal(&self, matches: impl Fn(Proposal) -> bool) -> bool {
         let log = self.raft.log();
-        log.entries(self.applied.next(), log.last_index())
-            .any(|it| it.term == self.raft.term() && decode_proposal(it).is_some_and(matches))
+        log.entries(self.applied.next(), log.last_index()).any(|entry| {
+            entry.term == self.raft.term() && decode_proposal(entry).is_some_and(&matches)
+        })
     }
 
     /// Proposes `CommitMerge` or `RollbackMerge` on a leader, unless the proposal is pending. Other
     /// peers do nothing.
     pub(crate) fn propose_once(&mut self, proposal: &Proposal) {
-        if !self.has_pending_proposal(&|pending| pending == *proposal) {
+        if !self.has_pending_proposal(|pending| pending == *proposal) {
             // A failed proposal is retried at `retry_at`.
             self.propose_internal(proposal).ok();
         }
@@ -251,10 +267,13 @@ impl Peer {
     /// The index and epoch of a snapshot taken now. A frozen region has the same data as just
     /// before `PrepareMerge`, so its snapshot ends there and the receiver gets that entry from the
     /// log. Snapshots therefore contain no merge state.
-    pub(super) fn snapshot_point(&self) -> (LogIndex, RegionEpoch) {
+    pub(super) fn snapshot_point(&self) -> SnapshotPoint {
         let mut epoch = self.region.epoch;
-        epoch.version = epoch.version.saturating_sub(self.merge.prepared.is_some().into());
-        (self.merge.prepared.map_or(self.applied, LogIndex::prev), epoch)
+        let Some(prepare) = self.merge.prepared else {
+            return SnapshotPoint { index: self.applied, epoch };
+        };
+        epoch.version = epoch.version.saturating_sub(1);
+        SnapshotPoint { index: prepare.prev(), epoch }
     }
 
     /// Freezes the region. The new `version` invalidates all commands that are already proposed.
@@ -310,17 +329,23 @@ impl Peer {
                 continue;
             }
             reached = entry.index;
-            let request = decode_request(entry).filter(|_| (self.rules.should_catch_up_source)());
-            if let Some(request) = request {
-                let (rules, region) = (self.rules, &merge.source);
+            if let Some(request) = decode_request(entry)
+                && (self.rules.should_catch_up_source)()
+            {
                 // A rejected command has no effect, as on the peers that applied it from the log.
-                apply::execute_request_once(rules, region, &mut data, &mut sessions, &request).ok();
+                apply::execute_request_once(
+                    self.rules,
+                    &merge.source,
+                    &mut data,
+                    &mut sessions,
+                    &request,
+                )
+                .ok();
             }
         }
         if reached.next() < merge.prepare {
             let reason = format!("its log ends at {reached}, before its merge");
-            let region = self.region.id;
-            return Err(Stop::InconsistentDisk { region, reason });
+            return Err(Stop::InconsistentDisk { region: self.region.id, reason });
         }
         Ok((data, sessions))
     }
@@ -329,7 +354,8 @@ impl Peer {
     pub(crate) fn absorb(
         &mut self,
         source: &Region,
-        (data, sessions): (Data, Sessions),
+        data: Data,
+        sessions: &Sessions,
         ctx: &mut PeerContext<'_>,
     ) {
         assert!(
@@ -340,7 +366,7 @@ impl Peer {
         assert!(self.is_blocked, "{} continued before it absorbed {}", self.region.id, source.id);
         self.data.absorb(data);
         if (self.rules.should_copy_sessions)(CopyReason::Merge) {
-            self.sessions.absorb(&sessions);
+            self.sessions.absorb(sessions);
         }
         self.region.start = source.start.clone();
         // Among overlapping regions, the higher `version` must always be the newer one.
@@ -351,8 +377,8 @@ impl Peer {
 
     fn persist_merge_step(&mut self, by: RegionChange, ctx: &mut PeerContext<'_>) {
         let mut ops = self.flush_all();
-        let prepared = self.merge.prepared;
-        let state = prepared.map_or(PeerState::Normal, |prepare| PeerState::Merging { prepare });
+        let state =
+            self.merge.prepared.map_or(PeerState::Normal, |prepare| PeerState::Merging { prepare });
         ops.push(self.storage.region_state_op(self.region_state(state)));
         self.stage_barrier(ops, ctx);
         self.report_applied(ctx);

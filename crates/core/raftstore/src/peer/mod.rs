@@ -93,8 +93,7 @@ impl PeerContext<'_> {
     }
 
     fn reject_request(&mut self, id: RequestId, error: ReplyError) {
-        let result = Err(error);
-        self.output.replies.push(Reply { id, result });
+        self.output.replies.push(Reply { id, result: Err(error) });
     }
 }
 
@@ -137,9 +136,23 @@ pub(crate) struct Child {
     pub(crate) campaigns: bool,
 }
 
-/// The last reported state of the election timer: the tick of its last reset, and its timeout in
-/// ticks. `None` if the timer is stopped.
-type ReportedTimer = Option<(u64, u32)>;
+/// A running election timer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+struct ElectionTimer {
+    /// The tick of the last reset.
+    started: u64,
+    timeout_ticks: u32,
+}
+
+/// The last reported state of the election timer, or `None` if it is stopped.
+type ReportedTimer = Option<ElectionTimer>;
+
+/// A large command's sequence number in its client's session, and its position in the log.
+#[derive(Debug, Clone, Copy, Serialize)]
+struct LargeCommand {
+    seq: u64,
+    at: LogPosition,
+}
 
 /// The replica of a region on this store.
 #[derive(Debug, Clone, Serialize)]
@@ -166,7 +179,7 @@ pub(crate) struct Peer {
     pending: SortedMap<LogPosition, RequestId>,
     /// The sequence number and log position of each client's last large command, used to avoid
     /// appending it again on a retry.
-    large_commands: SortedMap<ClientId, (u64, LogPosition)>,
+    large_commands: SortedMap<ClientId, LargeCommand>,
     /// The term of the last applied entry. All requests from earlier terms have been answered.
     replied_term: Term,
     reads: Reads,
@@ -211,7 +224,8 @@ impl Peer {
         rules: &'static Rules,
         raft: RawNode<Instrumented>,
         state: InitialState,
-        (applied, ticks): (LogIndex, u64),
+        applied: LogIndex,
+        ticks: u64,
     ) -> Self {
         let region = state.region.id;
         assert_eq!(raft.id(), meta.id, "{region}: Raft runs as another peer");
@@ -280,10 +294,13 @@ impl Peer {
 
     /// The peer's snapshot status, for display in the UI.
     pub(crate) fn snapshot_state(&self) -> SnapshotState {
-        let installing = self.installing.as_ref().map(|it| it.state());
-        let receiving = || self.receiving.as_ref().map(|it| it.state());
-        let incoming = installing.or_else(receiving);
-        incoming.unwrap_or_else(|| self.sending.state())
+        if let Some(installing) = &self.installing {
+            installing.state()
+        } else if let Some(receiving) = &self.receiving {
+            receiving.state()
+        } else {
+            self.sending.state()
+        }
     }
 
     /// Whether the peer is waiting for a split, membership change or snapshot to become durable. A
@@ -314,8 +331,7 @@ impl Peer {
 
     /// Looks up the store of `peer` among the members and the cached senders.
     fn find_peer(&self, peer: PeerId) -> Option<PeerMeta> {
-        let known = || self.other_peers.get(&peer).copied();
-        self.region.peer(peer).or_else(known)
+        self.region.peer(peer).or_else(|| self.other_peers.get(&peer).copied())
     }
 
     /// Builds a message from this peer, tagged with the current epoch.
@@ -348,15 +364,17 @@ impl Peer {
 
     /// Returns the row operations that flush all applied data.
     fn flush_all(&mut self) -> Vec<types::disk::RowOp> {
-        let mut ops = self.data.flush();
-        ops.extend(self.sessions.flush(self.region.id));
+        let ops = self.take_dirty_rows();
         self.storage.flush_ops(Flush::Barrier, self.applied, ops)
     }
 
     /// Removes and returns the pending request with the lowest log index, if that index is at most
     /// `to`.
     fn pop_pending_request(&mut self, to: LogIndex) -> Option<(LogPosition, RequestId)> {
-        self.pending.first_key_value().filter(|(first, _)| first.index <= to)?;
+        let (first, _) = self.pending.first_key_value()?;
+        if first.index > to {
+            return None;
+        }
         self.pending.pop_first()
     }
 

@@ -7,13 +7,11 @@ use types::{
     id::PeerId,
     raft::{ConfChange, LogPosition, Role, SingleChange, Transition},
     scheduler::OperatorStep,
-    store::{
-        BusyReason, ChangeContext, PeerMeta, Proposal, ReadMode, RegionEpoch, ReplyError, Request,
-    },
+    store::{BusyReason, ChangeContext, PeerMeta, Proposal, ReadMode, ReplyError, Request},
     view::FactBody,
 };
 
-use super::{Effect, Peer, PeerContext};
+use super::{Effect, LargeCommand, Peer, PeerContext};
 use crate::{apply, refused::Refused, rules::JoinCheck};
 
 /// The size in bytes above which a retried command reuses its pending log entry instead of being
@@ -41,12 +39,10 @@ impl Peer {
         }
         apply::check_request(&self.region, request)?;
         if !(self.rules.should_serve_request)(self.merge.prepared.is_some()) {
-            let reason = BusyReason::Merging;
-            return Err(ReplyError::ServerIsBusy { reason });
+            return Err(ReplyError::ServerIsBusy { reason: BusyReason::Merging });
         }
         if is_busy {
-            let reason = BusyReason::DirtyData;
-            return Err(ReplyError::ServerIsBusy { reason });
+            return Err(ReplyError::ServerIsBusy { reason: BusyReason::DirtyData });
         }
         // A leader can confirm a read only after committing an entry in its own term. In the 6.824
         // dialect, a new leader does not append a no-op entry, so reads go through the log until it
@@ -65,11 +61,10 @@ impl Peer {
         let is_large = data.len() > LARGE_COMMAND_BYTES;
         let at = self.raft.propose(data).map_err(|error| self.to_reply_error(error))?;
         self.pending.insert(at, request.id);
-        if let Some(seq) = request.session.filter(|_| is_large) {
-            self.large_commands.insert(request.id.client, (seq, at));
+        if is_large && let Some(seq) = request.session {
+            self.large_commands.insert(request.id.client, LargeCommand { seq, at });
         }
-        let request = request.id;
-        ctx.push_fact(self.region.id, FactBody::Proposed { request, at });
+        ctx.push_fact(self.region.id, FactBody::Proposed { request: request.id, at });
         Ok(())
     }
 
@@ -78,7 +73,7 @@ impl Peer {
     /// if replication takes 2 s and the client retries every second, duplicates would accumulate
     /// without bound.
     fn find_pending_large_command(&self, request: &Request) -> Option<LogPosition> {
-        let (seq, at) = *self.large_commands.get(&request.id.client)?;
+        let LargeCommand { seq, at } = *self.large_commands.get(&request.id.client)?;
         let is_same = request.session == Some(seq) && self.pending.contains_key(&at);
         let is_in_log = || self.raft.log().term(at.index) == Some(at.term);
         (is_same && is_in_log()).then_some(at)
@@ -137,8 +132,7 @@ impl Peer {
         if !(self.rules.needs_proposal)(is_in_effect) {
             return Err(AdminError::NoChange);
         }
-        let change = self.build_conf_change(steps, jointly);
-        let change = change.ok_or(AdminError::RegionChanged)?;
+        let change = self.build_conf_change(steps, jointly).ok_or(AdminError::RegionChanged)?;
         if !self.has_healthy_quorum_after(&change, ctx) {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
             return Err(AdminError::UnsafeChange);
@@ -148,12 +142,11 @@ impl Peer {
         // joint change may remove both peers, so it relies on the removed peer's tombstone to
         // report the commit index instead.
         if !jointly && let Some(other) = self.required_transferee(&change) {
-            let transfer = self.raft.transfer_leader(other.id);
-            transfer.map_err(|_| AdminError::NoSuccessor)?;
+            self.raft.transfer_leader(other.id).map_err(|_| AdminError::NoSuccessor)?;
             return Err(AdminError::TransferredFirst(other.store));
         }
-        let result = self.raft.propose_conf_change(&change);
-        result.map(drop).map_err(|error| self.to_admin_error(&error))
+        self.raft.propose_conf_change(&change).map_err(|error| self.to_admin_error(&error))?;
+        Ok(())
     }
 
     /// Whether a quorum of the voters would still be healthy after `change` (TiKV:
@@ -207,13 +200,18 @@ impl Peer {
     /// Whether a peer has contacted the leader within the minimum election timeout and can catch up
     /// from the log without a snapshot.
     fn is_peer_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
-        let mut followers = self.raft.progress();
+        if peer == self.meta.id {
+            return true;
+        }
         let last_contact = self.last_contact.get(&peer).copied().unwrap_or_default();
-        peer == self.meta.id
-            || ctx.ticks.saturating_sub(last_contact) <= u64::from(ctx.options.election_ticks)
-                && followers.any(|follower| {
-                    follower.id() == peer && follower.matched() >= self.raft.log().truncated().index
-                })
+        let is_responsive =
+            ctx.ticks.saturating_sub(last_contact) <= u64::from(ctx.options.election_ticks);
+        let truncated = self.raft.log().truncated().index;
+        is_responsive
+            && self
+                .raft
+                .progress()
+                .any(|follower| follower.id() == peer && follower.matched() >= truncated)
     }
 
     /// Whether the current membership already reflects `step`.
@@ -269,8 +267,7 @@ impl Peer {
         if change.changes.is_empty() || !added.iter().all(|peer| self.can_add_peer(*peer)) {
             return None;
         }
-        let epoch: RegionEpoch = self.region.epoch;
-        change.context = codec::encode(&ChangeContext { epoch, added }).into();
+        change.context = codec::encode(&ChangeContext { epoch: self.region.epoch, added }).into();
         Some(change)
     }
 

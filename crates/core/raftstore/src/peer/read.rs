@@ -63,17 +63,12 @@ impl Peer {
         if self.reads.is_empty() {
             return;
         }
-        let applied = self.applied;
-        let is_due = |reads: &Reads| {
-            let first = reads.confirmed.first_key_value();
-            first.is_some_and(|((index, _), _)| *index <= applied)
-        };
-        while is_due(&self.reads)
+        while let Some(((index, _), _)) = self.reads.confirmed.first_key_value()
+            && *index <= self.applied
             && let Some((_, request)) = self.reads.confirmed.pop_first()
         {
             let result = apply::execute_request(self.rules, &self.region, &mut self.data, &request);
-            let id = request.id;
-            ctx.output.replies.push(Reply { id, result });
+            ctx.output.replies.push(Reply { id: request.id, result });
         }
         if self.raft.role() != Role::Leader {
             for id in self.reads.take_all() {

@@ -11,7 +11,7 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-use super::{Peer, PeerContext};
+use super::{ElectionTimer, Peer, PeerContext};
 
 impl Peer {
     /// Sets Raft's clock to `now_us` and, unless the peer is hibernating, ticks Raft up to `ticks`.
@@ -71,7 +71,8 @@ impl Peer {
         if let Some(snapshot) = ready.snapshot.take() {
             self.start_install(&snapshot, ctx)?;
         }
-        let (number, must_persist) = (ready.number, ready.must_persist());
+        let number = ready.number;
+        let must_persist = ready.must_persist();
         let held = &mut ready.messages_after_persist;
         if must_persist {
             self.storage.add_ready(
@@ -150,9 +151,10 @@ impl Peer {
     /// no known match index.
     fn is_append_for_existing_peer(&self, message: &Message, ctx: &PeerContext<'_>) -> bool {
         let is_matched = || {
-            let mut followers = self.raft.progress();
-            let to = followers.find(|follower| follower.id() == message.to);
-            to.is_none_or(|follower| follower.matched() > LogIndex::ZERO)
+            self.raft
+                .progress()
+                .find(|follower| follower.id() == message.to)
+                .is_none_or(|follower| follower.matched() > LogIndex::ZERO)
         };
         let is_append = matches!(message.body, MessageBody::Append { .. });
         is_append && (!ctx.options.dialect.heartbeat_as_append || is_matched())
@@ -160,24 +162,20 @@ impl Peer {
 
     fn report_election_timer(&mut self, ctx: &mut PeerContext<'_>) {
         let timer = self.raft.timer();
-        let (elapsed, timeout) = (timer.elapsed(), timer.timeout());
-        let current = match self.raft.role() {
-            _ if self.is_hibernating() => None,
-            Role::Leader => None,
-            Role::Follower | Role::PreCandidate | Role::Candidate => {
-                Some((ctx.ticks.saturating_sub(u64::from(elapsed)), timeout))
-            }
-        };
+        let is_running = !self.is_hibernating() && self.raft.role() != Role::Leader;
+        let current = is_running.then(|| ElectionTimer {
+            started: ctx.ticks.saturating_sub(u64::from(timer.elapsed())),
+            timeout_ticks: timer.timeout(),
+        });
         if self.timer == Some(current) {
             return;
         }
         self.timer = Some(current);
-        let time = |tick: u64| ctx.clock.time_of_tick(tick);
         let body = match current {
             None => FactBody::TimerStopped,
-            Some((started, timeout)) => FactBody::TimerReset {
-                started: time(started),
-                deadline: time(started + u64::from(timeout)),
+            Some(ElectionTimer { started, timeout_ticks }) => FactBody::TimerReset {
+                started: ctx.clock.time_of_tick(started),
+                deadline: ctx.clock.time_of_tick(started + u64::from(timeout_ticks)),
             },
         };
         ctx.push_fact(self.region.id, body);
@@ -187,9 +185,9 @@ impl Peer {
     /// applied data that is not yet on disk.
     pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
         let is_behind = self.applied > self.storage.apply_state().applied;
-        let flush =
-            flush && !self.is_blocked && (is_behind || self.storage.has_unflushed_compaction());
-        let flush = flush.then(|| (self.applied, self.take_dirty_rows()));
+        let has_changes = is_behind || self.storage.has_unflushed_compaction();
+        let should_flush = flush && !self.is_blocked && has_changes;
+        let flush = should_flush.then(|| (self.applied, self.take_dirty_rows()));
         let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
             return Vec::new();
         };
@@ -198,7 +196,7 @@ impl Peer {
         ops
     }
 
-    fn take_dirty_rows(&mut self) -> Vec<RowOp> {
+    pub(super) fn take_dirty_rows(&mut self) -> Vec<RowOp> {
         let mut ops = self.data.flush();
         ops.extend(self.sessions.flush(self.region.id));
         ops
@@ -257,9 +255,9 @@ impl Peer {
     pub(crate) fn ticks_to_deadline(&self, election_ticks: u32) -> u64 {
         let raft = u64::from(self.raft.ticks_to_deadline());
         let fetch = self.ticks_to_chunk_retry(u64::from(election_ticks));
-        let read = self.replica_reads.next_retry_tick();
-        let read = read.map_or(raft, |tick| tick.saturating_sub(self.ticked));
-        raft.min(fetch.unwrap_or(raft)).min(read)
+        let read =
+            self.replica_reads.next_retry_tick().map(|tick| tick.saturating_sub(self.ticked));
+        [fetch, read].into_iter().flatten().fold(raft, u64::min)
     }
 
     /// When the next snapshot generation step is due. `None` if there is none or the peer is

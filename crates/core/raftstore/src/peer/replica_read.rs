@@ -101,8 +101,7 @@ impl Peer {
             let is_applied = |index| (self.rules.is_read_index_applied)(index, self.applied);
             let result = match read.index {
                 Some(index) if is_applied(index) && !may_serve => {
-                    let reason = BusyReason::Merging;
-                    Err(ReplyError::ServerIsBusy { reason })
+                    Err(ReplyError::ServerIsBusy { reason: BusyReason::Merging })
                 }
                 Some(index) if !self.is_blocked && is_applied(index) => {
                     apply::execute_request(self.rules, &self.region, &mut self.data, &read.request)
@@ -111,8 +110,7 @@ impl Peer {
                 Some(_) => Err(not_ready(NotReady::Lagging)),
                 None => Err(not_ready(NotReady::NoReadIndex)),
             };
-            let id = read.request.id;
-            ctx.output.replies.push(Reply { id, result });
+            ctx.output.replies.push(Reply { id: read.request.id, result });
             false
         });
     }

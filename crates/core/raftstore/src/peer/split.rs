@@ -3,7 +3,6 @@
 use types::{
     id::PeerId,
     raft::ConfState,
-    sort,
     store::{Region, Split},
     view::RegionChange,
 };
@@ -20,23 +19,20 @@ impl Peer {
     /// and an ID for each new peer. Splitting at the start key would leave an empty region.
     pub(super) fn can_split(&self, split: &Split) -> bool {
         let region = &self.region;
-        let has_ids = split.new_peers.len() == region.peers.len();
         let mut ids = split.new_peers.clone();
-        sort::ascending(&mut ids);
+        ids.sort();
         ids.dedup();
-        let are_ids_valid = ids.len() == split.new_peers.len() && !ids.contains(&PeerId::ZERO);
+        let are_unique = ids.len() == split.new_peers.len();
+        let has_valid_peer_ids =
+            are_unique && ids.len() == region.peers.len() && !ids.contains(&PeerId::ZERO);
+        let has_valid_region_id = split.new_region.get() != 0 && split.new_region != region.id;
         let is_inside = (self.rules.can_split_at)(&SplitCheck {
             start: &region.start,
             end: &region.end,
             key: &split.key,
         });
-        split.epoch == region.epoch
-            && is_inside
-            && has_ids
-            && are_ids_valid
-            && split.new_region.get() != 0
-            && split.new_region != region.id
-            && !self.raft.conf_state().is_joint()
+        let is_region_stable = split.epoch == region.epoch && !self.raft.conf_state().is_joint();
+        is_region_stable && is_inside && has_valid_peer_ids && has_valid_region_id
     }
 
     /// Applies a committed split. This region keeps the keys below the split key, and the new
@@ -96,12 +92,16 @@ impl Peer {
     fn child_conf_state(&self, split: &Split) -> ConfState {
         let parent = self.raft.conf_state();
         let new_id = |old: &PeerId| {
-            let mut pairs = self.region.peers.iter().zip(&split.new_peers);
-            pairs.find(|(peer, _)| peer.id == *old).map(|(_, id)| *id)
+            self.region
+                .peers
+                .iter()
+                .zip(&split.new_peers)
+                .find(|(peer, _)| peer.id == *old)
+                .map(|(_, id)| *id)
         };
         let renamed = |ids: &[PeerId]| {
             let mut ids: Vec<PeerId> = ids.iter().filter_map(new_id).collect();
-            sort::ascending(&mut ids);
+            ids.sort();
             ids
         };
         ConfState {

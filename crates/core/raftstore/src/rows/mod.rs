@@ -16,8 +16,6 @@ use types::{
     io::Stop,
 };
 
-use crate::crc32;
-
 pub use text::escape_bytes;
 pub use values::{
     ApplyState, LogRun, PeerState, RaftState, RegionState, Session, SnapshotOrigin, StoreIdent,
@@ -108,10 +106,10 @@ pub fn tinykv_key(key: &RowKey) -> Bytes {
 /// The checksum of a row: CRC-32 (IEEE) over the postcard encoding of `key`, then `bytes`.
 #[must_use]
 pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
-    let mut hasher = crc32::Hasher::default();
+    let mut hasher = crc32fast::Hasher::new();
     codec::with_encoded(key, |key| hasher.update(key));
     hasher.update(bytes);
-    hasher.value()
+    hasher.finalize()
 }
 
 /// Encodes a row.
@@ -166,8 +164,7 @@ fn is_valid_content_for_key(key: &RowKey, content: &Content) -> bool {
 /// corrupt.
 #[must_use]
 pub fn fields(row: &Row) -> Vec<Field> {
-    let content = decode(row);
-    content.map_or_else(|_| Vec::new(), |content| text::fields(&row.key, &content))
+    decode(row).map_or_else(|_| Vec::new(), |content| text::fields(&row.key, &content))
 }
 
 /// Verifies a row's checksum and decodes its value.
@@ -207,7 +204,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     }
     .map_err(|error| corrupt_row_error(row, &error.to_string()))?;
     if let Content::RaftLog(run) = &content {
-        run.check().map_err(|reason| corrupt_row_error(row, &reason))?;
+        run.check().map_err(|error| corrupt_row_error(row, &error.to_string()))?;
     }
     if !is_valid_content_for_key(&row.key, &content) {
         return Err(corrupt_row_error(row, "the value does not match the key"));

@@ -155,7 +155,7 @@ fn text_field(name: &'static str, value: String) -> Field {
 }
 
 fn snapshot_fields(origin: &SnapshotOrigin) -> Vec<Field> {
-    let (from, message) = (origin.from, &origin.message);
+    let SnapshotOrigin { from, message } = origin;
     let mut fields = vec![
         text_field("from", format!("{} on {}", from.id, from.store)),
         number_field("term", message.term.get()),
@@ -173,7 +173,8 @@ fn snapshot_fields(origin: &SnapshotOrigin) -> Vec<Field> {
 
 fn log_fields(run: &LogRun) -> Vec<Field> {
     let index = |entry: Option<&Entry>| entry.map_or(0, |entry| entry.index.get());
-    let (mut terms, mut last) = (String::new(), None);
+    let mut terms = String::new();
+    let mut last = None;
     for entry in &run.entries {
         if last.replace(entry.term) != Some(entry.term) {
             push_separator(&mut terms, ", ");
@@ -235,45 +236,54 @@ fn push_entry(out: &mut String, entry: &Entry) {
 }
 
 fn push_command(out: &mut String, command: &Command) {
-    let mut emit = |parts: [(&str, Option<&[u8]>); 3]| {
-        for (prefix, bytes) in parts {
-            out.push_str(prefix);
-            if let Some(bytes) = bytes {
-                push_truncated(out, bytes);
-            }
-        }
-    };
-    let none = ("", None);
     match command {
         Command::Put { cf, key, value } => {
-            emit([("put ", None), (cf_prefix(*cf), Some(key)), ("=", Some(value))]);
+            push_key(out, "put ", *cf, key);
+            push_operand(out, "=", value);
         }
-        Command::Delete { cf, key } => emit([("delete ", None), (cf_prefix(*cf), Some(key)), none]),
+        Command::Delete { cf, key } => push_key(out, "delete ", *cf, key),
         // A correct leader never logs a replica read.
-        Command::ReplicaRead { key, .. } => emit([("read ", Some(key)), none, none]),
-        Command::Get { cf, key } => emit([("get ", None), (cf_prefix(*cf), Some(key)), none]),
+        Command::ReplicaRead { key, .. } => push_operand(out, "read ", key),
+        Command::Get { cf, key } => push_key(out, "get ", *cf, key),
         Command::Scan { cf, start, end, limit } => {
-            emit([("scan ", None), (cf_prefix(*cf), Some(start)), ("..", Some(end))]);
+            push_key(out, "scan ", *cf, start);
+            push_operand(out, "..", end);
             push_display(out, &format_args!(" limit {limit}"));
         }
-        Command::Append { key, value } => emit([("append ", Some(key)), ("+=", Some(value)), none]),
+        Command::Append { key, value } => {
+            push_operand(out, "append ", key);
+            push_operand(out, "+=", value);
+        }
         Command::CompareAndSet { key, expected, new } => {
-            let (prefix, expected) = match expected {
-                Some(expected) => (" if ", Some(&expected[..])),
-                None => (" if absent", None),
-            };
-            emit([("set ", Some(key)), ("=", Some(new)), (prefix, expected)]);
+            push_operand(out, "set ", key);
+            push_operand(out, "=", new);
+            match expected {
+                Some(expected) => push_operand(out, " if ", expected),
+                None => out.push_str(" if absent"),
+            }
         }
         Command::Batch { changes } => {
-            let count = format!("batch of {}:", changes.len());
-            emit([(&count, None), none, none]);
+            push_display(out, &format_args!("batch of {}:", changes.len()));
             for Change { cf, key, value } in changes.iter().take(MAX_CHANGES_SHOWN) {
-                let prefix = if value.is_some() { " put " } else { " delete " };
-                let value = value.as_ref().map_or(none, |value| ("=", Some(&value[..])));
-                emit([(prefix, None), (cf_prefix(*cf), Some(key)), value]);
+                if let Some(value) = value {
+                    push_key(out, " put ", *cf, key);
+                    push_operand(out, "=", value);
+                } else {
+                    push_key(out, " delete ", *cf, key);
+                }
             }
         }
     }
+}
+
+fn push_key(out: &mut String, verb: &str, cf: ColumnFamily, key: &[u8]) {
+    out.push_str(verb);
+    push_operand(out, cf_prefix(cf), key);
+}
+
+fn push_operand(out: &mut String, prefix: &str, bytes: &[u8]) {
+    out.push_str(prefix);
+    push_truncated(out, bytes);
 }
 
 /// The prefix of a key that is not in the default column family.
@@ -290,8 +300,9 @@ fn push_truncated(out: &mut String, bytes: &[u8]) {
     let from = out.len();
     push_escaped(out, &bytes[..bytes.len().min(4 * MAX_TEXT_CHARS)]);
     let mut ends = out[from..].char_indices().map(|(at, _)| at);
-    let (cut, is_long) = (ends.nth(MAX_TEXT_CHARS - 1), ends.next().is_some());
-    if let Some(cut) = cut.filter(|_| is_long || bytes.len() > 4 * MAX_TEXT_CHARS) {
+    let cut = ends.nth(MAX_TEXT_CHARS - 1);
+    let is_long = ends.next().is_some() || bytes.len() > 4 * MAX_TEXT_CHARS;
+    if is_long && let Some(cut) = cut {
         out.truncate(from + cut);
         out.push('…');
     }

@@ -145,6 +145,17 @@ struct BorrowedEntry<'a> {
     _data: &'a [u8],
 }
 
+/// Why the entries of a log row do not form a log.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum LogRunError {
+    #[error("the row has no entries")]
+    Empty,
+    #[error("entry {before} is followed by entry {after}")]
+    NotConsecutive { before: LogIndex, after: LogIndex },
+    #[error("the term drops from {before} to {after} at entry {index}")]
+    TermDecreases { before: Term, after: Term, index: LogIndex },
+}
+
 impl LogRun {
     /// The index of the first entry.
     #[must_use]
@@ -165,12 +176,11 @@ impl LogRun {
     /// Returns [`DecodeError`] if `bytes` is not an encoded run.
     pub fn decode_entry_metadata(bytes: &[u8]) -> Result<Vec<EntryBrief>, DecodeError> {
         let run: BorrowedRun = codec::decode_borrowed(bytes)?;
-        let brief = |entry: &BorrowedEntry| EntryBrief {
-            index: entry.index,
-            term: entry.term,
-            kind: entry.kind,
-        };
-        Ok(run.entries.iter().map(brief).collect())
+        Ok(run
+            .entries
+            .iter()
+            .map(|entry| EntryBrief { index: entry.index, term: entry.term, kind: entry.kind })
+            .collect())
     }
 
     /// Checks that the run is non-empty, with consecutive indexes and non-decreasing terms.
@@ -178,19 +188,24 @@ impl LogRun {
     /// # Errors
     ///
     /// Returns a user-facing description of the problem.
-    pub(crate) fn check(&self) -> Result<(), String> {
+    pub(crate) fn check(&self) -> Result<(), LogRunError> {
         if self.entries.is_empty() {
-            return Err("the row has no entries".to_owned());
+            return Err(LogRunError::Empty);
         }
         for pair in self.entries.windows(2) {
             let (before, after) = (&pair[0], &pair[1]);
             if after.index.since(before.index) != 1 {
-                let (b, a) = (before.index, after.index);
-                return Err(format!("entry {b} is followed by entry {a}"));
+                return Err(LogRunError::NotConsecutive {
+                    before: before.index,
+                    after: after.index,
+                });
             }
             if after.term < before.term {
-                let (b, a, index) = (before.term, after.term, after.index);
-                return Err(format!("the term drops from {b} to {a} at entry {index}"));
+                return Err(LogRunError::TermDecreases {
+                    before: before.term,
+                    after: after.term,
+                    index: after.index,
+                });
             }
         }
         Ok(())

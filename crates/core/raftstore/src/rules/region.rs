@@ -90,9 +90,7 @@ pub fn peers_of_new_region(
     peers: &[PeerMeta],
     ids: &[PeerId],
 ) -> Vec<PeerMeta> {
-    let pairs = ids.iter().zip(peers);
-    let peers = pairs.map(|(id, old)| PeerMeta { id: *id, store: old.store });
-    peers.collect()
+    ids.iter().zip(peers).map(|(id, old)| PeerMeta { id: *id, store: old.store }).collect()
 }
 
 /// Whether the store's range map is updated when a region's range changes or is first set. The map

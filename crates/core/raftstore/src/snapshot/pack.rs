@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, Region},
 };
 
-use crate::{crc32, data::Data, rows::Session, sessions::Sessions};
+use crate::{data::Data, rows::Session, sessions::Sessions};
 
 /// A part of a payload, with its CRC-32 (IEEE).
 #[derive(Debug, Clone)]
@@ -25,7 +25,7 @@ pub(crate) struct Chunks {
     current: Vec<u8>,
     bytes: u64,
     /// The checksum over all full chunks.
-    crc: crc32::Hasher,
+    crc: crc32fast::Hasher,
 }
 
 impl Chunks {
@@ -35,7 +35,7 @@ impl Chunks {
             full: Vec::new(),
             current: Vec::new(),
             bytes: 0,
-            crc: crc32::Hasher::default(),
+            crc: crc32fast::Hasher::default(),
         }
     }
 
@@ -66,7 +66,7 @@ impl Chunks {
         }
         self.crc.update(&self.current);
         self.full.push(Chunk {
-            crc: crc32::hash(&self.current),
+            crc: crc32fast::hash(&self.current),
             bytes: std::mem::take(&mut self.current).into(),
         });
     }
@@ -83,7 +83,7 @@ impl Chunks {
 
     /// The CRC-32 (IEEE) of the whole payload.
     pub(crate) fn crc(&self) -> u32 {
-        self.crc.value()
+        self.crc.clone().finalize()
     }
 
     /// Returns the `nth` chunk (zero-based).
@@ -148,8 +148,9 @@ impl Packer {
                 break;
             }
         }
-        let last = last.map(|(cf, key)| (cf, key.clone()));
-        self.last_packed = last.or(self.last_packed.take());
+        if let Some((cf, key)) = last {
+            self.last_packed = Some((cf, key.clone()));
+        }
         if self.data.iter_after(self.last_packed.as_ref()).next().is_some() {
             return None;
         }

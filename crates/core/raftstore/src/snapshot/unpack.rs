@@ -8,10 +8,14 @@ use types::{
 };
 
 use super::Header;
-use crate::{crc32, data::Data, rows::Session, sessions::Sessions};
+use crate::{data::Data, rows::Session, sessions::Sessions};
 
 /// A decoded snapshot payload: the region's metadata, key-value data and client sessions.
-pub(crate) type Unpacked = (Region, Data, Sessions);
+pub(crate) struct Unpacked {
+    pub(crate) region: Region,
+    pub(crate) data: Data,
+    pub(crate) sessions: Sessions,
+}
 
 /// A column family, key and value, borrowed from the encoded payload.
 type RawPair<'a> = (ColumnFamily, &'a [u8], &'a [u8]);
@@ -20,7 +24,7 @@ type RawPair<'a> = (ColumnFamily, &'a [u8], &'a [u8]);
 /// can be verified only at the end.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Unpacker {
-    crc: crc32::Hasher,
+    crc: crc32fast::Hasher,
     /// Received bytes that are not decoded yet.
     unread: Vec<u8>,
     /// The region metadata and the number of pairs left to decode, or `None` until the start of the
@@ -61,8 +65,7 @@ impl Unpacker {
             };
             let (cf, key, value) = pair;
             self.has_stray_key |= !region.contains(key);
-            let (key, value) = (Bytes::copy_from_slice(key), Bytes::copy_from_slice(value));
-            self.data.load(cf, &key, value);
+            self.data.load(cf, &Bytes::copy_from_slice(key), Bytes::copy_from_slice(value));
             *left -= 1;
             bytes = rest;
         }
@@ -71,20 +74,22 @@ impl Unpacker {
 
     fn sessions(&self) -> Option<Vec<(ClientId, Session)>> {
         let has_all_pairs = matches!(self.prefix, Some((_, 0)));
-        let sessions = codec::decode(&self.unread).ok();
-        sessions.filter(|_| has_all_pairs)
+        if !has_all_pairs {
+            return None;
+        }
+        codec::decode(&self.unread).ok()
     }
 
     /// Whether the received bytes are the complete payload that `header` describes, and all pairs
     /// are in the region's range.
     pub(crate) fn is_valid(&self, header: &Header) -> bool {
-        let is_valid_region = |region: &Region| {
-            let is_nonempty = region.end.is_empty() || region.start < region.end;
-            *region == header.region && is_nonempty && !self.has_stray_key
+        let Some((region, _)) = &self.prefix else {
+            return false;
         };
-        self.crc.value() == header.crc
-            && self.prefix.as_ref().is_some_and(|(region, _)| is_valid_region(region))
-            && self.sessions().is_some()
+        let is_nonempty = region.end.is_empty() || region.start < region.end;
+        let is_valid_region = *region == header.region && is_nonempty && !self.has_stray_key;
+        let is_intact = self.crc.clone().finalize() == header.crc;
+        is_intact && is_valid_region && self.sessions().is_some()
     }
 
     /// Returns the decoded state, or `None` if the payload is incomplete.
@@ -94,7 +99,7 @@ impl Unpacker {
             sessions.load(client, session);
         }
         let (region, _) = self.prefix?;
-        Some((region, self.data, sessions))
+        Some(Unpacked { region, data: self.data, sessions })
     }
 }
 
@@ -167,7 +172,8 @@ mod tests {
             let header = Header::new(region(""), &payload);
             let unpacker = unpack(&header, &payload);
             assert!(unpacker.is_valid(&header));
-            let (found, pairs, clients) = unpacker.finish().expect("payload should be complete");
+            let Unpacked { region: found, data: pairs, sessions: clients } =
+                unpacker.finish().expect("payload should be complete");
             assert_eq!((found, pairs.hash()), (region(""), data.hash()));
             assert!(pairs.iter().eq(data.iter()));
             assert!(clients.iter().eq(sessions.iter()));

@@ -29,7 +29,7 @@ impl Store {
             self.count_rejected_input(Refused::AdminCommand);
             result = Err(AdminError::Unsupported);
         } else if let AdminCommand::Step(OperatorStep::Merge { target }) = command {
-            let started = self.start_merge((*region, *target), Some(self.last_event), output)?;
+            let started = self.start_merge(*region, *target, Some(self.last_event), output)?;
             result = started.map(|()| AdminState::Pending);
         } else if let AdminCommand::Recover(plan) = command {
             result = Ok(self.recover(plan, output)?);
@@ -63,7 +63,7 @@ impl Store {
             FromScheduler::Step { region, epoch, step: OperatorStep::Merge { target }, .. }
                 if self.has_persisted(*region, *epoch) =>
             {
-                self.start_merge((*region, *target), None, output).map(drop)
+                self.start_merge(*region, *target, None, output).map(drop)
             }
             FromScheduler::Step { region, epoch, step, is_automatic } => {
                 self.with_current_leader(*region, *epoch, output, |peer, ctx| {
@@ -157,7 +157,7 @@ impl Store {
         peer_id: PeerId,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let is_removed = |peer: &&Peer| {
+        let is_removed = |peer: &Peer| {
             let epoch = peer.region.epoch;
             // The scheduler cannot know whether a later generation still has any data, so only a
             // replica of that generation may destroy an older one.
@@ -166,7 +166,7 @@ impl Store {
             let is_excluded = peer.meta.id == peer_id && latest.peer(peer_id).is_none();
             is_later_membership && is_excluded && peer.may_be_stale() && !peer.is_blocked()
         };
-        if self.peers.get(&latest.id).filter(is_removed).is_none() {
+        if !self.peers.get(&latest.id).is_some_and(is_removed) {
             self.count_rejected_input(Refused::StaleSchedulerMessage);
             return Ok(());
         }
@@ -179,7 +179,6 @@ impl Store {
     /// Whether the leader of a region is on this store.
     #[must_use]
     pub fn is_leader_of(&self, region: RegionId) -> bool {
-        let peer = self.peers.get(&region);
-        peer.is_some_and(|peer| peer.raft.role() == Role::Leader)
+        self.peers.get(&region).is_some_and(|peer| peer.raft.role() == Role::Leader)
     }
 }

@@ -40,9 +40,11 @@ impl HibernatingRegions {
     /// The earliest tick at which a store that hosts the leader of a hibernating follower is
     /// considered unresponsive, which happens `timeout` ticks after its last message.
     pub(super) fn liveness_deadline(&self, timeout: u64) -> Option<u64> {
-        let stores = self.by_store.keys();
-        let last_seen = stores.map(|store| self.last_contact.get(store).copied().unwrap_or(0));
-        last_seen.min().map(|last_seen| last_seen + timeout)
+        self.by_store.keys().map(|store| self.last_contact_with(*store) + timeout).min()
+    }
+
+    fn last_contact_with(&self, store: StoreId) -> u64 {
+        self.last_contact.get(&store).copied().unwrap_or(0)
     }
 
     fn set_leader_store(&mut self, region: RegionId, leader_store: Option<StoreId>) {
@@ -174,30 +176,34 @@ impl Store {
         let Some(peer) = self.peers.get(&region) else {
             return false;
         };
-        let others = peer.region.peers.iter().map(|peer| peer.store);
-        others.filter(|store| *store != self.id).all(|store| {
-            let sending = self.hibernating.sending_heartbeats.iter();
-            let mut lower = sending.take_while(|(id, _)| **id < region);
-            lower.any(|(id, _)| {
-                let peer = self.peers.get(id);
-                peer.is_some_and(|peer| peer.region.peer_on(store).is_some())
-            })
-        })
+        let gets_heartbeats = |store: StoreId| {
+            self.hibernating
+                .sending_heartbeats
+                .keys()
+                .take_while(|id| **id < region)
+                .filter_map(|id| self.peers.get(id))
+                .any(|sender| sender.region.peer_on(store).is_some())
+        };
+        peer.region
+            .peers
+            .iter()
+            .all(|member| member.store == self.id || gets_heartbeats(member.store))
     }
 
     /// Wakes followers whose leader's store is unresponsive, and leaders whose followers would
     /// otherwise receive no heartbeats from this store.
     pub(super) fn wake_regions(&mut self, output: &mut Output) -> Result<(), Stop> {
-        let (ticks, timeout) = (self.ticks(), u64::from(self.options.election_ticks));
+        let ticks = self.ticks();
+        let timeout = u64::from(self.options.election_ticks);
         let liveness_deadline = self.hibernating.liveness_deadline(timeout);
         if liveness_deadline.is_some_and(|at| at <= ticks) {
-            let last_contact = &self.hibernating.last_contact;
-            let is_unresponsive = |store: &StoreId| {
-                let last_seen = last_contact.get(store).copied().unwrap_or(0);
-                last_seen + timeout <= ticks
-            };
-            let stores = self.hibernating.by_store.keys().copied();
-            let unresponsive: Vec<StoreId> = stores.filter(is_unresponsive).collect();
+            let unresponsive: Vec<StoreId> = self
+                .hibernating
+                .by_store
+                .keys()
+                .copied()
+                .filter(|store| self.hibernating.last_contact_with(*store) + timeout <= ticks)
+                .collect();
             for store in unresponsive {
                 let followers = self.hibernating.by_store.get(&store);
                 let regions: Vec<RegionId> = followers.into_iter().flatten().copied().collect();

@@ -45,8 +45,8 @@ impl Store {
             data: Data::default(),
             sessions: Sessions::default(),
         };
-        let result = boot::make_peer(self, meta, state, Vec::new(), None);
-        let mut peer = result.expect("an empty log is always consistent");
+        let mut peer = boot::make_peer(self, meta, state, Vec::new(), None)
+            .expect("an empty log is always consistent");
         let row = peer.region_state(PeerState::Uninitialized);
         let ops = vec![peer.storage.region_state_op(row)];
         peer.stage_barrier(ops, &self.peer_context(output));

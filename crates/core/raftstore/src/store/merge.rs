@@ -26,7 +26,8 @@ impl Store {
     /// request, or `None` for a scheduler's step.
     pub(super) fn start_merge(
         &mut self,
-        (source, target): (RegionId, RegionId),
+        source: RegionId,
+        target: RegionId,
         request: Option<EventId>,
         output: &mut Output,
     ) -> Result<Result<(), AdminError>, Stop> {
@@ -44,22 +45,22 @@ impl Store {
 
     /// Whether the local peer of `region` is at `epoch`, both in memory and on disk.
     pub(super) fn has_persisted(&self, region: RegionId, epoch: RegionEpoch) -> bool {
-        let peer = self.peers.get(&region);
-        peer.is_some_and(|peer| peer.region.epoch == epoch && !peer.is_blocked())
+        self.peers.get(&region).is_some_and(|peer| peer.region.epoch == epoch && !peer.is_blocked())
     }
 
     /// Performs the replica check for the store of the source's leader.
     pub(super) fn check_own_replica(
         &mut self,
         source: RegionId,
-        (target, epoch): (RegionId, RegionEpoch),
+        target: RegionId,
+        epoch: RegionEpoch,
         output: &mut Output,
     ) -> Result<(), Stop> {
         if !self.has_persisted(target, epoch) {
             return Ok(());
         }
         self.with_peer(source, output, |peer, ctx| {
-            peer.on_replica_ready(peer.meta.id, (target, epoch));
+            peer.on_replica_ready(peer.meta.id, target, epoch);
             peer.process_readys(ctx)
         })
     }
@@ -70,7 +71,8 @@ impl Store {
         message: MergeMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let (source, from) = (envelope.region, envelope.from);
+        let source = envelope.region;
+        let from = envelope.from;
         let is_ready = match message {
             MergeMessage::Merged { target } => return self.on_merged(source, target, output),
             MergeMessage::Check { target, epoch } => self.has_persisted(target, epoch),
@@ -85,7 +87,7 @@ impl Store {
                     peer.send_merge_message(from, MergeMessage::Ready { target, epoch }, ctx);
                 }
                 MergeMessage::Ready { target, epoch } => {
-                    peer.on_replica_ready(from.id, (target, epoch));
+                    peer.on_replica_ready(from.id, target, epoch);
                 }
                 MergeMessage::WantRollback { prepare } if peer.merge.prepared == Some(prepare) => {
                     peer.propose_once(&Proposal::RollbackMerge { prepare });
@@ -123,7 +125,8 @@ impl Store {
     }
 
     /// Collects what this store has applied of the merge's target.
-    fn rollback_check(&self, Merge { source, target, .. }: &Merge) -> RollbackCheck {
+    fn rollback_check(&self, merge: &Merge) -> RollbackCheck {
+        let Merge { source, target, .. } = merge;
         let (region, has_changed) =
             match (self.peers.get(&target.id), self.tombstones.get(&target.id)) {
                 (Some(peer), _) => (&peer.region, peer.region.epoch != target.epoch),
@@ -160,8 +163,7 @@ impl Store {
             return Ok(());
         }
         let has_range = |peer: &&mut Peer| {
-            let owned = peer.owned_region();
-            owned.is_some_and(|owned| owned.start == *start && owned.end == *end)
+            peer.owned_region().is_some_and(|owned| owned.start == *start && owned.end == *end)
         };
         // The replica check rules this out, unless the store has lost data since.
         let missing = || Stop::InconsistentDisk {
@@ -169,11 +171,11 @@ impl Store {
             reason: format!("it merges with {id}, which is not on this store"),
         };
         let source = self.peers.get_mut(id).filter(has_range).ok_or_else(missing)?;
-        let state = source.take_merged_state(merge)?;
+        let (data, sessions) = source.take_merged_state(merge)?;
         self.destroy_merged_peer(*id, target, true, output);
         self.with_peer(target, output, |peer, ctx| {
             let before = peer.region.clone();
-            peer.absorb(&merge.source, state, ctx);
+            peer.absorb(&merge.source, data, &sessions, ctx);
             let after = peer.region.clone();
             ctx.effects.push(Effect::RegionUpdated { before, after });
             Ok(())
@@ -184,8 +186,8 @@ impl Store {
     /// `CommitMerge`. It can skip only one, because the next merge needs this store's replica
     /// check.
     pub(super) fn source_covered_by(&self, before: &Region, snapshot: &Region) -> Option<RegionId> {
-        let source = self.peers.get(&self.ranges.find(&snapshot.start)?)?;
-        let source = source.owned_region()?;
+        let owner = self.ranges.find(&snapshot.start)?;
+        let source = self.peers.get(&owner)?.owned_region()?;
         let is_covered = source.start == snapshot.start && source.is_left_neighbor_of(before);
         is_covered.then_some(source.id)
     }
@@ -240,8 +242,8 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         // No peer has ID zero, so only the receiving store itself can respond.
-        let anyone = |&store| PeerMeta { id: PeerId::ZERO, store };
-        let recipients: Vec<PeerMeta> = stores.iter().map(anyone).collect();
+        let recipients: Vec<PeerMeta> =
+            stores.iter().map(|&store| PeerMeta { id: PeerId::ZERO, store }).collect();
         self.with_peer(region, output, |peer, ctx| {
             if peer.may_be_stale() && !peer.is_blocked() {
                 peer.probe_membership(&recipients, ctx);

@@ -200,18 +200,17 @@ impl Store {
     /// Whether the range map is consistent with the regions. Intended for tests.
     #[must_use]
     pub fn is_range_map_consistent(&self) -> bool {
-        let claimed = self.peers.values().filter_map(|peer| peer.owned_region());
-        let mut count = 0;
-        let all_match = claimed.inspect(|_| count += 1).all(|region| {
-            let mut owners = self.ranges.overlapping(&region.start, &region.end);
-            owners.next() == Some(region.id) && owners.next().is_none()
-        });
-        all_match && count == self.ranges.len()
+        let claimed: Vec<_> = self.peers.values().filter_map(Peer::owned_region).collect();
+        claimed.len() == self.ranges.len()
+            && claimed
+                .iter()
+                .all(|region| self.ranges.overlapping(&region.start, &region.end).eq([region.id]))
     }
 
     fn handle_inputs(&mut self, envelope: &Envelope, output: &mut Output) -> Result<(), Stop> {
-        let first = envelope.inputs.first();
-        self.last_event = first.map_or(self.last_event, |delivered| delivered.event);
+        if let Some(first) = envelope.inputs.first() {
+            self.last_event = first.event;
+        }
         self.advance_clock(envelope.now, output)?;
         // Consecutive requests share one Ready, so that their entries share one append message.
         let mut proposed = SortedMap::new();
@@ -266,13 +265,14 @@ impl Store {
     /// Applies the configured election timeout and heartbeat interval to all peers, starting at the
     /// current tick.
     fn apply_timing_options(&mut self) {
-        let (ticks, now) = (self.ticks(), self.now);
-        let (election, heartbeat) = (self.options.election_ticks, self.options.heartbeat_ticks);
+        let ticks = self.ticks();
+        let now = self.now;
+        let StoreOptions { election_ticks, heartbeat_ticks, .. } = self.options;
         let regions: Vec<RegionId> = self.peers.keys().copied().collect();
         for region in regions {
             if let Some(peer) = self.peers.get_mut(&region) {
                 peer.advance_clock(ticks, now.get());
-                if let Err(error) = peer.raft.set_timing(election, heartbeat) {
+                if let Err(error) = peer.raft.set_timing(election_ticks, heartbeat_ticks) {
                     panic!("the settings were validated, but {region}: {error}");
                 }
             }
@@ -284,8 +284,7 @@ impl Store {
     /// Injects the bug with the given name, or restores the correct rules if `name` is `None`. An
     /// unknown name is rejected.
     pub(crate) fn select_rules(&mut self, name: Option<&str>) {
-        let find = |name| self.rule_registry.find(name);
-        match name.map_or(Some(&CORRECT), find) {
+        match name.map_or(Some(&CORRECT), |name| self.rule_registry.find(name)) {
             Some(rules) => {
                 self.rules = rules;
                 self.rules_name = name.map(str::to_owned);
@@ -323,17 +322,20 @@ impl Store {
         let tick = self.ticks.count_at(self.now);
         assert!(tick >= self.tick, "{}: the clock went from tick {} to {tick}", self.id, self.tick);
         self.tick = tick;
-        let (ticks, event) = (self.ticks(), self.last_event);
-        let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
-        let due = self.deadlines.iter().take_while(is_due);
-        let due = due.map(|(_, region)| *region);
-        let generating = self.generation_deadlines().filter(|(due, _)| *due <= self.now);
-        let due = due.chain(generating.map(|(_, region)| region));
-        let mut due = due.map(|region| (region, event)).collect();
+        let expired = self
+            .deadlines
+            .iter()
+            .take_while(|(deadline, _)| *deadline <= tick)
+            .map(|(_, region)| *region);
+        let generating = self
+            .generation_deadlines()
+            .filter(|(due, _)| *due <= self.now)
+            .map(|(_, region)| region);
+        let mut due = expired.chain(generating).map(|region| (region, self.last_event)).collect();
         self.process_due_regions(&mut due, output)?;
         self.wake_regions(output)?;
-        if self.next_store_heartbeat_tick().is_some_and(|at| at <= ticks) {
-            self.heartbeat_at = ticks + u64::from(self.options.store_heartbeat_ticks);
+        if self.next_store_heartbeat_tick().is_some_and(|at| at <= tick) {
+            self.heartbeat_at = tick + u64::from(self.options.store_heartbeat_ticks);
             self.send_store_heartbeat(output);
         }
         Ok(())
@@ -341,8 +343,7 @@ impl Store {
 
     /// The peers that are generating a snapshot, with the time of their next step.
     fn generation_deadlines(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
-        let generating = self.generating.iter();
-        generating.filter_map(|region| {
+        self.generating.iter().filter_map(|region| {
             Some((self.peers.get(region)?.generation_step_deadline()?, *region))
         })
     }
@@ -399,11 +400,11 @@ impl Store {
         step: impl FnOnce(&mut Peer, &mut PeerContext<'_>) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
         let mut ctx = self.peer_context(output);
-        let (ticks, now) = (ctx.ticks, self.now.get());
+        let ticks = ctx.ticks;
         let Some(peer) = self.peers.get_mut(&region) else {
             return Ok(());
         };
-        peer.advance_clock(ticks, now);
+        peer.advance_clock(ticks, self.now.get());
         step(peer, &mut ctx)?;
         peer.wake_if_not_idle(ticks);
         let effects = std::mem::take(&mut ctx.effects);
@@ -481,21 +482,20 @@ impl Store {
     fn wake_at(&self) -> Option<StoreTime> {
         let peer = self.deadlines.first().map(|(deadline, _)| *deadline);
         let liveness = self.hibernating.liveness_deadline(self.options.election_ticks.into());
-        let next = [peer, self.next_store_heartbeat_tick(), liveness];
-        let next = next.into_iter().flatten().min();
-        let next = next.map(|next| self.ticks.time_of_tick(next.max(self.ticks() + 1)));
+        let next_tick =
+            [peer, self.next_store_heartbeat_tick(), liveness].into_iter().flatten().min();
+        let timers = next_tick.map(|tick| self.ticks.time_of_tick(tick.max(self.ticks() + 1)));
         let generating = self.generation_deadlines().map(|(due, _)| due).min();
-        let others = generating.into_iter().chain(self.flush_deadline());
-        next.into_iter().chain(others).min()
+        [timers, generating, self.flush_deadline()].into_iter().flatten().min()
     }
 
     fn propose(&mut self, request: &Request, output: &mut Output) {
         let is_busy = request.command.is_write() && self.exceeds_dirty_limit();
         let mut ctx = self.peer_context(output);
-        let (ticks, now) = (ctx.ticks, self.now.get());
+        let ticks = ctx.ticks;
         let result = match self.peers.get_mut(&request.region) {
             Some(peer) if peer.is_initialized() => {
-                peer.advance_clock(ticks, now);
+                peer.advance_clock(ticks, self.now.get());
                 peer.wake(ticks);
                 peer.propose(request, is_busy, &mut ctx)
             }
@@ -503,8 +503,7 @@ impl Store {
         };
         if let Err(error) = result {
             let result = Err(self.add_key_owner_to_error(error, request));
-            let id = request.id;
-            output.replies.push(Reply { id, result });
+            output.replies.push(Reply { id: request.id, result });
         }
     }
 
@@ -515,8 +514,7 @@ impl Store {
         let peer = owner.and_then(|region| self.peers.get(&region));
         let region = request.region;
         let error = peer.map_or(ReplyError::RegionNotFound { region }, Peer::probe_response);
-        let (id, result) = (request.id, Err(error));
-        output.replies.push(Reply { id, result });
+        output.replies.push(Reply { id: request.id, result: Err(error) });
     }
 
     /// Adds the region that now contains the key to an `EpochNotMatch` error. After a split, it may
@@ -525,9 +523,10 @@ impl Store {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;
         };
-        let owner = self.ranges.find(request.command.key());
-        let owner = owner.filter(|id| current.iter().all(|region| region.id != *id));
-        if let Some(peer) = owner.and_then(|id| self.peers.get(&id)) {
+        if let Some(owner) = self.ranges.find(request.command.key())
+            && current.iter().all(|region| region.id != owner)
+            && let Some(peer) = self.peers.get(&owner)
+        {
             current.push(peer.region.clone());
         }
         ReplyError::EpochNotMatch { current }
@@ -553,7 +552,7 @@ impl Store {
                 self.update_range(&before, &after);
             }
             Effect::CheckOwnReplica { target, epoch } => {
-                self.check_own_replica(region, (target, epoch), output)?;
+                self.check_own_replica(region, target, epoch, output)?;
             }
             Effect::ResolveMerge => self.resolve_merge(region, output)?,
             Effect::CommitMerge(merge) => self.commit_merge(region, &merge, output)?,

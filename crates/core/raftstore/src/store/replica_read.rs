@@ -39,8 +39,7 @@ impl Store {
         }
         if let Some(result) = result {
             let result = result.map_err(|error| self.add_key_owner_to_error(error, request));
-            let id = request.id;
-            output.replies.push(Reply { id, result });
+            output.replies.push(Reply { id: request.id, result });
         }
         Ok(())
     }

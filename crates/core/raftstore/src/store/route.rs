@@ -80,7 +80,8 @@ impl Store {
         output: &mut Output,
     ) -> Result<bool, Refused> {
         let peer = &self.peers[&message.region];
-        let (local, epoch) = (peer.meta, peer.region.epoch);
+        let local = peer.meta;
+        let epoch = peer.region.epoch;
         if let PeerMessage::Tombstone { committed } = message.body {
             if message.to == local && epoch.is_stale(message.epoch) {
                 let mut region = peer.region.clone();
@@ -189,10 +190,8 @@ impl Store {
     fn buffer_vote_request(&mut self, message: &StoreMessage, inner: &Message) {
         let is_vote = matches!(inner.body, MessageBody::RequestVote { .. });
         let is_known = self.pending_votes.contains_key(&message.region);
-        if is_vote
-            && inner.term == FIRST_TERM
-            && (is_known || self.pending_votes.len() < MAX_PENDING_VOTES)
-        {
+        let has_room = is_known || self.pending_votes.len() < MAX_PENDING_VOTES;
+        if is_vote && inner.term == FIRST_TERM && has_room {
             self.pending_votes.insert(message.region, message.clone());
         }
     }
@@ -202,7 +201,7 @@ impl Store {
         message: &StoreMessage,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let (region, from) = (message.region, message.from);
+        let StoreMessage { region, from, .. } = *message;
         match &message.body {
             PeerMessage::Raft(inner) if inner.body.kind() == MessageKind::Snapshot => {
                 self.on_snapshot_offer(region, from, inner, output)
@@ -241,7 +240,10 @@ impl Store {
                 }
                 Err(error) => {
                     refused = Refused::from_step_error(&error);
-                    refused.map_or_else(|| Err(step_error_to_stop(region, &error)), |_| Ok(()))
+                    if refused.is_none() {
+                        return Err(step_error_to_stop(region, &error));
+                    }
+                    Ok(())
                 }
             }
         })?;
@@ -284,14 +286,13 @@ fn reject_vote_for_removed_peer(
     let PeerMessage::Raft(inner) = &message.body else {
         return;
     };
-    let granted = false;
     let (term, body) = match inner.body {
         // A pre-vote request carries the candidate's term plus one.
         MessageBody::PreVote { .. } => {
-            (inner.term.prev(), MessageBody::PreVoteResponse { granted, commit })
+            (inner.term.prev(), MessageBody::PreVoteResponse { granted: false, commit })
         }
         MessageBody::RequestVote { .. } => {
-            (inner.term, MessageBody::RequestVoteResponse { granted, commit })
+            (inner.term, MessageBody::RequestVoteResponse { granted: false, commit })
         }
         _ => return,
     };

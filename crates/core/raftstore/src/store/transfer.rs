@@ -8,7 +8,11 @@ use types::{
 };
 
 use super::Store;
-use crate::{peer::Peer, refused::Refused, snapshot::Header};
+use crate::{
+    peer::{Peer, snapshot::ChunkCopy},
+    refused::Refused,
+    snapshot::Header,
+};
 
 impl Store {
     /// Handles a snapshot offer from a leader. The message is passed to Raft once the payload has
@@ -52,7 +56,7 @@ impl Store {
         self.with_peer(region, output, |peer, ctx| {
             match message {
                 TransferMessage::Want { nth, lost } => {
-                    peer.serve_chunk(from, last, (*nth, *lost), ctx);
+                    peer.serve_chunk(from, last, ChunkCopy { nth: *nth, lost: *lost }, ctx);
                 }
                 TransferMessage::Chunk { .. }
                 | TransferMessage::Sent { .. }
@@ -78,8 +82,8 @@ impl Store {
         let Some(peer) = self.peers.get(&region) else {
             return Ok(());
         };
-        let receiving = peer.receiving.as_ref();
-        let Some(receiving) = receiving.filter(|receiving| receiving.is_complete()) else {
+        let Some(receiving) = peer.receiving.as_ref().filter(|receiving| receiving.is_complete())
+        else {
             return Ok(());
         };
         let is_valid = receiving.is_valid();
@@ -122,13 +126,15 @@ impl Store {
             return Err(Refused::BadSnapshot);
         }
         let Region { start, end, .. } = &header.region;
-        let mut others = self.ranges.overlapping(start, end);
         let source = self.source_covered_by(&peer.region, &header.region);
-        let is_disjoint = others.all(|other| other == region || Some(other) == source);
-        drop(others);
+        let is_disjoint = self
+            .ranges
+            .overlapping(start, end)
+            .all(|other| other == region || Some(other) == source);
         let is_still_held = |other: &Peer| {
-            let old = other.region_being_replaced();
-            old.is_some_and(|old| old.id != region && old.overlaps(&header.region))
+            other
+                .region_being_replaced()
+                .is_some_and(|old| old.id != region && old.overlaps(&header.region))
         };
         if is_disjoint && !self.peers.values().any(is_still_held) {
             Ok(header)

@@ -9,7 +9,7 @@ use types::{
 };
 
 use super::Store;
-use crate::{peer::Peer, refused::Refused, rows::Content, storage};
+use crate::{data::DirtyStats, peer::Peer, refused::Refused, rows::Content, storage};
 
 /// The number of dirty keys (applied but not yet on disk) that forces a flush even when Raft is
 /// waiting for the write. Above twice this number, client writes fail with `ServerIsBusy`.
@@ -31,17 +31,19 @@ const FLUSH_DELAY_US: u64 = 50_000;
 impl Store {
     /// Whether there is too much dirty data to accept client writes.
     pub(super) fn exceeds_dirty_limit(&self) -> bool {
-        let (keys, bytes) = self.dirty_stats();
+        let DirtyStats { keys, bytes } = self.dirty_stats();
         keys > 2 * FORCED_FLUSH_KEYS || bytes > 2 * FORCED_FLUSH_BYTES
     }
 
     /// Returns the number of dirty keys and their size in bytes.
-    fn dirty_stats(&self) -> (u64, u64) {
-        let peers = self.unwritten.iter().filter_map(|id| self.peers.get(id));
-        peers.fold((0, 0), |(keys, bytes), peer| {
+    fn dirty_stats(&self) -> DirtyStats {
+        let mut total = DirtyStats::default();
+        for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
             let dirty = peer.data.dirty_stats();
-            (keys + dirty.0, bytes + dirty.1)
-        })
+            total.keys += dirty.keys;
+            total.bytes += dirty.bytes;
+        }
+        total
     }
 
     pub(super) fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
@@ -78,7 +80,8 @@ impl Store {
     /// If other rows must be written anyway, a small amount of dirty data is included without
     /// delay.
     fn decide_flush_for_next_write(&mut self) -> Option<bool> {
-        let (mut is_urgent, mut has_rows) = (false, !self.orphan_ops.is_empty());
+        let mut is_urgent = false;
+        let mut has_rows = !self.orphan_ops.is_empty();
         for peer in self.unwritten.iter().filter_map(|id| self.peers.get(id)) {
             if peer.applied.since(peer.storage.apply_state().applied) >= FORCED_FLUSH_ENTRIES {
                 return Some(true);
@@ -86,14 +89,13 @@ impl Store {
             is_urgent |= peer.storage.needs_urgent_write();
             has_rows |= peer.storage.has_queued_rows();
         }
-        let (keys, bytes) = self.dirty_stats();
+        let DirtyStats { keys, bytes } = self.dirty_stats();
         let is_small = keys <= MAX_SMALL_FLUSH_KEYS && bytes <= MAX_SMALL_FLUSH_BYTES;
         if is_urgent {
             return Some(is_small || keys >= FORCED_FLUSH_KEYS || bytes >= FORCED_FLUSH_BYTES);
         }
         if is_small && !has_rows && !self.unwritten.is_empty() {
-            let at = self.now.plus(FLUSH_DELAY_US);
-            let at = *self.flush_at.get_or_insert(at);
+            let at = *self.flush_at.get_or_insert(self.now.plus(FLUSH_DELAY_US));
             return (at <= self.now).then_some(true);
         }
         Some(true)

@@ -24,6 +24,7 @@ use crate::{
     rows::{PeerState, RegionState},
     rules::ClearScope,
     sessions::Sessions,
+    snapshot::Unpacked,
 };
 
 /// A complete, verified snapshot whose pairs are being written to the data rows.
@@ -46,7 +47,7 @@ impl Installing {
     /// Decodes a complete snapshot. Returns `None` if it is corrupt.
     pub(crate) fn new(receiving: Receiving, conf_state: ConfState) -> Option<Self> {
         let last = receiving.last();
-        let (region, data, sessions) = receiving.into_payload()?;
+        let Unpacked { region, data, sessions } = receiving.into_payload()?;
         Some(Self {
             last,
             region,
@@ -99,11 +100,11 @@ impl Peer {
         if let Some(installing) = &self.installing {
             panic!("{}: snapshot {} interrupts {}", self.region.id, snapshot.last, installing.last);
         }
-        let received = self.receiving.take();
-        let received = received.filter(|received| received.last() == snapshot.last);
+        let received = self.receiving.take().filter(|received| received.last() == snapshot.last);
         let conf_state = snapshot.conf_state.clone();
-        let installing = received.and_then(|received| Installing::new(*received, conf_state));
-        let mut installing = installing.ok_or_else(|| Stop::InconsistentDisk {
+        let mut installing = received
+            .and_then(|received| Installing::new(*received, conf_state))
+            .ok_or_else(|| Stop::InconsistentDisk {
             region: self.region.id,
             reason: "a validated snapshot cannot be read".to_owned(),
         })?;
@@ -151,19 +152,19 @@ impl Peer {
     fn stage_batch(&mut self, installing: &mut Installing, ctx: &PeerContext<'_>) {
         let bytes = u64::from(ctx.options.snapshot_chunk_bytes);
         let after = installing.last_written.as_ref();
-        let mut ops = installing.data.encode_next_batch(after, bytes);
-        installing.written += ops.rows.len() as u64;
-        installing.is_written = ops.is_last;
+        let mut batch = installing.data.encode_next_batch(after, bytes);
+        installing.written += batch.rows.len() as u64;
+        installing.is_written = batch.is_last;
         let mut applied = self.flushed;
-        if ops.is_last {
+        if batch.is_last {
             let region = installing.region.id;
             applied = installing.last.index;
-            ops.rows.extend(installing.sessions.flush_all(region));
-            ops.rows.push(installing.region_state_op(self, PeerState::Normal));
-            ops.rows.push(receive::delete_rows_op(region));
+            batch.rows.extend(installing.sessions.flush_all(region));
+            batch.rows.push(installing.region_state_op(self, PeerState::Normal));
+            batch.rows.push(receive::delete_rows_op(region));
         }
-        installing.last_written = ops.end.or(installing.last_written.take());
-        self.storage.stage_barrier(applied, ops.rows, ctx.cause);
+        installing.last_written = batch.end.or(installing.last_written.take());
+        self.storage.stage_barrier(applied, batch.rows, ctx.cause);
         self.is_blocked = true;
     }
 
@@ -190,8 +191,7 @@ impl Peer {
     /// Returns the region metadata that defines this peer's key range, or `None` if the peer has no
     /// range. While a snapshot is being installed, the metadata comes from the snapshot.
     pub(crate) fn owned_region(&self) -> Option<&Region> {
-        let installing = self.installing.as_ref();
-        let region = installing.map_or(&self.region, |installing| &installing.region);
+        let region = self.installing.as_ref().map_or(&self.region, |installing| &installing.region);
         (!region.peers.is_empty()).then_some(region)
     }
 

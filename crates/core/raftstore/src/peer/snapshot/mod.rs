@@ -17,4 +17,5 @@ pub(super) use self::send::Sending;
 pub(crate) use self::{
     install::Installing,
     receive::{Receiving, delete_rows_op},
+    send::ChunkCopy,
 };

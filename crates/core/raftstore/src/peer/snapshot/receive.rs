@@ -13,7 +13,6 @@ use types::{
 
 use super::super::{Effect, Peer, PeerContext};
 use crate::{
-    crc32,
     refused::Refused,
     rows::{Content, SnapshotOrigin},
     snapshot::{Header, Unpacked, Unpacker},
@@ -36,7 +35,7 @@ impl ChunkRequest {
     /// timeout, and each later one after a full timeout. Retries also signal to the sender that the
     /// receiver is still waiting.
     fn next_retry_tick(&self, election_ticks: u64) -> u64 {
-        let wait = election_ticks / if self.is_retry { 1 } else { 2 };
+        let wait = if self.is_retry { election_ticks } else { election_ticks / 2 };
         self.since.map_or(0, |since| since + wait.max(1))
     }
 }
@@ -136,8 +135,10 @@ impl Receiving {
 
     /// Returns the payload, or `None` if it is incomplete or corrupt.
     pub(super) fn into_payload(self) -> Option<Unpacked> {
-        let is_valid = self.is_valid();
-        self.payload.finish().filter(|_| is_valid)
+        if !self.is_valid() {
+            return None;
+        }
+        self.payload.finish()
     }
 
     /// Whether an offered snapshot has the same payload and chunk size as this one, regardless of
@@ -211,11 +212,11 @@ impl Peer {
 
     fn snapshot_origin_ops(&self) -> Vec<RowOp> {
         let region = self.region.id;
-        let origin = self.receiving.iter().map(|receiving| {
-            let origin = Content::SnapshotOrigin(Box::new(receiving.origin.clone()));
-            put_row_op(RowKey::Snapshot { region, part: 0 }, &origin)
-        });
-        origin.collect()
+        let Some(receiving) = &self.receiving else {
+            return Vec::new();
+        };
+        let origin = Content::SnapshotOrigin(Box::new(receiving.origin.clone()));
+        vec![put_row_op(RowKey::Snapshot { region, part: 0 }, &origin)]
     }
 
     /// Discards the received chunks, both in memory and on disk.
@@ -231,8 +232,8 @@ impl Peer {
         last: LogPosition,
         message: &TransferMessage,
     ) -> Result<(), Refused> {
-        let receiving = self.receiving.as_mut();
-        let Some(receiving) = receiving.filter(|receiving| receiving.last == last) else {
+        let Some(receiving) = self.receiving.as_mut().filter(|receiving| receiving.last == last)
+        else {
             return Ok(());
         };
         match message {
@@ -240,7 +241,7 @@ impl Peer {
             TransferMessage::Sent { nth, lost } => {
                 // The sender's `Sent` message arrives after the chunk that it refers to. If the
                 // chunk is still missing, it was lost in transit.
-                if (*nth, *lost) == (receiving.received, receiving.request.lost) {
+                if *nth == receiving.received && *lost == receiving.request.lost {
                     receiving.request = ChunkRequest { lost: lost + 1, ..ChunkRequest::default() };
                 }
             }
@@ -249,7 +250,7 @@ impl Peer {
                 if *nth != receiving.received || receiving.is_complete() {
                     return Ok(());
                 }
-                if !receiving.header.is_valid_chunk(*nth, bytes) || crc32::hash(bytes) != *crc {
+                if !receiving.header.is_valid_chunk(*nth, bytes) || crc32fast::hash(bytes) != *crc {
                     return Err(Refused::BadChunk);
                 }
                 receiving.push_chunk(bytes);
@@ -280,13 +281,14 @@ impl Peer {
         if self.storage.has_queued_rows() {
             return;
         }
-        let (nth, request) = (receiving.received, &mut receiving.request);
+        let request = &mut receiving.request;
         if ctx.ticks < request.next_retry_tick(u64::from(ctx.options.election_ticks)) {
             return;
         }
         request.is_retry = request.since.replace(ctx.ticks).is_some();
-        let message = TransferMessage::Want { nth, lost: request.lost };
-        let (to, last) = (receiving.origin.from, receiving.last);
+        let message = TransferMessage::Want { nth: receiving.received, lost: request.lost };
+        let to = receiving.origin.from;
+        let last = receiving.last;
         self.send_transfer_message(to, last, message, ctx);
     }
 
@@ -310,8 +312,7 @@ impl Peer {
 }
 
 fn put_chunk_op(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
-    let part = nth + 1;
-    put_row_op(RowKey::Snapshot { region, part }, &Content::SnapshotChunk(bytes))
+    put_row_op(RowKey::Snapshot { region, part: nth + 1 }, &Content::SnapshotChunk(bytes))
 }
 
 /// Returns the operation that deletes a region's snapshot rows.

@@ -11,7 +11,7 @@ use types::{
     view::SnapshotState,
 };
 
-use super::super::{Peer, PeerContext};
+use super::super::{Peer, PeerContext, merge::SnapshotPoint};
 use crate::{
     rules::CopyReason,
     sessions::Sessions,
@@ -60,10 +60,18 @@ struct CachedSnapshot {
 /// One transmission of a chunk to a receiver.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct SentCopy {
-    /// The chunk index and the number of earlier copies that were lost.
-    copy: (u32, u32),
+    copy: ChunkCopy,
     /// The number of duplicate requests received since this transmission.
     repeated: u32,
+}
+
+/// Identifies one transmission of a chunk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub(crate) struct ChunkCopy {
+    /// The chunk index.
+    pub(crate) nth: u32,
+    /// The number of earlier copies that were lost.
+    pub(crate) lost: u32,
 }
 
 impl CachedSnapshot {
@@ -79,12 +87,8 @@ impl CachedSnapshot {
     /// A chunk is resent only if the receiver reports it lost. On a slow link, the receiver may
     /// retry many times while the chunk is in flight, and extra copies would saturate the link. For
     /// the same reason, only retries 1, 2, 4, 8 and so on get the short `Sent` response.
-    fn respond_to_chunk_request(
-        &mut self,
-        to: PeerId,
-        copy: (u32, u32),
-    ) -> Option<TransferMessage> {
-        let (nth, lost) = copy;
+    fn respond_to_chunk_request(&mut self, to: PeerId, copy: ChunkCopy) -> Option<TransferMessage> {
+        let ChunkCopy { nth, lost } = copy;
         if let Some(sent) = self.sent.get_mut(&to).filter(|sent| sent.copy == copy) {
             sent.repeated += 1;
             let is_due = sent.repeated.is_power_of_two();
@@ -179,7 +183,7 @@ impl Sending {
         let Some((index, cached)) = self.cached.last_key_value() else {
             return SnapshotState::Idle;
         };
-        let receivers = self.transfers.values().filter(|it| it.last == *index);
+        let receivers = self.transfers.values().filter(|transfer| transfer.last == *index);
         SnapshotState::Sending {
             last: cached.snapshot.last,
             chunks: cached.header.chunk_count(),
@@ -204,12 +208,11 @@ impl Peer {
     /// Sends the snapshots that Raft requested, reusing a cached one if it is still valid.
     /// Otherwise generates one incrementally, from the state at the time generation started.
     pub(in crate::peer) fn provide_snapshots(&mut self, ctx: &PeerContext<'_>) {
-        let raft = &self.raft;
-        let is_waiting = |to: PeerId| {
-            let mut followers = raft.progress();
-            followers.any(|follower| follower.id() == to && follower.is_awaiting_snapshot())
-        };
-        self.sending.wanted.retain(|to| is_waiting(*to));
+        self.sending.wanted.retain(|to| {
+            self.raft
+                .progress()
+                .any(|follower| follower.id() == *to && follower.is_awaiting_snapshot())
+        });
         if self.sending.wanted.is_empty() {
             self.sending.generation = None;
             return;
@@ -241,40 +244,43 @@ impl Peer {
 
     /// The minimum last index that a snapshot needs in order to serve every waiting follower.
     fn min_snapshot_index(&self) -> LogIndex {
-        let is_waiting = |follower: &&Progress| self.sending.wanted.contains(&follower.id());
-        let waiting = self.raft.progress().filter(is_waiting);
-        waiting.map(Progress::next).max().unwrap_or_default()
+        self.raft
+            .progress()
+            .filter(|follower| self.sending.wanted.contains(&follower.id()))
+            .map(Progress::next)
+            .max()
+            .unwrap_or_default()
     }
 
     /// Returns the last index of the newest cached snapshot if it is still valid. Any region change
     /// invalidates it: after a split, its range may overlap another region on the receiver's store.
     fn find_cached_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let (last, cached) = self.sending.cached.last_key_value()?;
-        let is_current = cached.is_in_use(ctx)
-            && cached.epoch == self.snapshot_point().1
-            && cached.snapshot.conf_state == *self.raft.conf_state()
-            && *last >= self.raft.log().truncated().index.max(needed);
-        is_current.then_some(*last)
+        let is_current = cached.epoch == self.snapshot_point().epoch
+            && cached.snapshot.conf_state == *self.raft.conf_state();
+        let is_recent_enough = *last >= self.raft.log().truncated().index.max(needed);
+        (cached.is_in_use(ctx) && is_current && is_recent_enough).then_some(*last)
     }
 
     /// Advances snapshot generation. Returns the snapshot's last index once it is complete.
     fn generate_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
-        let (index, epoch) = self.snapshot_point();
+        let SnapshotPoint { index, epoch } = self.snapshot_point();
         let ongoing = self.sending.generation.take();
         // A frozen region cannot take a manual snapshot that is ahead of the follower's log.
         if self.merge.prepared.is_some() && index < needed {
             return None;
         }
-        let is_usable = |generation: &Generation| {
-            generation.region.epoch == epoch && generation.last.index >= needed
-        };
-        let ongoing = ongoing.filter(|generation| is_usable(generation));
-        let mut generation = ongoing.or_else(|| self.start_snapshot_generation(ctx))?;
+        let mut generation = ongoing
+            .filter(|generation| {
+                generation.region.epoch == epoch && generation.last.index >= needed
+            })
+            .or_else(|| self.start_snapshot_generation(ctx))?;
         let Some(payload) = generation.step(ctx) else {
             self.sending.generation = Some(generation);
             return None;
         };
-        let (last, epoch) = (generation.last, generation.region.epoch);
+        let last = generation.last;
+        let epoch = generation.region.epoch;
         let header = Header::new(generation.region, &payload);
         let snapshot = Snapshot {
             last,
@@ -296,7 +302,7 @@ impl Peer {
 
     fn start_snapshot_generation(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
         let log = self.raft.log();
-        let (index, epoch) = self.snapshot_point();
+        let SnapshotPoint { index, epoch } = self.snapshot_point();
         let region = Region { epoch, ..self.region.clone() };
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
@@ -322,16 +328,16 @@ impl Peer {
         &mut self,
         to: PeerMeta,
         last: LogPosition,
-        copy: (u32, u32),
+        copy: ChunkCopy,
         ctx: &mut PeerContext<'_>,
     ) {
         self.drop_outdated_snapshot(to.id, last, copy);
         let has_chunk = |cached: &&mut CachedSnapshot| {
-            cached.snapshot.last == last && copy.0 < cached.header.chunk_count()
+            cached.snapshot.last == last && copy.nth < cached.header.chunk_count()
         };
         let cached = self.sending.cached.get_mut(&last.index).filter(has_chunk);
-        let transfer = self.sending.transfers.get_mut(&to.id);
-        let transfer = transfer.filter(|transfer| transfer.last == last.index);
+        let transfer =
+            self.sending.transfers.get_mut(&to.id).filter(|transfer| transfer.last == last.index);
         let response = if let Some(cached) = cached {
             cached.last_used = ctx.ticks;
             if let Some(transfer) = transfer {
@@ -354,12 +360,13 @@ impl Peer {
     /// Drops a cached snapshot that is behind the applied index if its first chunk was lost on the
     /// way to its only receiver. The receiver has made no progress yet, and needs fewer entries
     /// after a newer snapshot. This helps when many regions queue for a slow link.
-    fn drop_outdated_snapshot(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
+    fn drop_outdated_snapshot(&mut self, to: PeerId, last: LogPosition, copy: ChunkCopy) {
         let Sending { cached, transfers, .. } = &mut self.sending;
         let is_fetching = |transfer: &Transfer| transfer.last == last.index;
         let is_only = transfers.get(&to).is_some_and(is_fetching)
             && transfers.values().filter(|transfer| is_fetching(transfer)).count() == 1;
-        if nth == 0 && lost > 0 && is_only && last.index < self.applied {
+        let is_first_chunk_lost = copy.nth == 0 && copy.lost > 0;
+        if is_first_chunk_lost && is_only && last.index < self.applied {
             cached.remove(&last.index);
         }
     }
@@ -383,7 +390,8 @@ impl Peer {
     }
 
     fn close_finished_transfers(&mut self, ctx: &PeerContext<'_>) {
-        let (mut lost, mut arrived) = (Vec::new(), Vec::new());
+        let mut lost = Vec::new();
+        let mut arrived = Vec::new();
         let Sending { cached, transfers, catching_up, .. } = &mut self.sending;
         let raft = &self.raft;
         transfers.retain(|to, transfer| {
@@ -421,11 +429,12 @@ impl Peer {
         let log = self.raft.log();
         let sent_from_log = log.truncated().index..log.last_index();
         self.sending.catching_up.retain(|id, last_contact| {
-            let mut followers = self.raft.progress();
-            let follower = followers.find(|follower| follower.id() == *id);
-            let is_behind = |follower: &Progress| sent_from_log.contains(&follower.matched());
-            !has_timed_out(*last_contact, RETENTION_ELECTION_TIMEOUTS, ctx)
-                && follower.is_some_and(is_behind)
+            let is_behind = self
+                .raft
+                .progress()
+                .find(|follower| follower.id() == *id)
+                .is_some_and(|follower| sent_from_log.contains(&follower.matched()));
+            is_behind && !has_timed_out(*last_contact, RETENTION_ELECTION_TIMEOUTS, ctx)
         });
     }
 
@@ -433,11 +442,13 @@ impl Peer {
     /// snapshot or have just installed one. Returns `None` if no entries are needed.
     pub(in crate::peer) fn log_retention_index(&self) -> Option<LogIndex> {
         let Sending { cached, generation, catching_up, .. } = &self.sending;
-        let catches_up = |follower: &&Progress| catching_up.contains_key(&follower.id());
-        let matched = self.raft.progress().filter(catches_up);
-        let generation = generation.iter().map(|generation| generation.last.index);
-        let ends = cached.keys().copied().chain(generation);
-        ends.chain(matched.map(Progress::matched)).min()
+        let matched = self
+            .raft
+            .progress()
+            .filter(|follower| catching_up.contains_key(&follower.id()))
+            .map(Progress::matched);
+        let generating = generation.as_ref().map(|generation| generation.last.index);
+        cached.keys().copied().chain(generating).chain(matched).min()
     }
 }
 

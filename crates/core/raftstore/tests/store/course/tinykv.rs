@@ -189,7 +189,7 @@ pub(crate) fn peer_storage_entries() {
     assert_eq!(env.leader_of(R1), Some(1), "the longest log should win");
     let mut firsts = [BTreeSet::new(), BTreeSet::new()];
     let mut snapshots = [0, 0];
-    for message in sent.borrow().iter().filter(|it| it.from == peer(1)) {
+    for message in sent.borrow().iter().filter(|message| message.from == peer(1)) {
         let to = message.to.id.get() as usize - 2;
         match message.body.raft().map(|message| &message.body) {
             Some(MessageBody::Append { entries, .. }) => {
@@ -380,8 +380,10 @@ pub(crate) fn epoch_stale() {
             inner.from = PeerId::new(9);
         }
         env.deliver(1, Input::Message(message));
-        let is_notified =
-            sent.borrow().iter().any(|it| matches!(it.body, PeerMessage::Tombstone { .. }));
+        let is_notified = sent
+            .borrow()
+            .iter()
+            .any(|message| matches!(message.body, PeerMessage::Tombstone { .. }));
         assert_eq!(is_notified, is_stale, "{own}");
     }
 }
@@ -597,8 +599,11 @@ pub(crate) fn snap_file() {
         let mut env = cluster_needing_snapshot(keys);
         let sent = env.record_messages(|_| true);
         env.run_ms(3_000);
-        let headers =
-            sent.borrow().iter().filter(|it| it.body.kind() == MessageKind::Snapshot).count();
+        let headers = sent
+            .borrow()
+            .iter()
+            .filter(|message| message.body.kind() == MessageKind::Snapshot)
+            .count();
         assert!(headers > 0, "no snapshot was sent");
         let leader = env.wait_for_leader_of(R1);
         let data = env.node(leader).view().data;
