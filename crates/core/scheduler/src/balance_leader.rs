@@ -4,7 +4,6 @@
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorReason,
-    sort,
     store::PeerMeta,
 };
 
@@ -35,21 +34,17 @@ pub fn plan_transfer(
     if operators.running_count(&[OperatorReason::BalanceLeader]) >= MAX_LEADER_TRANSFERS {
         return None;
     }
-    let stores = ctx.cluster.stores().iter();
-    let stores = stores.filter(|store| store.can_be_target(ctx.options, ctx.now));
-    let mut stores: Vec<(u64, StoreId)> =
-        stores.map(|store| (store.status.leaders, store.id)).collect();
-    sort::ascending(&mut stores);
-    let ends = stores.iter().rev().zip(stores.iter());
-    ends.flat_map(|(most, fewest)| [(most.1, true), (fewest.1, false)]).find_map(
-        |(store, is_source)| {
-            if is_source {
-                plan_transfer_from(ctx, rules, operators, rng, store)
-            } else {
-                plan_transfer_to(ctx, rules, operators, rng, store)
-            }
-        },
-    )
+    let mut stores: Vec<_> = ctx
+        .cluster
+        .stores()
+        .iter()
+        .filter(|store| store.can_be_target(ctx.options, ctx.now))
+        .collect();
+    stores.sort_by_key(|store| (store.status.leaders, store.id));
+    stores.iter().rev().zip(&stores).find_map(|(most, fewest)| {
+        plan_transfer_from(ctx, rules, operators, rng, most.id)
+            .or_else(|| plan_transfer_to(ctx, rules, operators, rng, fewest.id))
+    })
 }
 
 fn plan_transfer_from(
@@ -62,13 +57,13 @@ fn plan_transfer_from(
     let led: Vec<RegionId> = ctx.cluster.map().regions_on(from)?.leaders().collect();
     let info = pick_region(ctx, operators, rng, led)?;
     let mut followers: Vec<PeerMeta> = info.followers().collect();
-    sort::by_key(&mut followers, |peer| (leader_count(ctx, peer.store), peer.store));
-    let mut targets = followers.into_iter().filter(|to| {
+    followers.sort_by_key(|peer| (leader_count(ctx, peer.store), peer.store));
+    let to = followers.into_iter().find(|to| {
         let should_transfer =
             (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to.store));
         should_transfer && ctx.can_lead(info, *to)
-    });
-    targets.next().map(|to| Transfer { region: info.id(), to })
+    })?;
+    Some(Transfer { region: info.id(), to })
 }
 
 fn plan_transfer_to(
@@ -88,8 +83,7 @@ fn plan_transfer_to(
 }
 
 fn leader_count(ctx: &PlanContext<'_>, store: StoreId) -> u64 {
-    let store = ctx.cluster.stores().get(store);
-    store.map_or(0, |store| store.status.leaders)
+    ctx.cluster.stores().get(store).map_or(0, |store| store.status.leaders)
 }
 
 /// Picks a random region whose peers are all healthy and that has no operator.

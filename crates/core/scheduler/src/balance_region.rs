@@ -3,12 +3,10 @@
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorReason,
-    sort,
 };
 
 use crate::{
-    cluster_map::StoreRegions,
-    operators::Operators,
+    operators::{Operators, SizeChanges},
     region::RegionInfo,
     rng::Rng,
     rules::{MoveCheck, MoveVerdict, Rules},
@@ -41,16 +39,19 @@ pub fn plan_move(
     if operators.running_count(&[OperatorReason::BalanceRegion]) >= MAX_REPLICA_MOVES {
         return None;
     }
-    let stores = ctx.cluster.stores().iter();
-    let stores = stores.filter(|store| store.is_schedulable(ctx.options, ctx.now));
-    let mut stores: Vec<(u64, StoreId)> = stores
+    let mut stores: Vec<(u64, StoreId)> = ctx
+        .cluster
+        .stores()
+        .iter()
+        .filter(|store| store.is_schedulable(ctx.options, ctx.now))
         .map(|store| {
-            let (incoming, outgoing) = operators.pending_size_changes(ctx.cluster, store.id);
+            let SizeChanges { incoming, outgoing } =
+                operators.pending_size_changes(ctx.cluster, store.id);
             let size = store.status.region_size.saturating_add(incoming);
             (size.saturating_sub(outgoing), store.id)
         })
         .collect();
-    sort::ascending(&mut stores);
+    stores.sort();
     stores.iter().rev().find_map(|(source, from)| {
         let info = pick_region(ctx, operators, rng, *from)?;
         let is_target =
@@ -80,13 +81,11 @@ fn pick_region<'a>(
                 && operators.get(*id).is_none()
         })
     };
-    let kinds: [fn(&StoreRegions) -> Vec<RegionId>; 3] = [
-        |it| it.pending_regions().collect(),
-        |it| it.followers().collect(),
-        |it| it.leaders().collect(),
-    ];
-    kinds.iter().find_map(|kind| {
-        let free: Vec<RegionId> = kind(store_regions).into_iter().filter(is_free).collect();
+    let mut pick_free = |regions: &mut dyn Iterator<Item = RegionId>| {
+        let free: Vec<RegionId> = regions.filter(is_free).collect();
         map.get(rng.pick(&free)?)
-    })
+    };
+    pick_free(&mut store_regions.pending_regions())
+        .or_else(|| pick_free(&mut store_regions.followers()))
+        .or_else(|| pick_free(&mut store_regions.leaders()))
 }

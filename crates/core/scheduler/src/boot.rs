@@ -133,8 +133,8 @@ impl Scheduler {
         if ident.store != config.store {
             return Err(Stop::ForeignDisk { found: ident.store, expected: config.store });
         }
-        let reason = "the reserved IDs row is missing";
-        let ids = ids.ok_or_else(|| rows::corrupt_row_error(reason.to_owned()))?;
+        let ids = ids
+            .ok_or_else(|| rows::corrupt_row_error("the reserved IDs row is missing".to_owned()))?;
         // Skip the rest of the reserved block, because there is no record of which of its IDs were
         // allocated.
         self.ids = Ids::starting_at(ids.reserved_to);
@@ -152,8 +152,7 @@ impl Scheduler {
             }
         }
         for row in stores {
-            let (store, _) = self.cluster.stores_mut().get_or_add(row.store, self.now);
-            store.state = row.state;
+            self.cluster.stores_mut().get_or_add(row.store, self.now).state = row.state;
         }
         Ok(())
     }

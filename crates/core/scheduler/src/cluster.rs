@@ -39,6 +39,19 @@ pub struct Cluster {
     replaced: Vec<Region>,
 }
 
+/// How many regions of a set have sent a heartbeat.
+#[derive(Default)]
+struct HeartbeatCount {
+    reported: u64,
+    total: u64,
+}
+
+impl HeartbeatCount {
+    const fn is_enough(&self) -> bool {
+        self.reported * 5 >= self.total * 4
+    }
+}
+
 impl Cluster {
     /// The known regions.
     #[must_use]
@@ -76,9 +89,12 @@ impl Cluster {
         term: Term,
         now: StoreTime,
     ) -> Result<Displaced, Stale> {
-        let others = self.map.overlapping(&info.region);
-        let others = others.filter(|other| other.id() != info.id());
-        let mut overlapped: Vec<RegionEpoch> = others.map(RegionInfo::epoch).collect();
+        let mut overlapped: Vec<RegionEpoch> = self
+            .map
+            .overlapping(&info.region)
+            .filter(|other| other.id() != info.id())
+            .map(RegionInfo::epoch)
+            .collect();
         let is_newer = |old: &&Region| {
             old.epoch.range_version() > info.epoch().range_version()
                 && (old.contains(&info.region.start) || info.region.contains(&old.start))
@@ -95,12 +111,10 @@ impl Cluster {
         match (rules.check_heartbeat)(&check) {
             HeartbeatVerdict::Fresh => {}
             HeartbeatVerdict::Stale { newer } => {
-                let found = info.epoch();
-                return Err(Stale::Epoch { region, found, newer });
+                return Err(Stale::Epoch { region, found: info.epoch(), newer });
             }
             HeartbeatVerdict::Deposed { by: newer } => {
-                let found = term;
-                return Err(Stale::Term { region, found, newer });
+                return Err(Stale::Term { region, found: term, newer });
             }
         }
         self.leader_terms.insert(region, term);
@@ -127,7 +141,7 @@ impl Cluster {
         }
         touched.extend(displaced.before.iter().flat_map(stores_of));
         for store in touched {
-            self.stores.get_or_add(store, now).0.status = self.map.store_status(store);
+            self.stores.get_or_add(store, now).status = self.map.store_status(store);
         }
         displaced
     }
@@ -136,17 +150,19 @@ impl Cluster {
     /// 80% of all regions, and 80% of the regions on each store.
     #[must_use]
     pub fn has_enough_heartbeats(&self) -> bool {
-        let is_enough = |reported: u64, total: u64| reported * 5 >= total * 4;
-        let mut per_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
+        let mut per_store: SortedMap<StoreId, HeartbeatCount> = SortedMap::new();
         for info in self.map.iter() {
-            let has_reported = u64::from(self.has_heartbeat_from(info.id()));
+            let has_reported = self.has_heartbeat_from(info.id());
             for peer in &info.region.peers {
-                let counts = per_store.entry(peer.store).or_default();
-                counts.0 += has_reported;
-                counts.1 += 1;
+                let count = per_store.entry(peer.store).or_default();
+                count.reported += u64::from(has_reported);
+                count.total += 1;
             }
         }
-        is_enough(self.leader_terms.len() as u64, self.map.len() as u64)
-            && per_store.values().all(|(reported, total)| is_enough(*reported, *total))
+        let overall = HeartbeatCount {
+            reported: self.leader_terms.len() as u64,
+            total: self.map.len() as u64,
+        };
+        overall.is_enough() && per_store.values().all(HeartbeatCount::is_enough)
     }
 }

@@ -112,8 +112,7 @@ impl ClusterMap {
 
     /// All regions, sorted by key.
     pub fn iter_in_key_order(&self) -> impl Iterator<Item = &RegionInfo> {
-        let ids = self.by_start.values();
-        ids.filter_map(|id| self.regions.get(id))
+        self.by_start.values().filter_map(|id| self.regions.get(id))
     }
 
     /// The regions with an ID greater than `after`, sorted by ID.
@@ -139,8 +138,7 @@ impl ClusterMap {
     pub fn overlapping(&self, region: &Region) -> impl Iterator<Item = &RegionInfo> {
         let start = region.start.clone();
         let below = (Bound::Unbounded, Bound::Excluded(start.clone()));
-        let before = self.by_start.range(below).next_back();
-        let before = before.filter(|(_, id)| {
+        let before = self.by_start.range(below).next_back().filter(|(_, id)| {
             let end = self.regions.get(id).map(|info| &info.region.end);
             end.is_some_and(|end| end.is_empty() || *end > start)
         });
@@ -149,8 +147,7 @@ impl ClusterMap {
             .by_start
             .range(start..)
             .take_while(move |(start, _)| end.is_empty() || **start < end);
-        let ids = before.into_iter().chain(within);
-        ids.filter_map(|(_, id)| self.regions.get(id))
+        before.into_iter().chain(within).filter_map(|(_, id)| self.regions.get(id))
     }
 
     /// Whether some key of `region` is in no known region.
@@ -171,8 +168,7 @@ impl ClusterMap {
         let before = self.remove(info.id());
         let overlapped: Vec<RegionId> =
             self.overlapping(&info.region).map(RegionInfo::id).collect();
-        let evicted = overlapped.iter().filter_map(|id| self.remove(*id));
-        let evicted = evicted.collect();
+        let evicted = overlapped.iter().filter_map(|id| self.remove(*id)).collect();
         self.add_to_store_index(&info);
         self.by_start.insert(info.region.start.clone(), info.id());
         self.regions.insert(info.id(), info);

@@ -50,10 +50,10 @@ pub(crate) fn validate_region(region: &Region, max_id: u64) -> Result<(), Refuse
         return Err(Refused::EmptyRange);
     }
     let is_valid_id = |id: u64| (1..=max_id).contains(&id);
-    let ids = region.peers.iter().map(|peer| (peer.id.get(), peer.store));
-    let mut ids = ids.map(|(peer, store)| is_valid_id(peer) && is_valid_id(store.get()));
+    let has_valid_peers =
+        region.peers.iter().all(|peer| is_valid_id(peer.id.get()) && is_valid_id(peer.store.get()));
     let epoch = region.epoch;
-    if !is_valid_id(region.id.get()) || !ids.all(|is_valid| is_valid) {
+    if !is_valid_id(region.id.get()) || !has_valid_peers {
         return Err(Refused::OutOfRange);
     }
     if epoch.generation.max(epoch.conf_ver).max(epoch.version) > MAX_SAFE {

@@ -58,8 +58,10 @@ impl Ids {
     /// Allocates `count` consecutive IDs and returns the first, or `None` if too few are reserved
     /// on disk.
     pub fn allocate(&mut self, rules: &Rules, count: u64) -> Option<u64> {
-        let end = self.next.checked_add(count);
-        let end = end.filter(|end| *end <= MAX_SAFE && self.can_allocate(rules, count))?;
+        let end = self.next.checked_add(count)?;
+        if end > MAX_SAFE || !self.can_allocate(rules, count) {
+            return None;
+        }
         Some(std::mem::replace(&mut self.next, end))
     }
 

@@ -25,8 +25,7 @@ impl Scheduler {
         source: &RegionInfo,
         target: RegionId,
     ) -> Result<Vec<OperatorStep>, AdminError> {
-        let right = self.cluster.map().get(target).cloned();
-        let right = right.ok_or(AdminError::SchedulerNotReady)?;
+        let right = self.cluster.map().get(target).cloned().ok_or(AdminError::SchedulerNotReady)?;
         if !source.region.is_left_neighbor_of(&right.region) {
             return Err(AdminError::NotAdjacent);
         }
@@ -44,8 +43,11 @@ impl Scheduler {
             return Err(AdminError::ReplicaBehind(store));
         }
         let only_in = |one: &RegionInfo, other: &RegionInfo| {
-            let mut stores = one.region.peers.iter().map(|peer| peer.store);
-            stores.find(|store| other.region.peer_on(*store).is_none())
+            one.region
+                .peers
+                .iter()
+                .map(|peer| peer.store)
+                .find(|store| other.region.peer_on(*store).is_none())
         };
         let mut plan = Vec::new();
         let mut added = None;
@@ -79,7 +81,8 @@ impl Scheduler {
         let Some(right) = self.cluster.map().get(target) else {
             return;
         };
-        let (reason, is_frozen) = (operator.reason(), operator.has_version_changed(info));
+        let reason = operator.reason();
+        let is_frozen = operator.has_version_changed(info);
         let is_adjacent = info.region.is_left_neighbor_of(&right.region);
         if is_adjacent && (is_frozen || info.region.is_aligned_with(&right.region)) {
             return;
@@ -91,7 +94,9 @@ impl Scheduler {
                 let next = Operator::new(info, reason, plan, &self.options, self.now);
                 self.register_and_dispatch_operator(info, next.with_requests(requests), output);
             }
-            Err(_) => drop(self.operators.end_operator(info.id(), OperatorEnd::Superseded)),
+            Err(_) => {
+                self.operators.end_operator(info.id(), OperatorEnd::Superseded);
+            }
         }
     }
 
@@ -102,29 +107,39 @@ impl Scheduler {
             return None;
         }
         let right = self.cluster.map().find(&info.region.end)?;
+        if info.approximate_size + right.approximate_size > limit {
+            return None;
+        }
+        // Splits from before a restart are not recorded.
+        if self.now.since(self.started) < self.options.split_merge_interval_us {
+            return None;
+        }
+        if self.operators.running_count(&[OperatorReason::MergeSmall]) >= MAX_MERGES {
+            return None;
+        }
+        (self.is_settled(info) && self.is_settled(right)).then(|| right.id())
+    }
+
+    /// Whether the region is healthy, and neither changing nor recently resized.
+    fn is_settled(&self, info: &RegionInfo) -> bool {
+        let id = info.id();
+        if !info.is_healthy() || !self.cluster.has_heartbeat_from(id) {
+            return false;
+        }
         let ctx = self.plan_context();
-        let is_settled = |region: &RegionInfo| {
-            let is_involved = |operator: &Operator| {
-                operator.region() == region.id() || operator.merge_target() == Some(region.id())
-            };
-            region.is_healthy()
-                && self.cluster.has_heartbeat_from(region.id())
-                && region.region.peers.iter().all(|peer| ctx.can_be_target(peer.store))
-                && !self.recently_resized.iter().any(|(id, _)| *id == region.id())
-                && !self.operators.running().any(is_involved)
-        };
-        let should_merge = info.approximate_size + right.approximate_size <= limit
-            // Splits from before a restart are not recorded.
-            && self.now.since(self.started) >= self.options.split_merge_interval_us
-            && self.operators.running_count(&[OperatorReason::MergeSmall]) < MAX_MERGES
-            && is_settled(info)
-            && is_settled(right);
-        should_merge.then(|| right.id())
+        let is_reachable = info.region.peers.iter().all(|peer| ctx.can_be_target(peer.store));
+        let was_resized = self.recently_resized.iter().any(|(resized, _)| *resized == id);
+        let has_operator = self
+            .operators
+            .running()
+            .any(|operator| operator.region() == id || operator.merge_target() == Some(id));
+        is_reachable && !was_resized && !has_operator
     }
 
     /// Records a heartbeat for the merge cooldown. `before` is the region's previous state.
     pub(crate) fn track_resize(&mut self, before: Option<&RegionInfo>, info: &RegionInfo) {
-        let (now, interval) = (self.now, self.options.split_merge_interval_us);
+        let now = self.now;
+        let interval = self.options.split_merge_interval_us;
         let expired = self.recently_resized.partition_point(|(_, at)| now.since(*at) >= interval);
         self.recently_resized.drain(..expired);
         if before

@@ -279,8 +279,7 @@ impl Operator {
     /// If the region's `conf_ver` has increased by more than this count, the operator is canceled.
     fn count_own_changes(&self, info: &RegionInfo) -> u64 {
         let is_member = |id| info.region.peer(id).is_some();
-        let steps = self.steps.iter().take(self.done as usize + 1);
-        let steps = steps.chain(&self.replaced_steps);
+        let steps = self.steps.iter().take(self.done as usize + 1).chain(&self.replaced_steps);
         let changed = steps.filter(|step| match step {
             OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
                 is_member(peer.id)

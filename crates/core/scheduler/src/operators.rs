@@ -32,6 +32,22 @@ pub struct Operators {
     replies: Vec<AdminReply>,
 }
 
+/// The plan of a region's running or most recently ended operator.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LatestOperator {
+    pub steps: Vec<OperatorStep>,
+    pub reason: OperatorReason,
+    /// Whether the operator ended before it finished.
+    pub is_aborted: bool,
+}
+
+/// The bytes that running operators will still move to and from a store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SizeChanges {
+    pub incoming: u64,
+    pub outgoing: u64,
+}
+
 impl Operators {
     /// Returns the region's running operator, if any.
     #[must_use]
@@ -52,8 +68,7 @@ impl Operators {
     /// The number of running operators created for any of `reasons`.
     #[must_use]
     pub fn running_count(&self, reasons: &[OperatorReason]) -> usize {
-        let running = self.running.values();
-        running.filter(|it| reasons.contains(&it.reason())).count()
+        self.running.values().filter(|operator| reasons.contains(&operator.reason())).count()
     }
 
     /// The earliest time at which a running operator expires, assuming no further input.
@@ -86,19 +101,19 @@ impl Operators {
         }
     }
 
-    /// Returns the steps and reason of the region's running or most recently ended operator. The
-    /// third value is `true` if that operator was aborted before it finished.
+    /// Returns the steps and reason of the region's running or most recently ended operator.
     #[must_use]
-    pub fn latest_operator_steps(
-        &self,
-        region: RegionId,
-    ) -> Option<(Vec<OperatorStep>, OperatorReason, bool)> {
+    pub fn latest_operator(&self, region: RegionId) -> Option<LatestOperator> {
         if let Some(operator) = self.running.get(&region) {
-            return Some((operator.steps().to_vec(), operator.reason(), false));
+            return Some(LatestOperator {
+                steps: operator.steps().to_vec(),
+                reason: operator.reason(),
+                is_aborted: false,
+            });
         }
         let last = self.ended.iter().rfind(|view| view.region == region)?;
         let is_aborted = last.end != Some(OperatorEnd::Finished);
-        Some((last.steps.clone(), last.reason, is_aborted))
+        Some(LatestOperator { steps: last.steps.clone(), reason: last.reason, is_aborted })
     }
 
     /// Ends a region's operator with the outcome `end`. Returns `false` if the region has no
@@ -194,8 +209,9 @@ impl Operators {
     /// will still remove from it (PD: `OpInfluence`). TinyKV ignores this, but store sizes change
     /// only when a move completes, so without it the balancer would start too many moves at once.
     #[must_use]
-    pub fn pending_size_changes(&self, cluster: &Cluster, store: StoreId) -> (u64, u64) {
-        let (mut incoming, mut outgoing) = (0_u64, 0_u64);
+    pub fn pending_size_changes(&self, cluster: &Cluster, store: StoreId) -> SizeChanges {
+        let mut incoming = 0_u64;
+        let mut outgoing = 0_u64;
         for operator in self.running.values() {
             let Some(info) = cluster.map().get(operator.region()) else {
                 continue;
@@ -216,6 +232,6 @@ impl Operators {
                 }
             }
         }
-        (incoming, outgoing)
+        SizeChanges { incoming, outgoing }
     }
 }

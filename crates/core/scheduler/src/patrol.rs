@@ -13,6 +13,7 @@ use types::{
 use crate::{
     balance_leader, balance_region, inherit,
     operator::Operator,
+    operators::LatestOperator,
     region::RegionInfo,
     repair::{self, Repair},
     scheduler::Scheduler,
@@ -117,7 +118,7 @@ impl Scheduler {
     /// the peer that the replacement operator adds, and is never marked.
     pub(crate) fn mark_orphan_peer(&mut self, region: RegionId, next: Option<PeerMeta>) {
         let added_peer = self.operators.get(region).and_then(Operator::added_peer);
-        let Some(added_peer) = added_peer.filter(|it| next != Some(*it)) else {
+        let Some(added_peer) = added_peer.filter(|peer| next != Some(*peer)) else {
             return;
         };
         let peers = self.cluster.map().get(region).map(|info| &info.region.peers);
@@ -136,13 +137,17 @@ impl Scheduler {
         child: &RegionInfo,
         output: &mut Output,
     ) {
-        let Some((steps, reason, is_aborted)) = self.operators.latest_operator_steps(parent) else {
+        let Some(LatestOperator { steps, reason, is_aborted }) =
+            self.operators.latest_operator(parent)
+        else {
             return;
         };
         if is_aborted {
-            let added_peer = inherit::find_inherited_peer(&steps, child);
-            let added_peer = added_peer.filter(|_| child.region.peers.len() > self.max_replicas());
-            self.orphan_peers.extend(added_peer.map(|it| (child.id(), it)));
+            if let Some(added_peer) = inherit::find_inherited_peer(&steps, child)
+                && child.region.peers.len() > self.max_replicas()
+            {
+                self.orphan_peers.insert(child.id(), added_peer);
+            }
         } else if let Some(steps) = inherit::plan_child_steps(&self.plan_context(), &steps, child) {
             self.start_operator(child, reason, steps, output);
         }
@@ -158,17 +163,17 @@ impl Scheduler {
     /// operator.
     pub(crate) fn remove_orphan_peer(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
-        let orphan_peers = self.orphan_peers.get(&region).copied();
-        let is_member = |peer: &PeerMeta| info.region.peer(peer.id).is_some();
-        let Some(peer) = orphan_peers.filter(is_member) else {
+        let Some(&peer) = self.orphan_peers.get(&region) else {
             return;
         };
-        if self.operators.get(region).is_some() {
+        if info.region.peer(peer.id).is_none() || self.operators.get(region).is_some() {
             return;
         }
         self.orphan_peers.remove(&region);
-        let steps = steps::plan_remove_peer(&self.plan_context(), info, peer.store, None);
-        if let Some(steps) = steps.filter(|_| should_remove_orphan(info, peer)) {
+        if should_remove_orphan(info, peer)
+            && let Some(steps) =
+                steps::plan_remove_peer(&self.plan_context(), info, peer.store, None)
+        {
             self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
         }
     }
@@ -182,8 +187,7 @@ impl Scheduler {
                 (options.balance_leader, self.timers.leaders.at),
                 (options.balance_region, self.timers.regions.at),
             ];
-            let enabled = timers.iter().filter(|(is_on, _)| *is_on);
-            enabled.map(|(_, at)| *at).min()
+            timers.iter().filter(|(is_on, _)| *is_on).map(|(_, at)| *at).min()
         } else {
             Some(self.started.saturating_plus(INITIAL_HEARTBEAT_TIMEOUT_US))
         };
@@ -196,8 +200,8 @@ impl Scheduler {
         let next = map.regions_after(self.timers.last_checked).take(repair::SCAN_BATCH_SIZE);
         let mut regions: Vec<RegionId> = next.map(RegionInfo::id).collect();
         if regions.len() < repair::SCAN_BATCH_SIZE {
-            let wrapped = map.iter().map(RegionInfo::id);
-            let wrapped = wrapped.take_while(|id| *id <= self.timers.last_checked);
+            let wrapped =
+                map.iter().map(RegionInfo::id).take_while(|id| *id <= self.timers.last_checked);
             regions.extend(wrapped.take(repair::SCAN_BATCH_SIZE - regions.len()));
         }
         self.timers.last_checked = regions.last().copied().unwrap_or(RegionId::ZERO);
@@ -210,9 +214,10 @@ impl Scheduler {
     }
 
     fn repair_region(&mut self, region: RegionId, output: &mut Output) {
-        let is_free =
-            self.cluster.has_heartbeat_from(region) && self.operators.get(region).is_none();
-        let Some(info) = self.cluster.map().get(region).filter(|_| is_free) else {
+        if !self.cluster.has_heartbeat_from(region) || self.operators.get(region).is_some() {
+            return;
+        }
+        let Some(info) = self.cluster.map().get(region) else {
             return;
         };
         let ctx = self.plan_context();
@@ -221,12 +226,9 @@ impl Scheduler {
         };
         let info = info.clone();
         let steps = match action {
-            Repair::Replace { from, to, .. } => {
-                let new = self.allocate_peer_id();
-                new.and_then(|new| {
-                    steps::plan_move_peer(&self.plan_context(), &info, from, to, new)
-                })
-            }
+            Repair::Replace { from, to, .. } => self
+                .allocate_peer_id()
+                .and_then(|new| steps::plan_move_peer(&self.plan_context(), &info, from, to, new)),
             Repair::Add { to: store } => self
                 .allocate_peer_id()
                 .map(|id| steps::plan_add_peer(&self.options, PeerMeta { id, store })),
@@ -247,8 +249,10 @@ impl Scheduler {
             &mut rng,
         );
         self.rng = rng;
-        let info = plan.and_then(|it| self.cluster.map().get(it.region));
-        let Some((plan, info)) = plan.zip(info.cloned()) else {
+        let Some(plan) = plan else {
+            return false;
+        };
+        let Some(info) = self.cluster.map().get(plan.region).cloned() else {
             return false;
         };
         let steps = vec![OperatorStep::TransferLeader { to: plan.to }];
@@ -261,12 +265,13 @@ impl Scheduler {
         let plan =
             balance_region::plan_move(&self.plan_context(), self.table, &self.operators, &mut rng);
         self.rng = rng;
-        let info = plan.and_then(|it| self.cluster.map().get(it.region));
-        let Some((plan, info)) = plan.zip(info.cloned()) else {
+        let Some(plan) = plan else {
             return false;
         };
-        let new = self.allocate_peer_id();
-        let steps = new.and_then(|new| {
+        let Some(info) = self.cluster.map().get(plan.region).cloned() else {
+            return false;
+        };
+        let steps = self.allocate_peer_id().and_then(|new| {
             steps::plan_move_peer(&self.plan_context(), &info, plan.from, plan.to, new)
         });
         let Some(steps) = steps else {

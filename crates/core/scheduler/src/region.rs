@@ -74,8 +74,7 @@ impl RegionInfo {
 
     /// All peers except learners, including the leader.
     pub fn voters(&self) -> impl Iterator<Item = PeerMeta> {
-        let peers = self.region.peers.iter().copied();
-        peers.filter(|peer| !self.is_learner(peer.id))
+        self.region.peers.iter().copied().filter(|peer| !self.is_learner(peer.id))
     }
 
     /// The voters other than the leader.

@@ -64,13 +64,14 @@ pub fn plan_repair(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
 }
 
 fn is_down(ctx: &PlanContext<'_>, store: StoreId) -> bool {
-    let store = ctx.cluster.stores().get(store);
-    store.is_some_and(|it| it.health(ctx.options, ctx.now) == StoreHealth::Down)
+    ctx.cluster
+        .stores()
+        .get(store)
+        .is_some_and(|store| store.health(ctx.options, ctx.now) == StoreHealth::Down)
 }
 
 fn is_offline(ctx: &PlanContext<'_>, store: StoreId) -> bool {
-    let store = ctx.cluster.stores().get(store);
-    store.is_some_and(|it| it.state == StoreState::Offline)
+    ctx.cluster.stores().get(store).is_some_and(|store| store.state == StoreState::Offline)
 }
 
 fn plan_replica_replacement(
@@ -79,8 +80,7 @@ fn plan_replica_replacement(
     reason: OperatorReason,
     is_bad: fn(&PlanContext<'_>, StoreId) -> bool,
 ) -> Option<Repair> {
-    let mut peers = info.region.peers.iter();
-    let from = peers.find(|peer| is_bad(ctx, peer.store))?.store;
+    let from = info.region.peers.iter().find(|peer| is_bad(ctx, peer.store))?.store;
     if info.region.peers.len() as u64 > ctx.options.max_replicas {
         return Some(Repair::Remove { from, reason });
     }
@@ -92,8 +92,11 @@ fn plan_learner_promotion(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Re
     if info.voters().count() as u64 >= ctx.options.max_replicas {
         return None;
     }
-    let mut peers = info.region.peers.iter();
-    let peer = peers.find(|it| info.is_learner(it.id) && !info.is_pending(it.id))?;
+    let peer = info
+        .region
+        .peers
+        .iter()
+        .find(|peer| info.is_learner(peer.id) && !info.is_pending(peer.id))?;
     Some(Repair::Promote { peer: *peer })
 }
 
@@ -122,9 +125,10 @@ fn plan_voter_removal(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair
 
 /// The reachable store with the least data that has no replica of the region.
 fn best_target_store(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<StoreId> {
-    let stores = ctx.cluster.stores().iter();
-    let free = stores
-        .filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_be_target(store.id));
-    let least = free.min_by_key(|store| (store.status.region_size, store.id))?;
-    Some(least.id)
+    ctx.cluster
+        .stores()
+        .iter()
+        .filter(|store| info.region.peer_on(store.id).is_none() && ctx.can_be_target(store.id))
+        .min_by_key(|store| (store.status.region_size, store.id))
+        .map(|store| store.id)
 }

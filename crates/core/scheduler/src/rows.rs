@@ -71,8 +71,8 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
         SchedulerKey::Region { .. } => {
             let info: RegionInfo = decode_value(bytes)?;
             let region = &info.region;
-            let peers = region.peers.iter();
-            let peers: Vec<String> = peers.map(|it| format!("{}@{}", it.id, it.store)).collect();
+            let peers: Vec<String> =
+                region.peers.iter().map(|peer| format!("{}@{}", peer.id, peer.store)).collect();
             let leader = info.leader.map(|leader| leader.store.to_string());
             vec![
                 number_field("region_id", region.id.get()),
@@ -112,13 +112,11 @@ fn put_scheduler_row_op<T: Serialize>(key: SchedulerKey, value: &T) -> RowOp {
 }
 
 fn number_field(name: &'static str, value: u64) -> Field {
-    let (name, value) = (name.into(), FieldValue::Number(value));
-    Field { name, value }
+    Field { name: name.into(), value: FieldValue::Number(value) }
 }
 
 fn text_field(name: &'static str, value: String) -> Field {
-    let (name, value) = (name.into(), FieldValue::Text(value));
-    Field { name, value }
+    Field { name: name.into(), value: FieldValue::Text(value) }
 }
 
 /// Decodes a disk image. The store identity is read first, because it holds the format version of
@@ -171,8 +169,10 @@ fn decode_value<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Stop> {
 }
 
 fn check_key_matches(matches: bool) -> Result<(), Stop> {
-    let reason = "the value does not match the key";
-    matches.then_some(()).ok_or_else(|| corrupt_row_error(reason.to_owned()))
+    if !matches {
+        return Err(corrupt_row_error("the value does not match the key".to_owned()));
+    }
+    Ok(())
 }
 
 pub(crate) const fn corrupt_row_error(reason: String) -> Stop {

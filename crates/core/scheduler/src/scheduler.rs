@@ -182,8 +182,10 @@ impl Scheduler {
 
     /// Switches to the named rules, or to the correct ones if `name` is `None`.
     pub(crate) fn select_rules(&mut self, name: Option<&str>) -> Result<(), Refused> {
-        let find = |name| self.rule_registry.find(name);
-        self.table = name.map_or(Some(&CORRECT), find).ok_or(Refused::UnknownRules)?;
+        self.table = match name {
+            Some(name) => self.rule_registry.find(name).ok_or(Refused::UnknownRules)?,
+            None => &CORRECT,
+        };
         self.rules = name.map(str::to_owned);
         Ok(())
     }
@@ -214,11 +216,11 @@ impl Scheduler {
             // partitioned. Do not count this period as store downtime.
             self.cluster.stores_mut().exclude_downtime(silence_us);
         }
-        let (store, is_known) = self.cluster.stores_mut().get_or_add(from, self.now);
-        store.last_seen_at = self.now;
-        if !is_known {
+        if self.cluster.stores().get(from).is_none() {
             self.changed_stores.insert(from);
         }
+        let store = self.cluster.stores_mut().get_or_add(from, self.now);
+        store.last_seen_at = self.now;
         match message {
             ToScheduler::Store(heartbeat) => {
                 store.reported = Some(*heartbeat);
@@ -251,20 +253,22 @@ impl Scheduler {
         peer: PeerMeta,
         output: &mut Output,
     ) {
-        let known = self.cluster.map().get(region).map(|info| &info.region);
-        if known.is_none() {
-            let stores = self.cluster.stores().iter().map(|store| store.id);
-            let stores = stores.filter(|store| *store != peer.store).collect();
-            output
-                .from_scheduler
-                .push((peer.store, FromScheduler::RegionUnknown { region, stores }));
-        }
-        let excludes_peer = |known: &&Region| {
-            let is_later =
-                known.epoch.generation == epoch.generation && known.epoch.conf_ver > epoch.conf_ver;
-            is_later && known.peer(peer.id).is_none()
+        let Some(info) = self.cluster.map().get(region) else {
+            let stores = self
+                .cluster
+                .stores()
+                .iter()
+                .map(|store| store.id)
+                .filter(|store| *store != peer.store)
+                .collect();
+            let message = FromScheduler::RegionUnknown { region, stores };
+            output.from_scheduler.push((peer.store, message));
+            return;
         };
-        if let Some(known) = known.filter(excludes_peer) {
+        let known = &info.region;
+        let is_later =
+            known.epoch.generation == epoch.generation && known.epoch.conf_ver > epoch.conf_ver;
+        if is_later && known.peer(peer.id).is_none() {
             let message = FromScheduler::Removed { region: known.clone(), peer: peer.id };
             output.from_scheduler.push((peer.store, message));
         }
@@ -279,18 +283,16 @@ impl Scheduler {
         heartbeat::validate_heartbeat(report, from, self.ids.max_id())?;
         self.skip_ids_used_by_region(&report.region);
         let info = RegionInfo::from(report);
-        let (rules, now) = (self.table, self.now);
-        let displaced =
-            self.cluster.process_region_heartbeat(rules, info.clone(), report.term, now);
-        let Ok(displaced) = displaced else {
+        let Ok(displaced) =
+            self.cluster.process_region_heartbeat(self.table, info.clone(), report.term, self.now)
+        else {
             // A leader that was removed while partitioned keeps sending stale heartbeats. Respond
             // with a removal notice so that it can destroy itself.
-            let (id, epoch) = (report.region.id, report.region.epoch);
-            self.notify_if_removed(id, epoch, report.leader, output);
+            self.notify_if_removed(report.region.id, report.region.epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
         };
         self.track_resize(displaced.before.as_ref(), &info);
-        if !displaced.before.is_some_and(|it| it.has_same_persisted_state(&info)) {
+        if !displaced.before.is_some_and(|before| before.has_same_persisted_state(&info)) {
             self.changed_regions.insert(info.id());
         }
         let parent = self.split_parents.remove(&info.id());
@@ -308,7 +310,7 @@ impl Scheduler {
         if let Some(parent) = parent {
             self.inherit_operator(parent, &info, output);
         }
-        let step = self.operators.advance_operator(&info, rules, now);
+        let step = self.operators.advance_operator(&info, self.table, self.now);
         output.from_scheduler.extend(step);
         self.remove_orphan_peer(&info, output);
         self.check_merge(&info, output);
@@ -329,8 +331,7 @@ impl Scheduler {
         key: &bytes::Bytes,
     ) -> Result<FromScheduler, Refused> {
         heartbeat::validate_region(region, self.ids.max_id())?;
-        let known = self.cluster.map().get(region.id);
-        let known = known.ok_or(Refused::UnknownRegion)?.epoch();
+        let known = self.cluster.map().get(region.id).ok_or(Refused::UnknownRegion)?.epoch();
         let epoch = region.epoch;
         if epoch.is_stale(known) {
             return Err(Refused::StaleEpoch);
@@ -340,8 +341,7 @@ impl Scheduler {
         }
         self.skip_ids_used_by_region(region);
         let peers = region.peers.len() as u64;
-        let first = self.ids.allocate(self.table, 1 + peers);
-        let first = first.ok_or(Refused::NoIds)?;
+        let first = self.ids.allocate(self.table, 1 + peers).ok_or(Refused::NoIds)?;
         let new_peers = (first + 1..=first + peers).map(PeerId::new);
         if self.split_parents.len() == MAX_PENDING_SPLITS {
             self.split_parents.pop_first();
@@ -372,8 +372,7 @@ impl Scheduler {
             });
             return Err(Refused::NoIds);
         };
-        let (change, first) = (change.clone(), PeerId::new(first));
-        let message = FromScheduler::PeerIds { change, first };
+        let message = FromScheduler::PeerIds { change: change.clone(), first: PeerId::new(first) };
         output.from_scheduler.push((from, message));
         Ok(())
     }
@@ -427,8 +426,7 @@ impl Scheduler {
         output: &mut Output,
     ) -> Result<AdminState, AdminError> {
         let region = request.region().ok_or(AdminError::Unsupported)?;
-        let info = self.cluster.map().get(region).cloned();
-        let info = info.ok_or(AdminError::SchedulerNotReady)?;
+        let info = self.cluster.map().get(region).cloned().ok_or(AdminError::SchedulerNotReady)?;
         let new = manual::needs_peer_id(request).then(|| self.allocate_peer_id());
         let mut steps = match *request {
             OperatorRequest::Merge { target, .. } => self.plan_merge(&info, target)?,
@@ -438,11 +436,15 @@ impl Scheduler {
         if matches!(request, OperatorRequest::Split { .. }) {
             // A split does not cancel a running replica move. The move continues in both regions
             // after the split.
-            let running = self.operators.get(region);
-            let moves = running.filter(|it| it.merge_target().is_none()).map(Operator::steps);
-            let moves = moves.into_iter().flatten();
-            let moves = moves.filter(|step| !matches!(step, OperatorStep::Split { .. }));
-            steps.extend(moves.cloned());
+            if let Some(running) = self.operators.get(region)
+                && running.merge_target().is_none()
+            {
+                let moves = running
+                    .steps()
+                    .iter()
+                    .filter(|step| !matches!(step, OperatorStep::Split { .. }));
+                steps.extend(moves.cloned());
+            }
             if steps.len() > 1 {
                 requests.extend(self.operators.take_requests(region));
             }
@@ -457,8 +459,9 @@ impl Scheduler {
         store: StoreId,
         state: StoreState,
     ) -> Result<AdminState, AdminError> {
-        let known = self.cluster.stores_mut().get_mut(store);
-        known.ok_or(AdminError::SchedulerNotReady)?.state = state;
+        let known =
+            self.cluster.stores_mut().get_mut(store).ok_or(AdminError::SchedulerNotReady)?;
+        known.state = state;
         self.changed_stores.insert(store);
         Ok(AdminState::Done)
     }
@@ -514,8 +517,9 @@ impl Scheduler {
             ops.push(info.map_or_else(|| rows::delete_region_op(id), rows::put_region_op));
         }
         for id in std::mem::take(&mut self.changed_stores) {
-            let store = self.cluster.stores().get(id);
-            ops.extend(store.map(|it| rows::put_store_op(StoreRow { store: id, state: it.state })));
+            if let Some(store) = self.cluster.stores().get(id) {
+                ops.push(rows::put_store_op(StoreRow { store: id, state: store.state }));
+            }
         }
         if ops.is_empty() {
             return None;

@@ -22,8 +22,10 @@ impl PlanContext<'_> {
     /// Whether `store` can receive a replica or a leader.
     #[must_use]
     pub fn can_be_target(&self, store: StoreId) -> bool {
-        let store = self.cluster.stores().get(store);
-        store.is_some_and(|store| store.can_be_target(self.options, self.now))
+        self.cluster
+            .stores()
+            .get(store)
+            .is_some_and(|store| store.can_be_target(self.options, self.now))
     }
 
     /// The time at which `store` becomes unreachable if it sends no more messages, or `None` if the
@@ -49,9 +51,7 @@ impl PlanContext<'_> {
 #[must_use]
 pub fn plan_add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep> {
     if options.via_learner {
-        let (learner, promotion) =
-            (OperatorStep::AddLearner { peer }, OperatorStep::PromoteLearner { peer });
-        vec![learner, promotion]
+        vec![OperatorStep::AddLearner { peer }, OperatorStep::PromoteLearner { peer }]
     } else {
         vec![OperatorStep::AddPeer { peer }]
     }
@@ -70,7 +70,7 @@ pub fn plan_remove_peer(
     let peer = info.region.peer_on(from)?;
     let mut steps = Vec::new();
     if info.leader_store() == Some(from) {
-        let eligible = info.followers().find(|it| ctx.can_lead(info, *it));
+        let eligible = info.followers().find(|follower| ctx.can_lead(info, *follower));
         let to = eligible.or(fallback)?;
         steps.push(OperatorStep::TransferLeader { to });
     }

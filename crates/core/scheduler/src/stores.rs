@@ -97,11 +97,9 @@ impl Stores {
         }
     }
 
-    /// Returns the store with this ID, inserting it if necessary, and whether it already existed.
-    pub(crate) fn get_or_add(&mut self, id: StoreId, now: StoreTime) -> (&mut StoreInfo, bool) {
-        let is_known = self.0.contains_key(&id);
-        let store = self.0.entry(id).or_insert_with(|| StoreInfo::new(id, now));
-        (store, is_known)
+    /// Returns the store with this ID, inserting it if necessary.
+    pub(crate) fn get_or_add(&mut self, id: StoreId, now: StoreTime) -> &mut StoreInfo {
+        self.0.entry(id).or_insert_with(|| StoreInfo::new(id, now))
     }
 }
 

@@ -107,7 +107,7 @@ fn stale_operator_continues_without_conf_ver_check() {
         message.region.peers.pop();
         message.region.epoch.conf_ver += 1;
         let sent = rig.send_heartbeat(&message).len();
-        let end = rig.scheduler.operators().ended().last().and_then(|it| it.end);
+        let end = rig.scheduler.operators().ended().last().and_then(|operator| operator.end);
         (sent, end)
     };
     assert_eq!(run_with_concurrent_change(&CORRECT), (0, Some(OperatorEnd::Superseded)));

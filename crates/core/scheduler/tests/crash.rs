@@ -129,9 +129,9 @@ fn restart_restores_stores_and_regions() {
     rig.request_operator(OperatorRequest::TakeOffline { store: store(5) });
     let persisted = |rig: &Harness| {
         let cluster = rig.scheduler.cluster();
-        let stores = cluster.stores().iter().map(|it| (it.id, it.state));
+        let stores = cluster.stores().iter().map(|store| (store.id, store.state));
         let regions = cluster.map().iter_in_key_order();
-        let regions = regions.map(|it| (it.region.clone(), it.leader));
+        let regions = regions.map(|info| (info.region.clone(), info.leader));
         (stores.collect::<Vec<_>>(), regions.collect::<Vec<_>>())
     };
     let before = persisted(&rig);
@@ -290,5 +290,5 @@ fn allocation_continues_above_max_observed_id() {
     // IDs above `MAX_OBSERVED_ID` are accepted because this scheduler allocated them.
     let right = region(last + 1, ("m", ""), epoch(2, 3), &[peer(last + 2, 1)]);
     rig.send_heartbeat(&heartbeat(&right));
-    assert_eq!(rig.find_route("z").map(|it| it.region.id), Some(right.id));
+    assert_eq!(rig.find_route("z").map(|route| route.region.id), Some(right.id));
 }

@@ -45,16 +45,16 @@ fn assert_each_rejected(changes: &[(Change, Refused)]) {
 fn malformed_heartbeats_are_rejected() {
     use Refused::{BadLeader, DuplicatePeer, EmptyRange, NoPeers, TooManyPeers, UnknownMember};
     assert_each_rejected(&[
-        (|it| it.region.peers.clear(), NoPeers),
-        (|it| it.region.peers = oversized_peer_list(), TooManyPeers),
-        (|it| it.region.peers[1] = peer(1, 2), DuplicatePeer),
-        (|it| it.region.peers[1] = peer(2, 1), DuplicatePeer),
-        (|it| it.leader = peer(9, 1), BadLeader),
-        (|it| it.learners = vec![PeerId::new(1)], BadLeader),
-        (|it| it.pending = vec![PeerId::new(9)], UnknownMember),
-        (|it| it.learners = vec![PeerId::new(9)], UnknownMember),
-        (|it| set_range(it, b"m"), EmptyRange),
-        (|it| set_range(it, b"z"), EmptyRange),
+        (|heartbeat| heartbeat.region.peers.clear(), NoPeers),
+        (|heartbeat| heartbeat.region.peers = oversized_peer_list(), TooManyPeers),
+        (|heartbeat| heartbeat.region.peers[1] = peer(1, 2), DuplicatePeer),
+        (|heartbeat| heartbeat.region.peers[1] = peer(2, 1), DuplicatePeer),
+        (|heartbeat| heartbeat.leader = peer(9, 1), BadLeader),
+        (|heartbeat| heartbeat.learners = vec![PeerId::new(1)], BadLeader),
+        (|heartbeat| heartbeat.pending = vec![PeerId::new(9)], UnknownMember),
+        (|heartbeat| heartbeat.learners = vec![PeerId::new(9)], UnknownMember),
+        (|heartbeat| set_range(heartbeat, b"m"), EmptyRange),
+        (|heartbeat| set_range(heartbeat, b"z"), EmptyRange),
     ]);
     let mut rig = Harness::new(passive_options());
     let message = ToScheduler::Region(heartbeat(&first_region()));
@@ -76,15 +76,15 @@ fn oversized_peer_list() -> Vec<PeerMeta> {
 fn invalid_ids_and_stale_epochs_are_rejected() {
     use Refused::{OutOfRange, StaleHeartbeat};
     assert_each_rejected(&[
-        (|it| it.region.id = RegionId::ZERO, OutOfRange),
-        (|it| it.region.peers[1] = peer(0, 2), OutOfRange),
-        (|it| it.region.peers[1] = peer(2, 0), OutOfRange),
-        (|it| it.region.peers[1] = peer(MAX_SAFE, 2), OutOfRange),
-        (|it| it.region.peers[1] = peer(2, MAX_SAFE), OutOfRange),
-        (|it| it.region.epoch.conf_ver = u64::MAX, OutOfRange),
-        (|it| it.region.epoch.version = MAX_SAFE + 1, OutOfRange),
-        (|it| it.region.epoch = epoch(0, 1), StaleHeartbeat),
-        (|it| it.region.epoch = epoch(9, 0), StaleHeartbeat),
+        (|heartbeat| heartbeat.region.id = RegionId::ZERO, OutOfRange),
+        (|heartbeat| heartbeat.region.peers[1] = peer(0, 2), OutOfRange),
+        (|heartbeat| heartbeat.region.peers[1] = peer(2, 0), OutOfRange),
+        (|heartbeat| heartbeat.region.peers[1] = peer(MAX_SAFE, 2), OutOfRange),
+        (|heartbeat| heartbeat.region.peers[1] = peer(2, MAX_SAFE), OutOfRange),
+        (|heartbeat| heartbeat.region.epoch.conf_ver = u64::MAX, OutOfRange),
+        (|heartbeat| heartbeat.region.epoch.version = MAX_SAFE + 1, OutOfRange),
+        (|heartbeat| heartbeat.region.epoch = epoch(0, 1), StaleHeartbeat),
+        (|heartbeat| heartbeat.region.epoch = epoch(9, 0), StaleHeartbeat),
     ]);
 }
 
@@ -178,7 +178,7 @@ fn random_input(rng: &mut Rng) -> Input {
         }),
         _ => {
             let leader = rng.pick(&peers).unwrap_or(peer(1, 1));
-            let random_peer = |rng: &mut Rng| rng.pick(&peers).map(|it| it.id);
+            let random_peer = |rng: &mut Rng| rng.pick(&peers).map(|peer| peer.id);
             let message = RegionHeartbeat {
                 region,
                 leader,

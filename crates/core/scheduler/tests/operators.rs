@@ -367,7 +367,7 @@ fn late_step_of_replaced_operator_does_not_cancel_new_one() {
 fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) {
     let build = |id: u64, range, first: u64| {
         let renumber =
-            |(nth, it): (u64, &PeerMeta)| PeerMeta { id: PeerId::new(first + nth), ..*it };
+            |(nth, old): (u64, &PeerMeta)| PeerMeta { id: PeerId::new(first + nth), ..*old };
         let peers: Vec<PeerMeta> = (0..).zip(peers).map(renumber).collect();
         region(id, range, epoch(conf_ver, 2), &peers)
     };

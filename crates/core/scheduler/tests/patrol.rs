@@ -76,12 +76,12 @@ impl MockLeaders {
             }
             OperatorStep::RemovePeer { peer } => {
                 assert_ne!(known.leader, *peer, "leader must not remove itself");
-                known.region.peers.retain(|it| it != peer);
+                known.region.peers.retain(|member| member != peer);
                 known.region.epoch.conf_ver += 1;
             }
             OperatorStep::TransferLeader { to } => known.leader = *to,
             OperatorStep::PromoteLearner { peer } => {
-                known.learners.retain(|it| *it != peer.id);
+                known.learners.retain(|learner| *learner != peer.id);
                 known.region.epoch.conf_ver += 1;
             }
             OperatorStep::AddLearner { .. }
@@ -93,15 +93,16 @@ impl MockLeaders {
     /// The stores that have a replica of a region, sorted.
     pub(crate) fn replica_stores(&self, region: u64) -> Vec<u64> {
         let message = &self.heartbeats[&RegionId::new(region)];
-        let mut stores: Vec<u64> = message.region.peers.iter().map(|it| it.store.get()).collect();
+        let mut stores: Vec<u64> =
+            message.region.peers.iter().map(|peer| peer.store.get()).collect();
         stores.sort_unstable();
         stores
     }
 
     fn finished_operator_reasons(&self) -> Vec<OperatorReason> {
         let ended = self.rig.scheduler.operators().ended();
-        let finished = ended.filter(|it| it.end == Some(OperatorEnd::Finished));
-        finished.map(|it| it.reason).collect()
+        let finished = ended.filter(|operator| operator.end == Some(OperatorEnd::Finished));
+        finished.map(|operator| operator.reason).collect()
     }
 }
 
@@ -242,7 +243,8 @@ fn removal_prefers_unreachable_then_pending_replica() {
     assert_eq!(planned_removal(led_by_4), (remove(2, 2), extra));
     let pending = |cluster: &mut MockLeaders| {
         for message in cluster.heartbeats.values_mut() {
-            message.pending = message.region.peer(peer(3, 3).id).iter().map(|it| it.id).collect();
+            message.pending =
+                message.region.peer(peer(3, 3).id).iter().map(|peer| peer.id).collect();
         }
     };
     assert_eq!(planned_removal(pending), (remove(3, 3), extra));
@@ -311,7 +313,7 @@ fn only_enabled_patrol_tasks_run() {
         let running = cluster.rig.scheduler.operators().running();
         let reasons: Vec<OperatorReason> = running.map(Operator::reason).collect();
         assert!(reasons.contains(&reason), "{reason:?}: {reasons:?}");
-        assert!(reasons.iter().all(|it| *it == reason), "{reason:?}: {reasons:?}");
+        assert!(reasons.iter().all(|found| *found == reason), "{reason:?}: {reasons:?}");
         cluster.rig.deliver(vec![Input::SchedulerOptions(passive_options())]);
         for id in 1..=40 {
             let region = RegionId::new(id);
@@ -389,7 +391,8 @@ fn leaders_move_to_reachable_store_with_fewest_leaders() {
     }
     cluster.rig.deliver(vec![Input::SchedulerOptions(balance_leader)]);
     let running: Vec<&Operator> = cluster.rig.scheduler.operators().running().collect();
-    let targets: Vec<StoreId> = running.iter().map(|it| to(it.steps()[0].clone())).collect();
+    let targets: Vec<StoreId> =
+        running.iter().map(|operator| to(operator.steps()[0].clone())).collect();
     assert_eq!(targets, [store(2)]);
 }
 

@@ -17,10 +17,10 @@ fn route_returns_last_reported_leader() {
     let mut rig = Harness::new(passive_options());
     let mut message = heartbeat(&first_region());
     rig.send_heartbeat(&message);
-    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(1, 1)));
+    assert_eq!(rig.find_route("k").and_then(|route| route.leader), Some(peer(1, 1)));
     message.leader = peer(3, 3);
     rig.send_heartbeat(&message);
-    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(3, 3)));
+    assert_eq!(rig.find_route("k").and_then(|route| route.leader), Some(peer(3, 3)));
 }
 
 #[test]
@@ -32,18 +32,18 @@ fn deposed_leader_heartbeat_does_not_change_route() {
     (new.leader, new.term) = (peer(2, 2), new.term.next());
     rig.send_heartbeat(&new);
     rig.send_heartbeat(&old);
-    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(2, 2)));
+    assert_eq!(rig.find_route("k").and_then(|route| route.leader), Some(peer(2, 2)));
     assert_eq!(rig.scheduler.refusal_counts()[&Refused::StaleHeartbeat], 1);
     // The old leader can have a higher `conf_ver` if it changed the membership before its successor
     // was elected. Its heartbeat must still be rejected.
     let mut grown = old;
     grown.region.epoch.conf_ver += 1;
     rig.send_heartbeat(&grown);
-    assert_eq!(rig.find_route("k").map(|it| it.region), Some(first_region()));
+    assert_eq!(rig.find_route("k").map(|route| route.region), Some(first_region()));
     // Store 1 is elected again, in a later term.
     (new.leader, new.term) = (peer(1, 1), new.term.next());
     rig.send_heartbeat(&new);
-    assert_eq!(rig.find_route("k").and_then(|it| it.leader), Some(peer(1, 1)));
+    assert_eq!(rig.find_route("k").and_then(|route| route.leader), Some(peer(1, 1)));
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn split_region_has_no_route_until_it_sends_heartbeat() {
     let peers = first_region().peers;
     let left = region(1, ("", "m"), epoch(1, 2), &peers);
     rig.send_heartbeat(&heartbeat(&left));
-    let id = |rig: &mut Harness, key: &str| rig.find_route(key).map(|it| it.region.id.get());
+    let id = |rig: &mut Harness, key: &str| rig.find_route(key).map(|route| route.region.id.get());
     assert_eq!((id(&mut rig, "a"), id(&mut rig, "m")), (Some(1), None));
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
     rig.send_heartbeat(&heartbeat(&right));
@@ -75,7 +75,7 @@ fn stale_leader_does_not_restore_evicted_region() {
     assert_eq!(rig.find_route("a"), None);
     rig.send_heartbeat(&old);
     assert_eq!(rig.find_route("a"), None);
-    assert_eq!(rig.find_route("z").map(|it| it.region), Some(right));
+    assert_eq!(rig.find_route("z").map(|route| route.region), Some(right));
     // The old leader changes the membership without having seen the split.
     let mut grown = old;
     grown.region.epoch.conf_ver = 9;
@@ -91,7 +91,7 @@ fn routes_are_available_right_after_restart() {
     rig.send_heartbeat(&heartbeat(&left));
     rig.send_heartbeat(&heartbeat(&right));
     let before = (rig.find_route("a"), rig.find_route("z"));
-    assert_eq!(before.1.as_ref().and_then(|it| it.leader), Some(peer(6, 2)));
+    assert_eq!(before.1.as_ref().and_then(|route| route.leader), Some(peer(6, 2)));
     rig.restart().expect("restart should succeed");
     assert_eq!((rig.find_route("a"), rig.find_route("z")), before);
     // A stale heartbeat from before the split does not change the routes.

@@ -110,7 +110,9 @@ impl TestCluster {
         for _ in 0..60 {
             let key = String::from_utf8(command.key().to_vec()).expect("key should be UTF-8");
             let route = self.rig.find_route(&key);
-            if let Some((region, leader)) = route.and_then(|it| Some((it.region, it.leader?))) {
+            if let Some((region, leader)) =
+                route.and_then(|route| Some((route.region, route.leader?)))
+            {
                 self.last_seq += 1;
                 let id = RequestId { client: ClientId::new(1), seq: self.last_seq };
                 let request = Request {
@@ -150,16 +152,16 @@ impl TestCluster {
     fn region_stores(&self) -> Vec<BTreeSet<u64>> {
         let map = self.rig.scheduler.cluster().map();
         let regions: Vec<&RegionInfo> = map.iter_in_key_order().collect();
-        assert!(regions.first().is_some_and(|it| it.region.start.is_empty()));
-        assert!(regions.last().is_some_and(|it| it.region.end.is_empty()));
+        assert!(regions.first().is_some_and(|info| info.region.start.is_empty()));
+        assert!(regions.last().is_some_and(|info| info.region.end.is_empty()));
         for pair in regions.windows(2) {
             assert_eq!(pair[0].region.end, pair[1].region.start);
         }
-        let peers = regions.iter().flat_map(|it| &it.region.peers);
-        let ids: Vec<u64> = peers.map(|it| it.id.get()).collect();
+        let peers = regions.iter().flat_map(|info| &info.region.peers);
+        let ids: Vec<u64> = peers.map(|peer| peer.id.get()).collect();
         assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "{ids:?}");
-        let region_stores = regions.iter().map(|it| it.region.peers.iter());
-        region_stores.map(|it| it.map(|peer| peer.store.get()).collect()).collect()
+        let region_stores = regions.iter().map(|info| info.region.peers.iter());
+        region_stores.map(|peers| peers.map(|peer| peer.store.get()).collect()).collect()
     }
 }
 
@@ -174,7 +176,7 @@ fn large_regions_split_using_scheduler_allocated_ids() {
     cluster.run_seconds(3);
     let region_stores = cluster.region_stores();
     assert!(region_stores.len() >= 5, "{} regions", region_stores.len());
-    assert!(region_stores.iter().all(|it| it.iter().eq(&[1, 2, 3])));
+    assert!(region_stores.iter().all(|stores| stores.iter().eq(&[1, 2, 3])));
     cluster.assert_keys_readable(60);
 }
 
@@ -191,10 +193,10 @@ fn manual_move_preserves_data() {
         cluster.run_seconds(10);
         let moved =
             cluster.rig.scheduler.cluster().map().get(region).expect("region should be known");
-        let stores: Vec<StoreId> = moved.region.peers.iter().map(|it| it.store).collect();
+        let stores: Vec<StoreId> = moved.region.peers.iter().map(|peer| peer.store).collect();
         assert!(stores.len() == 3 && stores.contains(&to), "{stores:?}");
         assert!(!stores.contains(&from) && moved.learners.is_empty(), "{stores:?}");
-        let others = cluster.region_stores().iter().filter(|it| it.contains(&4)).count();
+        let others = cluster.region_stores().iter().filter(|stores| stores.contains(&4)).count();
         assert_eq!(others, 1);
         cluster.assert_keys_readable(30);
     }
@@ -219,7 +221,7 @@ fn down_store_replicas_are_replaced_without_data_loss() {
     cluster.run_seconds(40);
     let region_stores = cluster.region_stores();
     assert!(region_stores.len() >= 3, "{} regions", region_stores.len());
-    assert!(region_stores.iter().all(|it| it.iter().eq(&[1, 3, 4])), "{region_stores:?}");
+    assert!(region_stores.iter().all(|stores| stores.iter().eq(&[1, 3, 4])), "{region_stores:?}");
     cluster.assert_keys_readable(40);
 }
 
@@ -231,9 +233,9 @@ fn regions_are_rebalanced_onto_new_store() {
     cluster.start_store(store(4));
     cluster.run_seconds(60);
     let region_stores = cluster.region_stores();
-    let share = region_stores.iter().filter(|it| it.contains(&4)).count();
+    let share = region_stores.iter().filter(|stores| stores.contains(&4)).count();
     assert!(share * 4 >= region_stores.len() * 2, "{share} of {}", region_stores.len());
-    assert!(region_stores.iter().all(|it| it.len() == 3), "{region_stores:?}");
+    assert!(region_stores.iter().all(|stores| stores.len() == 3), "{region_stores:?}");
     let moved = cluster.rig.scheduler.operators().running().count();
     assert_eq!(moved, 0, "balancing did not converge");
     cluster.assert_keys_readable(80);

@@ -61,7 +61,7 @@ impl MockCluster {
     }
 
     fn set_store_down(&mut self, id: u64) {
-        self.update_store(id, |it| it.last_seen_at = StoreTime::ZERO);
+        self.update_store(id, |store| store.last_seen_at = StoreTime::ZERO);
     }
 
     /// Adds a 10-byte region on the given stores, led by the first. Its heartbeat overwrites the
@@ -121,7 +121,7 @@ pub(crate) fn replicas1(variant: Variant) {
     mock.put_region(1, &[4], None);
     assert_eq!(mock.run_balancer(), Some((1, 4, 1)));
     // An offline store receives no replicas.
-    mock.update_store(1, |it| it.state = StoreState::Offline);
+    mock.update_store(1, |store| store.state = StoreState::Offline);
     mock.put_store_with_size(2, 60);
     assert_eq!(mock.run_balancer(), Some((1, 4, 2)));
     // The balancer skips under-replicated regions, because replica repair handles them.

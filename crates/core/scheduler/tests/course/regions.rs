@@ -78,10 +78,10 @@ fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
     for known in cluster.stores().iter() {
         let expected = totals.remove(&known.id).unwrap_or_default();
         let store_regions = cluster.map().regions_on(known.id);
-        let found = store_regions.map_or_else(StoreTotals::default, |it| StoreTotals {
-            leaders: it.leaders().collect(),
-            followers: it.followers().collect(),
-            pending: it.pending_regions().collect(),
+        let found = store_regions.map_or_else(StoreTotals::default, |regions| StoreTotals {
+            leaders: regions.leaders().collect(),
+            followers: regions.followers().collect(),
+            pending: regions.pending_regions().collect(),
             status: known.status,
         });
         assert_eq!(found, expected, "{}", known.id);
@@ -178,7 +178,7 @@ pub(crate) fn region_add_pending_peer(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, mark_last_peer_pending);
     let pending = |info: &RegionInfo| info.pending.len() == 1;
     assert!(cluster.map().iter().all(pending));
-    assert!(cluster.stores().iter().all(|it| it.status.pending == 1));
+    assert!(cluster.stores().iter().all(|store| store.status.pending == 1));
 }
 
 pub(crate) fn region_remove_pending_peer(variant: Variant) {
@@ -186,25 +186,25 @@ pub(crate) fn region_remove_pending_peer(variant: Variant) {
     change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
         info.pending.clear();
     });
-    assert!(cluster.stores().iter().all(|it| it.status.pending == 0));
+    assert!(cluster.stores().iter().all(|store| store.status.pending == 0));
 }
 
 pub(crate) fn region_remove_peers(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, |info| info.region.peers.truncate(1));
     assert!(cluster.map().iter().all(|info| info.region.peers.len() == 1));
-    assert!(cluster.stores().iter().all(|it| it.status.regions == 1));
+    assert!(cluster.stores().iter().all(|store| store.status.regions == 1));
 }
 
 pub(crate) fn region_add_back_peers(variant: Variant) {
     let originals = three_regions();
     let (mut cluster, mut regions) =
         assert_each_accepted(variant, |info| info.region.peers.truncate(1));
-    let original = |id: RegionId| originals.iter().find(|it| it.id() == id);
+    let original = |id: RegionId| originals.iter().find(|info| info.id() == id);
     change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
         info.region.peers = original(info.id()).expect("region should exist").region.peers.clone();
     });
     assert_eq!(regions, originals);
-    assert!(cluster.stores().iter().all(|it| it.status.regions == 3));
+    assert!(cluster.stores().iter().all(|store| store.status.regions == 3));
 }
 
 pub(crate) fn region_change_leader(variant: Variant) {
@@ -217,7 +217,8 @@ pub(crate) fn region_change_leader(variant: Variant) {
 pub(crate) fn region_change_approximate_size(variant: Variant) {
     let (cluster, _) = assert_each_accepted(variant, |info| info.approximate_size = 144);
     assert!(cluster.map().iter().all(|info| info.approximate_size == 144));
-    let full = |it: &StoreInfo| (it.status.region_size, it.status.leader_size) == (432, 144);
+    let full =
+        |store: &StoreInfo| (store.status.region_size, store.status.leader_size) == (432, 144);
     assert!(cluster.stores().iter().all(full));
 }
 
@@ -250,7 +251,7 @@ pub(crate) fn region_get_stores(variant: Variant) {
             assert_eq!((leads, follows), (*peer == leader, *peer != leader));
         }
         assert_eq!(info.followers().count(), 2);
-        assert!(info.followers().all(|it| it != leader));
+        assert!(info.followers().all(|follower| follower != leader));
     }
 }
 
@@ -345,7 +346,7 @@ fn merge_regions(regions: &[Region], next: &mut u64) -> Vec<Region> {
 fn report_and_check_regions(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
     let assert_found = |cluster: &Cluster, region: &Region| {
         let found = |key: &[u8]| cluster.map().find(key).map(RegionInfo::id);
-        assert_eq!(cluster.map().get(region.id).map(|it| &it.region), Some(region));
+        assert_eq!(cluster.map().get(region.id).map(|info| &info.region), Some(region));
         assert_eq!(found(&region.start), Some(region.id));
         if !region.end.is_empty() {
             assert_ne!(found(&region.end), Some(region.id));
