@@ -41,13 +41,21 @@ pub struct Checker {
     /// For each running store, the event in which its process started. A peer that starts in a
     /// later event was created while the store was running.
     booted: SortedMap<StoreId, EventId>,
-    /// The region, store and event of the most recent peer removal. If a peer starts with the same
-    /// three values, it replaces the removed peer and is not on disk yet.
-    removed: Option<(RegionId, StoreId, EventId)>,
+    /// The most recent peer removal. If a peer starts at the same place and in the same event, it
+    /// replaces the removed peer and is not on disk yet.
+    removed: Option<PeerEvent>,
     regions: Regions,
     follower_reads: FollowerReads,
     /// Whether the checker has observed the run since it began.
     has_full_history: bool,
+}
+
+/// Where and when a peer started or was removed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct PeerEvent {
+    region: RegionId,
+    store: StoreId,
+    event: EventId,
 }
 
 impl Checker {
@@ -101,14 +109,14 @@ impl Checker {
         let key = (region, self.generations.attribute(store, region, observation));
         self.prepare_groups(store, key, observation);
         let group = self.groups.entry(key).or_default();
-        let check_result = self.regions.observe(moment.event, store, observation);
-        check_result.map_err(|failure| build_violation(region, group, moment, store, failure))?;
-        let check_result = group.observe(moment, store, observation);
-        check_result.map_err(|failure| build_violation(region, group, moment, store, failure))?;
+        self.regions
+            .observe(moment.event, store, observation)
+            .and_then(|()| group.observe(moment, store, observation))
+            .map_err(|failure| build_violation(region, group, moment, store, failure))?;
         let Observation::Fact(fact) = observation else {
             return Ok(());
         };
-        let here = Some((region, store, moment.event));
+        let here = Some(PeerEvent { region, store, event: moment.event });
         match fact.body {
             FactBody::Started { .. } => {
                 // Only `Started` marks the start of a process. Disk writes can also complete while
@@ -182,7 +190,7 @@ impl Checker {
         peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
         if let Some((peer, failure)) = views::find_leftover_peer(peers) {
-            return Err(self.build_region_violation(moment, (peer.store, peer.region), failure));
+            return Err(self.build_region_violation(moment, peer.store, peer.region, failure));
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
         for reported in peers {
@@ -195,7 +203,7 @@ impl Checker {
         match views::find_gap_or_overlap(newest.values().map(|reported| &reported.shape)) {
             None => Ok(()),
             Some(failure) => {
-                Err(self.build_region_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
+                Err(self.build_region_violation(moment, StoreId::ZERO, RegionId::ZERO, failure))
             }
         }
     }
@@ -205,7 +213,8 @@ impl Checker {
     fn build_region_violation(
         &self,
         moment: Moment,
-        (store, region): (StoreId, RegionId),
+        store: StoreId,
+        region: RegionId,
         failure: FailedCheck,
     ) -> Box<Violation> {
         let empty = Group::default();
@@ -219,17 +228,24 @@ impl Checker {
         store: StoreId,
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
-        if let Observation::Request(request) = observation
-            && let Some(group) = self.group_on(store, request.region)
-        {
-            let commit = group.commit_index();
-            self.follower_reads.on_request(store, request, commit);
-        } else if let Observation::Reply(reply) = observation
-            && let Some(read) = self.follower_reads.take_served(reply)
-            && let Some(group) = self.group_on(store, read.region)
-            && let Some(Err(failure)) = group.replica(store).map(|it| read.check_applied(it))
-        {
-            return Err(build_violation(read.region, group, moment, store, failure));
+        match observation {
+            Observation::Request(request) => {
+                if let Some(commit) = self.group_on(store, request.region).map(Group::commit_index)
+                {
+                    self.follower_reads.on_request(store, request, commit);
+                }
+            }
+            Observation::Reply(reply) => {
+                if let Some(read) = self.follower_reads.take_served(reply)
+                    && let Some(group) = self.group_on(store, read.region)
+                    && let Some(replica) = group.replica(store)
+                {
+                    read.check_applied(replica).map_err(|failure| {
+                        build_violation(read.region, group, moment, store, failure)
+                    })?;
+                }
+            }
+            _ => {}
         }
         Ok(())
     }
@@ -240,10 +256,9 @@ impl Checker {
         store: StoreId,
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
-        let check_result = self.regions.observe(moment.event, store, observation);
-        check_result.map_err(|failure| {
-            self.build_region_violation(moment, (store, RegionId::ZERO), failure)
-        })
+        self.regions
+            .observe(moment.event, store, observation)
+            .map_err(|failure| self.build_region_violation(moment, store, RegionId::ZERO, failure))
     }
 
     /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
@@ -257,14 +272,19 @@ impl Checker {
         moment: Moment,
         input: &ConvergenceInput<'_>,
     ) -> Result<(), Box<Violation>> {
-        let stores = input.stores.iter().copied();
-        let newest = stores.rev().max_by_key(|store| self.generations.of(*store, input.region));
-        let store = newest.unwrap_or_default();
+        let store = input
+            .stores
+            .iter()
+            .copied()
+            .rev()
+            .max_by_key(|store| self.generations.of(*store, input.region))
+            .unwrap_or_default();
         let Some(group) = self.group_on(store, input.region) else {
             return Ok(());
         };
-        let check_result = group.check_converged(input.stores, input.written);
-        check_result.map_err(|failure| build_violation(input.region, group, moment, store, failure))
+        group
+            .check_converged(input.stores, input.written)
+            .map_err(|failure| build_violation(input.region, group, moment, store, failure))
     }
 
     /// Returns the counters summed over all groups.
@@ -287,8 +307,8 @@ impl Checker {
         self.follower_reads.on_down(store);
         self.booted.remove(&store);
         for ((region, _), group) in self.groups.iter_mut() {
-            let check_result = group.observe(moment, store, Observation::Down);
-            check_result
+            group
+                .observe(moment, store, Observation::Down)
                 .map_err(|failure| build_violation(*region, group, moment, store, failure))?;
         }
         Ok(())

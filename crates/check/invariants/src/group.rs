@@ -205,11 +205,13 @@ impl Group {
     /// Discards entries that every peer has compacted, both in memory and on disk. A peer that is
     /// down holds back at most [`MAX_LAG_ENTRIES`], or memory would grow until it restarts.
     fn discard_compacted_entries(&mut self) {
-        let (mut lowest, mut highest) = (u64::MAX, 0);
+        let mut lowest = u64::MAX;
+        let mut highest = 0;
         for replica in self.replicas.values() {
             let log = replica.log.truncated().index;
             let compacted = log.min(replica.disk.log.truncated().index).get();
-            (lowest, highest) = (lowest.min(compacted), highest.max(compacted));
+            lowest = lowest.min(compacted);
+            highest = highest.max(compacted);
         }
         let floor = LogIndex::new(lowest.max(highest.saturating_sub(MAX_LAG_ENTRIES)));
         self.ledger.discard_below(floor);
@@ -226,15 +228,22 @@ impl Group {
         if replica.peer != message.from {
             return Ok(());
         }
-        let leader = self.leaders.leader_of(message.term);
-        let leader = leader.and_then(|store| self.replicas.get(&store));
-        let leader = leader.filter(|leader| leader.is_leader_in(message.term));
+        let leader = self
+            .leaders
+            .leader_of(message.term)
+            .and_then(|store| self.replicas.get(&store))
+            .filter(|leader| leader.is_leader_in(message.term));
         persist_first::check_message(replica, message, leader)?;
         if let MessageBody::Snapshot { snapshot } = &message.body {
-            let (last, carried) = (snapshot.last, &snapshot.conf_state);
+            let last = snapshot.last;
             order::check_snapshot_sent(replica, last.index)?;
             committed_immutable::check_entry_is_committed(replica, last, &self.ledger)?;
-            membership::check_snapshot(replica, last.index, carried, &self.memberships)?;
+            membership::check_snapshot(
+                replica,
+                last.index,
+                &snapshot.conf_state,
+                &self.memberships,
+            )?;
             log_matching::check_prefix_hash(last, snapshot.prefix_hash, &mut self.ledger)?;
         }
         if let Some(replica) = self.replicas.get_mut(&store) {
@@ -592,7 +601,7 @@ impl Group {
             }
             RaftFact::ReadConfirmed { from, id, index, evidence } => {
                 let leader = &self.replicas[&store];
-                self.reads.check_read_index(leader, (*from, *id), *index)?;
+                self.reads.check_read_index(leader, *from, *id, *index)?;
                 reads::check_read_evidence(leader, *index, evidence, self.leaders.newest_leader())?;
                 match evidence {
                     ReadEvidence::Round { .. } => self.counts.reads_by_round += 1,

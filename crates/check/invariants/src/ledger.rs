@@ -13,11 +13,17 @@ const MAX_TRACKED_TERMS: usize = 4_096;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct KnownEntry {
     term: Term,
-    /// The term of the preceding entry and the kind of this entry, or `None` if only this entry's
-    /// position is known.
-    summary: Option<(Term, EntryKind)>,
+    /// `None` if only this entry's position is known.
+    summary: Option<EntrySummary>,
     /// The hash of the log up to this entry, or zero if no peer has reported it.
     prefix_hash: u64,
+}
+
+/// What all logs must agree on for an entry with a given index and term.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct EntrySummary {
+    pub(crate) previous_term: Term,
+    pub(crate) kind: EntryKind,
 }
 
 /// The entries and commit status recorded for one log index.
@@ -60,10 +66,10 @@ impl Ledger {
 
     /// Returns the hash of the log up to `position`, or zero if no peer has reported it.
     pub(crate) fn prefix_hash(&self, position: LogPosition) -> u64 {
-        let slot = self.slots.get(&position.index);
-        let known =
-            slot.and_then(|slot| slot.known.iter().find(|known| known.term == position.term));
-        known.map_or(0, |known| known.prefix_hash)
+        self.slots
+            .get(&position.index)
+            .and_then(|slot| slot.known.iter().find(|known| known.term == position.term))
+            .map_or(0, |known| known.prefix_hash)
     }
 
     pub(crate) fn is_discarded(&self, index: LogIndex) -> bool {
@@ -72,21 +78,22 @@ impl Ledger {
 
     /// Records an entry and returns whether it is new. `before` is the term of the preceding entry.
     /// If a different entry was already recorded with the same index and term, returns that entry's
-    /// preceding term and kind as the error.
+    /// summary as the error.
     pub(crate) fn record_entry(
         &mut self,
         position: LogPosition,
         before: Term,
         kind: EntryKind,
-    ) -> Result<bool, (Term, EntryKind)> {
+    ) -> Result<bool, EntrySummary> {
         let Some(known) = self.entry_mut(position) else {
             return Ok(false);
         };
+        let summary = EntrySummary { previous_term: before, kind };
         match known.summary {
-            Some(summary) if summary == (before, kind) => Ok(false),
-            Some(summary) => Err(summary),
+            Some(recorded) if recorded == summary => Ok(false),
+            Some(recorded) => Err(recorded),
             None => {
-                known.summary = Some((before, kind));
+                known.summary = Some(summary);
                 Ok(true)
             }
         }
@@ -183,7 +190,7 @@ mod tests {
         assert_eq!(ledger.record_entry(log_position(3, 2), one, EntryKind::Normal), Ok(false));
         assert_eq!(ledger.record_entry(log_position(3, 1), one, EntryKind::NoOp), Ok(true));
         let other = ledger.record_entry(log_position(3, 2), Term::new(2), EntryKind::Normal);
-        let known = (one, EntryKind::Normal);
+        let known = EntrySummary { previous_term: one, kind: EntryKind::Normal };
         assert_eq!(other, Err(known));
     }
 

@@ -18,7 +18,7 @@ use crate::checker::Checker;
 use crate::observation::{DiskChange, LogChange, Moment, Observation};
 use crate::violation::{Invariant, Violation};
 
-pub(crate) type Outcome = Result<(), Box<Violation>>;
+pub(crate) type ObserveResult = Result<(), Box<Violation>>;
 
 /// The state of one peer, in memory and on disk.
 #[derive(Debug, Clone, Default)]
@@ -70,7 +70,7 @@ pub(crate) fn entry_brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief 
 }
 
 /// Returns the violated invariant. Panics if there was no violation.
-pub(crate) fn expect_violation(outcome: Outcome) -> Invariant {
+pub(crate) fn expect_violation(outcome: ObserveResult) -> Invariant {
     outcome.expect_err("expected a violation").invariant
 }
 
@@ -101,7 +101,7 @@ impl TestCluster {
         cluster
     }
 
-    pub(crate) fn observe(&mut self, store: u64, observation: Observation<'_>) -> Outcome {
+    pub(crate) fn observe(&mut self, store: u64, observation: Observation<'_>) -> ObserveResult {
         self.seq += 1;
         self.checker.observe(self.moment(), StoreId::new(store), observation)
     }
@@ -110,21 +110,27 @@ impl TestCluster {
         Moment { at: VirtualTime::new(self.seq * 10), event: EventId { segment: 1, seq: self.seq } }
     }
 
-    pub(crate) fn report_fact(&mut self, store: u64, body: FactBody) -> Outcome {
+    pub(crate) fn report_fact(&mut self, store: u64, body: FactBody) -> ObserveResult {
         let fact = Fact { cause: EventId::default(), waited_for: None, region: REGION, body };
         self.observe(store, Observation::Fact(&fact))
     }
 
-    pub(crate) fn report_raft_fact(&mut self, store: u64, fact: RaftFact) -> Outcome {
+    pub(crate) fn report_raft_fact(&mut self, store: u64, fact: RaftFact) -> ObserveResult {
         self.report_fact(store, FactBody::Raft(fact))
     }
 
-    pub(crate) fn report_disk_write(&mut self, store: u64, change: DiskChange) -> Outcome {
+    pub(crate) fn report_disk_write(&mut self, store: u64, change: DiskChange) -> ObserveResult {
         let change = DiskChange { region: REGION, ..change };
         self.observe(store, Observation::Disk(&change))
     }
 
-    pub(crate) fn send(&mut self, from: u64, to: u64, in_term: u64, body: MessageBody) -> Outcome {
+    pub(crate) fn send(
+        &mut self,
+        from: u64,
+        to: u64,
+        in_term: u64,
+        body: MessageBody,
+    ) -> ObserveResult {
         let address = |id| PeerMeta { id: peer(id), store: StoreId::new(id) };
         let message = StoreMessage {
             region: REGION,
@@ -142,7 +148,7 @@ impl TestCluster {
         self.observe(from, Observation::Sent(&message))
     }
 
-    pub(crate) fn report_role(&mut self, store: u64, role: Role, in_term: u64) -> Outcome {
+    pub(crate) fn report_role(&mut self, store: u64, role: Role, in_term: u64) -> ObserveResult {
         self.report_raft_fact(
             store,
             RaftFact::RoleChanged {
@@ -159,7 +165,7 @@ impl TestCluster {
         store: u64,
         entries: &[EntryBrief],
         hash: u64,
-    ) -> Outcome {
+    ) -> ObserveResult {
         self.report_raft_fact(
             store,
             RaftFact::Appended { entries: entries.to_vec(), prefix_hash: hash },
@@ -172,12 +178,12 @@ impl TestCluster {
         to: u64,
         in_term: u64,
         upto: u64,
-    ) -> Outcome {
+    ) -> ObserveResult {
         let result = AppendResult::Matched { index: index(upto) };
         self.send(from, to, in_term, MessageBody::AppendResponse { result })
     }
 
-    pub(crate) fn send_vote(&mut self, from: u64, to: u64, in_term: u64) -> Outcome {
+    pub(crate) fn send_vote(&mut self, from: u64, to: u64, in_term: u64) -> ObserveResult {
         let body =
             MessageBody::RequestVoteResponse { granted: true, commit: LogPosition::default() };
         self.send(from, to, in_term, body)
@@ -225,7 +231,7 @@ impl TestCluster {
         }
     }
 
-    pub(crate) fn start(&mut self, id: u64) -> Outcome {
+    pub(crate) fn start(&mut self, id: u64) -> ObserveResult {
         let started = self.started_fact(id);
         let peer_state = self.peer_mut(id);
         peer_state.hard_state = peer_state.durable;
@@ -241,7 +247,7 @@ impl TestCluster {
     }
 
     /// Restarts a peer with its entire in-memory log, including unpersisted entries.
-    pub(crate) fn restart_with_unpersisted_log(&mut self, id: u64) -> Outcome {
+    pub(crate) fn restart_with_unpersisted_log(&mut self, id: u64) -> ObserveResult {
         self.observe(id, Observation::Down).expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         peer_state.durable_log = peer_state.log.clone();
@@ -303,7 +309,7 @@ impl TestCluster {
         })
     }
 
-    pub(crate) fn report_vote_counted(&mut self, candidate: u64, voter: u64) -> Outcome {
+    pub(crate) fn report_vote_counted(&mut self, candidate: u64, voter: u64) -> ObserveResult {
         self.report_raft_fact(
             candidate,
             RaftFact::VoteCounted {
@@ -318,7 +324,7 @@ impl TestCluster {
         )
     }
 
-    pub(crate) fn report_vote(&mut self, id: u64, candidate: u64, in_term: u64) -> Outcome {
+    pub(crate) fn report_vote(&mut self, id: u64, candidate: u64, in_term: u64) -> ObserveResult {
         self.report_raft_fact(
             id,
             RaftFact::VoteDecided {
@@ -404,14 +410,19 @@ impl TestCluster {
         self.send_append_ack(id, leader, in_term, last).expect("unexpected violation");
     }
 
-    pub(crate) fn report_commit(&mut self, id: u64, to: u64, evidence: CommitEvidence) -> Outcome {
+    pub(crate) fn report_commit(
+        &mut self,
+        id: u64,
+        to: u64,
+        evidence: CommitEvidence,
+    ) -> ObserveResult {
         let fact =
             RaftFact::Committed { to: index(to), prefix_hash: self.prefix_hash(id, to), evidence };
         self.report_raft_fact(id, fact)
     }
 
     /// Reports a quorum commit up to `to`, using the voters' persisted logs as match indexes.
-    pub(crate) fn report_quorum_commit(&mut self, id: u64, to: u64) -> Outcome {
+    pub(crate) fn report_quorum_commit(&mut self, id: u64, to: u64) -> ObserveResult {
         let both = self.conf.voters.iter().chain(&self.conf.outgoing);
         let mut matched: Vec<(PeerId, LogIndex)> = both
             .map(|peer| (*peer, index(self.peers[&peer.get()].durable_log.len() as u64)))
@@ -431,7 +442,7 @@ impl TestCluster {
     }
 
     /// Reports that a follower learned the commit index `to` from its leader.
-    pub(crate) fn report_follower_commit(&mut self, id: u64, to: u64) -> Outcome {
+    pub(crate) fn report_follower_commit(&mut self, id: u64, to: u64) -> ObserveResult {
         let evidence = CommitEvidence::Leader { leader_commit: index(to), matched: index(to) };
         self.report_commit(id, to, evidence)
     }
@@ -441,7 +452,7 @@ impl TestCluster {
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
-    pub(crate) fn report_apply(&mut self, id: u64, to: u64, data_hash: u64) -> Outcome {
+    pub(crate) fn report_apply(&mut self, id: u64, to: u64, data_hash: u64) -> ObserveResult {
         let to = index(to);
         self.report_fact(id, FactBody::Applied { to, data_hash })
     }
@@ -471,7 +482,7 @@ impl TestCluster {
         to
     }
 
-    pub(crate) fn report_conf_change(&mut self, id: u64, conf_state: &ConfState) -> Outcome {
+    pub(crate) fn report_conf_change(&mut self, id: u64, conf_state: &ConfState) -> ObserveResult {
         let conf_state = conf_state.clone();
         self.report_raft_fact(id, RaftFact::ConfChanged { conf_state })
     }

@@ -26,8 +26,12 @@ fn reject_log_rewrite_by_leader(replica: &Replica, index: LogIndex, action: &str
     if !replica.is_leader() {
         return Ok(());
     }
-    let (peer, term, last) = (replica.peer, replica.term, replica.log.last());
-    let message = format!("{peer}, the leader of {term} with a log up to {last}, {action}");
+    let message = format!(
+        "{}, the leader of {} with a log up to {}, {action}",
+        replica.peer,
+        replica.term,
+        replica.log.last()
+    );
     Err(replica.failure(Invariant::LeaderAppendOnly, index, message))
 }
 

@@ -9,7 +9,8 @@ use crate::violation::{CheckResult, Invariant};
 /// before the restart.
 pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
-    let (last, durable) = (start.last(), disk.log.last());
+    let last = start.last();
+    let durable = disk.log.last();
     let message = if last.index > durable.index {
         format!("restarted with a log up to {last}, but had persisted {durable}")
     } else if start.applied > disk.applied {
@@ -18,8 +19,10 @@ pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult 
             start.applied, disk.applied
         )
     } else if start.hard_state.term > disk.hard_state.term {
-        let (found, durable) = (start.hard_state.term, disk.hard_state.term);
-        format!("restarted in {found}, but had persisted {durable}")
+        format!(
+            "restarted in {}, but had persisted {}",
+            start.hard_state.term, disk.hard_state.term
+        )
     } else {
         return Ok(());
     };

@@ -24,18 +24,18 @@ pub(crate) fn check_start(replica: &Replica, ledger: &mut Ledger) -> CheckResult
 /// lower than the term in which an entry was committed may delete it at the request of a stale
 /// leader.
 pub(crate) fn check_truncate(replica: &Replica, from: LogIndex, ledger: &Ledger) -> CheckResult {
-    let by = ledger.last_commit_before(replica.term.next());
-    let is_committed = by.is_some_and(|by| from <= by.index);
+    let is_committed =
+        ledger.last_commit_before(replica.term.next()).is_some_and(|commit| from <= commit.index);
     let committed = ledger.committed_term(from);
     let is_held = committed.is_some() && committed == replica.log.term(from);
-    let message = if from <= replica.commit {
+    let reason = if from <= replica.commit {
         format!("it had committed up to {}", replica.commit)
     } else if is_committed && is_held {
         format!("that entry was committed in {} or earlier", replica.term)
     } else {
         return Ok(());
     };
-    let message = format!("{} truncated its log at {from}, but {message}", replica.peer);
+    let message = format!("{} truncated its log at {from}, but {reason}", replica.peer);
     Err(replica.failure(Invariant::CommittedImmutable, from, message))
 }
 
@@ -98,8 +98,9 @@ fn record_commits(
     let mut index = from;
     while index <= to {
         if let Some(at) = log.position(index) {
-            let marked = ledger.mark_committed(at);
-            marked.map_err(|committed| commit_conflict_failure(at, committed))?;
+            ledger
+                .mark_committed(at)
+                .map_err(|committed| commit_conflict_failure(at, committed))?;
         }
         index = index.next();
     }

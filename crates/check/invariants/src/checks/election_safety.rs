@@ -54,8 +54,12 @@ pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
     let message = match replica.applied_config.membership() {
         Some(membership) if is_quorum(membership, yes) => return Ok(()),
         Some(membership) => {
-            let voters = replica.votes.iter().filter(|(_, granted)| *granted);
-            let names: Vec<String> = voters.map(|(peer, _)| peer.to_string()).collect();
+            let names: Vec<String> = replica
+                .votes
+                .iter()
+                .filter(|(_, granted)| *granted)
+                .map(|(peer, _)| peer.to_string())
+                .collect();
             format!(
                 "{} won {term} with votes from [{}], but its membership is {}",
                 replica.peer,

@@ -26,15 +26,20 @@ pub(crate) struct FollowerRead {
 impl FollowerReads {
     pub(crate) fn on_request(&mut self, store: StoreId, request: &Request, commit: LogIndex) {
         if request.command.consistency() == Some(Consistency::Linearizable) {
-            let (request, region) = (request.id, request.region);
-            self.0.push(FollowerRead { store, request, region, commit });
+            self.0.push(FollowerRead {
+                store,
+                request: request.id,
+                region: request.region,
+                commit,
+            });
         }
     }
 
     /// Removes the read that `reply` answers, and returns it if it succeeded.
     pub(crate) fn take_served(&mut self, reply: &Reply) -> Option<FollowerRead> {
         let at = self.0.iter().position(|read| read.request == reply.id)?;
-        Some(self.0.swap_remove(at)).filter(|_| reply.result.is_ok())
+        let read = self.0.swap_remove(at);
+        reply.result.is_ok().then_some(read)
     }
 
     pub(crate) fn on_down(&mut self, store: StoreId) {
@@ -44,7 +49,8 @@ impl FollowerReads {
 
 impl FollowerRead {
     pub(crate) fn check_applied(&self, replica: &Replica) -> CheckResult {
-        let (applied, commit) = (replica.applied, self.commit);
+        let applied = replica.applied;
+        let commit = self.commit;
         if applied >= commit {
             return Ok(());
         }

@@ -2,7 +2,7 @@
 //! fully committed logs, identical data and no joint configuration, and it commits a new write.
 
 use types::id::StoreId;
-use types::raft::{LogIndex, LogPosition, Role};
+use types::raft::{LogIndex, Role};
 
 use crate::checks::membership::format_members;
 use crate::checks::state_machine::AppliedHashes;
@@ -65,22 +65,20 @@ fn check_follows_leader(replica: &Replica, leader: &Replica) -> CheckResult {
 }
 
 fn check_log_matches_leader(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResult {
-    let ends = |replica: &Replica| (replica.log.last(), replica.commit);
-    let (own, leaders) = (ends(replica), ends(leader));
-    if own != leaders {
+    let last = replica.log.last();
+    let leader_last = leader.log.last();
+    if last != leader_last || replica.commit != leader.commit {
         let message = format!(
-            "{} has last entry {} and commit {}, but {} has {} and {}",
-            replica.peer, own.0, own.1, leader.peer, leaders.0, leaders.1
+            "{} has last entry {last} and commit {}, but {} has {leader_last} and {}",
+            replica.peer, replica.commit, leader.peer, leader.commit
         );
         return Err(liveness_failure(replica, message));
     }
-    let LogPosition { index, .. } = own.0;
     // Equal last entries imply equal logs (R3), but only if a prefix hash was reported.
-    if index > LogIndex::ZERO && own.1 == index && ledger.prefix_hash(own.0) == 0 {
-        return Err(liveness_failure(
-            replica,
-            format!("no hash was reported for the log up to {}", own.0),
-        ));
+    if last.index > LogIndex::ZERO && replica.commit == last.index && ledger.prefix_hash(last) == 0
+    {
+        let message = format!("no hash was reported for the log up to {last}");
+        return Err(liveness_failure(replica, message));
     }
     Ok(())
 }
@@ -92,8 +90,8 @@ fn check_fully_committed(leader: &Replica) -> CheckResult {
     if last.index == leader.commit {
         return Ok(());
     }
-    let (peer, commit) = (leader.peer, leader.commit);
-    let message = format!("{peer} has a log up to {last} and committed only {commit}");
+    let message =
+        format!("{} has a log up to {last} and committed only {}", leader.peer, leader.commit);
     Err(liveness_failure(leader, message))
 }
 
@@ -102,7 +100,8 @@ fn check_data_matches_leader(
     leader: &Replica,
     applied: &AppliedHashes,
 ) -> CheckResult {
-    let (own, leaders) = (replica.applied, leader.applied);
+    let own = replica.applied;
+    let leaders = leader.applied;
     if own != leader.commit || own != leaders {
         let message = format!(
             "{} applied {own} and {} applied {leaders}, but the commit index is {}",
@@ -143,10 +142,12 @@ fn liveness_failure(replica: &Replica, message: String) -> FailedCheck {
 mod tests {
     use super::*;
     use crate::checker::ConvergenceInput;
-    use crate::test_cluster::{Outcome, REGION, TestCluster, conf_with_voters, expect_violation};
+    use crate::test_cluster::{
+        ObserveResult, REGION, TestCluster, conf_with_voters, expect_violation,
+    };
     use types::raft::{ConfState, EntryKind};
 
-    fn check_cluster_converged(cluster: &TestCluster, written: u64) -> Outcome {
+    fn check_cluster_converged(cluster: &TestCluster, written: u64) -> ObserveResult {
         let stores = [1, 2, 3].map(StoreId::new);
         let input =
             ConvergenceInput { region: REGION, stores: &stores, written: LogIndex::new(written) };

@@ -101,10 +101,10 @@ fn record_entry(
     entry: &EntryBrief,
 ) -> Result<bool, FailedCheck> {
     let at = entry_position(entry);
-    ledger.record_entry(at, before, entry.kind).map_err(|(term, kind)| {
+    ledger.record_entry(at, before, entry.kind).map_err(|known| {
         let message = format!(
-            "entry {at} is a {:?} after {before}, but elsewhere a {kind:?} after {term}",
-            entry.kind
+            "entry {at} is a {:?} after {before}, but elsewhere a {:?} after {}",
+            entry.kind, known.kind, known.previous_term
         );
         failure(Invariant::LogMatching, at.term, at.index, message)
     })

@@ -18,7 +18,6 @@ use std::ops::Bound;
 
 use types::id::PeerId;
 use types::raft::{ConfState, EntryBrief, EntryKind, LogIndex};
-use types::sort;
 use types::sorted::SortedMap;
 
 use crate::replica::{Replica, Start};
@@ -147,8 +146,10 @@ impl Memberships {
 
     /// Iterates over the membership at `index` and all later ones.
     fn memberships_since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
-        let later = (Bound::Excluded(index), Bound::Unbounded);
-        let later = self.by_index.range(later).map(|(_, later)| later);
+        let later = self
+            .by_index
+            .range((Bound::Excluded(index), Bound::Unbounded))
+            .map(|(_, membership)| membership);
         self.membership_at(index).into_iter().chain(later)
     }
 
@@ -206,8 +207,13 @@ impl Memberships {
     /// the committed but unapplied changes. Picks the oldest candidate that is not known to produce
     /// a different membership, or else the oldest candidate overall.
     fn find_change_entry(&self, replica: &Replica, reported: &ConfState) -> Option<LogIndex> {
-        let committed = replica.applied_config.entries.iter().copied();
-        let mut committed = committed.take_while(|index| *index <= replica.commit).peekable();
+        let mut committed = replica
+            .applied_config
+            .entries
+            .iter()
+            .copied()
+            .take_while(|index| *index <= replica.commit)
+            .peekable();
         let oldest = committed.peek().copied();
         let fits = |index: &LogIndex| {
             !self.has_change_since(*index)
@@ -293,8 +299,11 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
     if let Some(membership) = applied_config.membership()
         && !membership.is_voter(replica.peer)
     {
-        let (peer, shown) = (replica.peer, format_members(membership));
-        let message = format!("{peer} started an election, but its membership is {shown}");
+        let message = format!(
+            "{} started an election, but its membership is {}",
+            replica.peer,
+            format_members(membership)
+        );
         return Err(replica.failure(Invariant::Membership, LogIndex::ZERO, message));
     }
     let is_open = |index: &&LogIndex| {
@@ -316,8 +325,8 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
 /// if the peer's log contains a change that no peer has reported yet, since that change may be the
 /// removal.
 pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> CheckResult {
-    let (peer, applied) =
-        (replica.peer, replica.effective_applied_index().max(replica.applied_config.done));
+    let peer = replica.peer;
+    let applied = replica.effective_applied_index().max(replica.applied_config.done);
     let is_unreported = |index: &LogIndex| !memberships.has_change_since(*index);
     if !memberships.is_complete
         || replica.is_uninitialized()
@@ -325,8 +334,7 @@ pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> Che
     {
         return Ok(());
     }
-    let mut known = memberships.memberships_since(applied);
-    if known.all(|membership| membership.contains(peer)) {
+    if memberships.memberships_since(applied).all(|membership| membership.contains(peer)) {
         let message = format!("{peer} was removed but is in every membership since {applied}");
         return Err(replica.failure(Invariant::Membership, applied, message));
     }
@@ -360,9 +368,11 @@ pub(crate) fn check_snapshot(
 ) -> CheckResult {
     match memberships.membership_at(last) {
         Some(expected) if expected != carried => {
-            let (carried, expected) = (format_members(carried), format_members(expected));
-            let message =
-                format!("a snapshot at {last} has membership {carried}, expected {expected}");
+            let message = format!(
+                "a snapshot at {last} has membership {}, expected {}",
+                format_members(carried),
+                format_members(expected)
+            );
             Err(replica.failure(Invariant::Membership, last, message))
         }
         _ => Ok(()),
@@ -376,27 +386,33 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     if after.learners.iter().any(|peer| after.is_voter(*peer)) {
         return Some("a learner is also a voter");
     }
-    match (before.is_joint(), after.is_joint()) {
-        (false, false) => {
-            let differing = count_added_and_removed_peers(&before.voters, &after.voters);
-            (differing > 1).then_some("more than one voter changed without a joint phase")
-        }
-        (false, true) if after.outgoing != before.voters => {
-            Some("the outgoing voters differ from the previous membership")
-        }
-        (false, true) if after.voters.is_empty() => Some("the incoming configuration is empty"),
-        (false, true) => None,
-        (true, false) if after.voters != before.voters => {
-            Some("the voters changed when the joint phase ended")
-        }
-        (true, false) => {
-            let mut learners = [&before.learners[..], &before.learners_next].concat();
-            sort::ascending(&mut learners);
-            learners.dedup();
-            (learners != after.learners).then_some("the joint phase ended with unexpected learners")
-        }
-        (true, true) => (before != after).then_some("the membership changed during a joint phase"),
+    if before.is_joint() && after.is_joint() {
+        (before != after).then_some("the membership changed during a joint phase")
+    } else if before.is_joint() {
+        invalid_joint_exit_reason(before, after)
+    } else if after.is_joint() {
+        invalid_joint_entry_reason(before, after)
+    } else {
+        let differing = count_added_and_removed_peers(&before.voters, &after.voters);
+        (differing > 1).then_some("more than one voter changed without a joint phase")
     }
+}
+
+fn invalid_joint_entry_reason(before: &ConfState, after: &ConfState) -> Option<&'static str> {
+    if after.outgoing != before.voters {
+        return Some("the outgoing voters differ from the previous membership");
+    }
+    after.voters.is_empty().then_some("the incoming configuration is empty")
+}
+
+fn invalid_joint_exit_reason(before: &ConfState, after: &ConfState) -> Option<&'static str> {
+    if after.voters != before.voters {
+        return Some("the voters changed when the joint phase ended");
+    }
+    let mut learners = [&before.learners[..], &before.learners_next].concat();
+    learners.sort();
+    learners.dedup();
+    (learners != after.learners).then_some("the joint phase ended with unexpected learners")
 }
 
 fn count_added_and_removed_peers(left: &[PeerId], right: &[PeerId]) -> usize {

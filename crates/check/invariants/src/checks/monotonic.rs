@@ -105,7 +105,7 @@ pub(crate) fn check_replacement(before: &Replica, start: &Start<'_>) -> CheckRes
 fn check_hard_state_retained(before: &Replica, now: HardState) -> CheckResult {
     let durable = before.disk.hard_state;
     let has_vote = durable.vote.is_none() || now.vote == durable.vote;
-    let is_kept = now.term > durable.term || now.term == durable.term && has_vote;
+    let is_kept = now.term > durable.term || (now.term == durable.term && has_vote);
     if !is_kept {
         let message = format!(
             "{} and vote {}, but had persisted {} and vote {}",

@@ -12,8 +12,10 @@ use crate::violation::{CheckResult, Invariant, failure, or_none};
 pub(crate) fn check_vote(replica: &Replica, candidate: PeerId) -> CheckResult {
     match replica.vote {
         Some(vote) if vote != candidate => {
-            let (peer, term) = (replica.peer, replica.term);
-            let message = format!("{peer} voted for {candidate} in {term} after voting for {vote}");
+            let message = format!(
+                "{} voted for {candidate} in {} after voting for {vote}",
+                replica.peer, replica.term
+            );
             Err(replica.failure(Invariant::OneVotePerTerm, LogIndex::ZERO, message))
         }
         _ => Ok(()),

@@ -8,8 +8,10 @@ use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks the order of the indexes loaded from disk.
 pub(crate) fn check_start(start: &Start<'_>) -> CheckResult {
-    let (truncated, applied) = (start.truncated.index, start.applied);
-    let (commit, last) = (start.hard_state.commit, start.last().index);
+    let truncated = start.truncated.index;
+    let applied = start.applied;
+    let commit = start.hard_state.commit;
+    let last = start.last().index;
     if truncated <= applied && applied <= commit && commit <= last {
         return Ok(());
     }
@@ -70,7 +72,8 @@ pub(crate) fn check_snapshot_sent(replica: &Replica, last: LogIndex) -> CheckRes
 /// Checks that the persisted truncated index does not exceed the persisted applied index. Otherwise
 /// a crash would lose the entries in between.
 pub(crate) fn check_write(replica: &Replica) -> CheckResult {
-    let (truncated, applied) = (replica.disk.log.truncated().index, replica.disk.applied);
+    let truncated = replica.disk.log.truncated().index;
+    let applied = replica.disk.applied;
     if truncated <= applied {
         return Ok(());
     }

@@ -93,7 +93,7 @@ fn check_vote_persisted(
     action: &str,
 ) -> CheckResult {
     let durable = replica.disk.hard_state;
-    if durable.term > term || durable.term == term && durable.vote == Some(candidate) {
+    if durable.term > term || (durable.term == term && durable.vote == Some(candidate)) {
         return Ok(());
     }
     Err(not_persisted_failure(replica, term, LogIndex::ZERO, action))

@@ -68,7 +68,7 @@ fn check_inflight_limits(
     seen: &FollowerProgress,
     limits: ProgressLimits,
 ) -> CheckResult {
-    let (peer, appends, bytes) = (seen.peer, seen.in_flight, seen.in_flight_bytes);
+    let FollowerProgress { peer, in_flight: appends, in_flight_bytes: bytes, .. } = *seen;
     let bytes_max = limits.in_flight_bytes.saturating_add(limits.append_bytes);
     let message = if seen.kind == ProgressKind::Probe && appends > 1 {
         format!("{peer} is probed with {appends} appends at once")
@@ -84,14 +84,15 @@ fn check_inflight_limits(
 }
 
 fn check_no_entries_during_snapshot(replica: &Replica, seen: &FollowerProgress) -> CheckResult {
-    let snapshot = ProgressKind::Snapshot;
-    match replica.follower_views.get(&seen.peer) {
-        Some(report) if report.kind == snapshot && seen.kind == snapshot && report.appends > 0 => {
-            let message = format!("{} was sent entries while waiting for a snapshot", seen.peer);
-            Err(replica.failure(Invariant::Progress, seen.next, message))
-        }
-        _ => Ok(()),
+    let was_sent_entries = replica
+        .follower_views
+        .get(&seen.peer)
+        .is_some_and(|before| before.kind == ProgressKind::Snapshot && before.appends > 0);
+    if was_sent_entries && seen.kind == ProgressKind::Snapshot {
+        let message = format!("{} was sent entries while waiting for a snapshot", seen.peer);
+        return Err(replica.failure(Invariant::Progress, seen.next, message));
     }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -99,7 +100,7 @@ mod tests {
     use super::*;
     use crate::observation::Observation;
     use crate::test_cluster::{
-        Outcome, REGION, TestCluster, expect_violation, index, log_position, peer, term,
+        ObserveResult, REGION, TestCluster, expect_violation, index, log_position, peer, term,
     };
     use bytes::Bytes;
     use types::raft::{Entry, EntryKind, RaftFact};
@@ -122,7 +123,7 @@ mod tests {
         }
     }
 
-    fn report_progress(cluster: &mut TestCluster, seen: FollowerProgress) -> Outcome {
+    fn report_progress(cluster: &mut TestCluster, seen: FollowerProgress) -> ObserveResult {
         let report = ProgressReport {
             region: REGION,
             leader: peer(1),

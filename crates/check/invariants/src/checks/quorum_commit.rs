@@ -93,8 +93,8 @@ pub(crate) fn check_restart(
         return Ok(());
     };
     let is_held = |peer| disks.has_persisted(peer, at).unwrap_or(true);
-    let mut either = [Some(membership), newest].into_iter().flatten();
-    if to <= ledger.commit_index() || either.any(|membership| is_quorum(membership, is_held)) {
+    let is_on_quorum = |membership: &ConfState| is_quorum(membership, is_held);
+    if to <= ledger.commit_index() || is_on_quorum(membership) || newest.is_some_and(is_on_quorum) {
         Ok(())
     } else {
         Err(no_quorum_failure(replica, at, membership, disks))

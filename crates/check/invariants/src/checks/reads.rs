@@ -27,8 +27,14 @@ pub(crate) struct Reads {
     /// The previous generation of `requested`.
     older: SortedMap<(PeerId, ReadId), LogIndex>,
     has_evicted: bool,
-    /// The term and expiry time of each lease that has served a read.
-    leases: SortedMap<StoreId, (Term, VirtualTime)>,
+    /// The leases that have served a read.
+    leases: SortedMap<StoreId, Lease>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Lease {
+    term: Term,
+    until: VirtualTime,
 }
 
 impl Reads {
@@ -50,7 +56,7 @@ impl Reads {
 
     /// Records that the leader of `term` served a lease read.
     pub(crate) fn record_lease(&mut self, store: StoreId, term: Term, until: VirtualTime) {
-        self.leases.insert(store, (term, until));
+        self.leases.insert(store, Lease { term, until });
     }
 
     /// Records that the leader gave up its lease or stepped down.
@@ -66,10 +72,10 @@ impl Reads {
         term: Term,
         now: VirtualTime,
     ) -> CheckResult {
-        let holds = |(old, until): (Term, VirtualTime)| old < term && now < until;
-        let other =
-            self.leases.iter().find(|(store, lease)| **store != leader.store && holds(**lease));
-        let Some((store, (old, until))) = other else {
+        let older_lease = self.leases.iter().find(|(store, lease)| {
+            **store != leader.store && lease.term < term && now < lease.until
+        });
+        let Some((store, Lease { term: old, until })) = older_lease else {
             return Ok(());
         };
         let left = until.since(now);
@@ -85,7 +91,8 @@ impl Reads {
     pub(crate) fn check_read_index(
         &self,
         leader: &Replica,
-        (from, id): (PeerId, ReadId),
+        from: PeerId,
+        id: ReadId,
         index: LogIndex,
     ) -> CheckResult {
         if !leader.is_leader() {
@@ -162,7 +169,7 @@ fn read_failure(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{Outcome, TestCluster, expect_violation, index, peer};
+    use crate::test_cluster::{ObserveResult, TestCluster, expect_violation, index, peer};
     use types::raft::{EntryKind, RaftFact, Role};
 
     fn request_read(cluster: &mut TestCluster, at: u64, from: u64, id: u64) {
@@ -177,7 +184,7 @@ mod tests {
         from: u64,
         id: u64,
         read_index: u64,
-    ) -> Outcome {
+    ) -> ObserveResult {
         let round = ReadEvidence::Round { needed: 3, answered: vec![(peer(2), 3), (peer(3), 2)] };
         confirm_read(cluster, at, from, id, read_index, round)
     }
@@ -189,7 +196,7 @@ mod tests {
         id: u64,
         read_index: u64,
         evidence: ReadEvidence,
-    ) -> Outcome {
+    ) -> ObserveResult {
         let confirmed = RaftFact::ReadConfirmed {
             from: peer(from),
             id: ReadId(id),

@@ -12,9 +12,16 @@ use crate::violation::{CheckResult, Invariant};
 #[derive(Debug, Clone, Default)]
 pub(super) struct SplitHashes {
     /// The previous and the current data hash of each region on each store.
-    hashes: SortedMap<(StoreId, RegionId), (Option<u64>, u64)>,
+    hashes: SortedMap<(StoreId, RegionId), RecentHashes>,
     /// Maps each split child that has not yet reported a hash to its parent.
     created: SortedMap<(StoreId, RegionId), RegionId>,
+}
+
+/// The last two data hashes that a replica reported.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RecentHashes {
+    pub(super) previous: Option<u64>,
+    pub(super) last: u64,
 }
 
 impl SplitHashes {
@@ -30,15 +37,16 @@ impl SplitHashes {
         region: RegionId,
         hash: u64,
     ) -> CheckResult {
-        let before = self.hashes.get(&(store, region)).map(|(_, last)| *last);
-        self.hashes.insert((store, region), (before, hash));
+        let previous = self.last_two(store, region).map(|hashes| hashes.last);
+        self.hashes.insert((store, region), RecentHashes { previous, last: hash });
         let Some(parent) = self.created.remove(&(store, region)) else {
             return Ok(());
         };
-        let Some((Some(whole), left)) = self.hashes.get(&(store, parent)) else {
+        let Some(RecentHashes { previous: Some(whole), last: left }) = self.last_two(store, parent)
+        else {
             return Ok(());
         };
-        if left.wrapping_add(hash) == *whole {
+        if left.wrapping_add(hash) == whole {
             return Ok(());
         }
         let message = format!(
@@ -49,9 +57,8 @@ impl SplitHashes {
     }
 
     /// The previous and the current data hash that `store` reported for `region`.
-    pub(super) fn last_two(&self, store: StoreId, region: RegionId) -> (Option<u64>, Option<u64>) {
-        let hashes = self.hashes.get(&(store, region));
-        hashes.map_or((None, None), |(before, last)| (*before, Some(*last)))
+    pub(super) fn last_two(&self, store: StoreId, region: RegionId) -> Option<RecentHashes> {
+        self.hashes.get(&(store, region)).copied()
     }
 
     pub(super) fn on_down(&mut self, store: StoreId) {

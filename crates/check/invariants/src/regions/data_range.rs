@@ -28,9 +28,7 @@ struct StoreData {
 
 impl StoreData {
     fn owning_region(&self, (_, key): &DataKey) -> Option<RegionId> {
-        let mut regions = self.regions.values();
-        let owner = regions.find(|region| region.contains(key));
-        owner.map(|region| region.id)
+        self.regions.values().find(|region| region.contains(key)).map(|region| region.id)
     }
 }
 
@@ -67,8 +65,8 @@ impl DataRanges {
         let changed = std::mem::take(&mut disk.changed);
         let mut gone = SortedSet::new();
         for (from, to) in &change.removed {
-            let affected = disk.keys.range(from.clone()..to.clone());
-            let affected: Vec<DataKey> = affected.cloned().collect();
+            let affected: Vec<DataKey> =
+                disk.keys.range(from.clone()..to.clone()).cloned().collect();
             for key in affected {
                 disk.keys.remove(&key);
                 gone.insert(key);
@@ -82,8 +80,9 @@ impl DataRanges {
             disk.keys.insert(key.clone());
         }
         let affected = gone.iter().find_map(|key| {
-            let owner = disk.owning_region(key).filter(|owner| !changed.contains(owner));
-            owner.map(|owner| (key, owner))
+            disk.owning_region(key)
+                .filter(|owner| !changed.contains(owner))
+                .map(|owner| (key, owner))
         });
         if let Some((key, owner)) = affected {
             let message = format!("a range deletion removed {key:?}, which belongs to {owner}");

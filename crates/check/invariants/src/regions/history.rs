@@ -60,9 +60,14 @@ impl RegionHistory {
 
     /// Finds the parent of a split: the region with the same epoch that ends where `child` starts.
     pub(super) fn parent_of(&self, store: StoreId, child: &Region) -> Option<RegionId> {
-        let mut held = self.held.get(&store).into_iter().flatten();
-        let found = held.find(|(_, other)| other.end == child.start && other.epoch == child.epoch);
-        found.map(|(id, _)| *id).filter(|_| !child.start.is_empty())
+        if child.start.is_empty() {
+            return None;
+        }
+        self.held
+            .get(&store)?
+            .iter()
+            .find(|(_, other)| other.end == child.start && other.epoch == child.epoch)
+            .map(|(id, _)| *id)
     }
 
     fn check_region(
@@ -104,8 +109,10 @@ impl RegionHistory {
     fn check_removal_is_permanent(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.removed_at.get(&(store, region.id)) {
             Some(removed) if region.epoch.membership_version() <= removed.membership_version() => {
-                let (id, epoch) = (region.id, region.epoch);
-                let message = format!("{id} reappeared at {epoch} after its removal at {removed}");
+                let message = format!(
+                    "{} reappeared at {} after its removal at {removed}",
+                    region.id, region.epoch
+                );
                 Err(region_failure(Invariant::RemovalPermanent, message))
             }
             _ => Ok(()),
@@ -174,13 +181,12 @@ impl RegionHistory {
 
     /// M6: a split child starts where its parent now ends, and both have the same epoch and stores.
     fn check_split(&self, store: StoreId, child: &Region) -> CheckResult {
-        let mut held = self.held.get(&store).into_iter().flatten();
-        let is_parent = |(_, other): &(&RegionId, &Region)| {
+        let is_parent = |other: &Region| {
             other.end == child.start
                 && other.epoch == child.epoch
                 && store_ids(other) == store_ids(child)
         };
-        if held.any(|other| is_parent(&other)) {
+        if self.held.get(&store).is_some_and(|held| held.values().any(is_parent)) {
             return Ok(());
         }
         let message = format!("no parent region ends at the start of {child:?}");
@@ -190,7 +196,8 @@ impl RegionHistory {
 
 /// M4: an epoch never decreases.
 fn check_epoch_monotonic(before: &Region, after: &Region) -> CheckResult {
-    let (old, new) = (before.epoch, after.epoch);
+    let old = before.epoch;
+    let new = after.epoch;
     if !new.is_stale(old) {
         return Ok(());
     }

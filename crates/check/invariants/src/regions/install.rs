@@ -31,14 +31,11 @@ impl Installs {
             }
             None => change.replaces_log,
         };
-        match missing_snapshot_part(change, had_metadata).filter(|_| is_snapshot) {
-            Some(part) => {
-                let region = change.region;
-                let message = format!("a snapshot of {region} was written without {part}");
-                Err(region_failure(Invariant::AtomicSnapshot, message))
-            }
-            None => Ok(()),
+        if is_snapshot && let Some(part) = missing_snapshot_part(change, had_metadata) {
+            let message = format!("a snapshot of {} was written without {part}", change.region);
+            return Err(region_failure(Invariant::AtomicSnapshot, message));
         }
+        Ok(())
     }
 
     pub(super) fn discard_state(&mut self, store: StoreId) {

@@ -36,9 +36,10 @@ impl LateSplits {
             Some(removed_at)
                 if removed_at.membership_version() > region.epoch.membership_version() =>
             {
-                let (id, epoch) = (region.id, region.epoch);
-                let message =
-                    format!("a split created {id} at {epoch}, but it was removed at {removed_at}");
+                let message = format!(
+                    "a split created {} at {}, but it was removed at {removed_at}",
+                    region.id, region.epoch
+                );
                 Err(region_failure(Invariant::StaleSplit, message))
             }
             _ => Ok(()),

@@ -6,7 +6,10 @@ use types::sorted::SortedMap;
 use types::store::Region;
 use types::view::{Fact, FactBody, RegionChange};
 
-use super::{conserved::SplitHashes, region_failure};
+use super::{
+    conserved::{RecentHashes, SplitHashes},
+    region_failure,
+};
 use crate::violation::{CheckResult, Invariant};
 
 /// The latest merge of each source region in each of its generations.
@@ -14,7 +17,7 @@ use crate::violation::{CheckResult, Invariant};
 pub(super) struct Merges {
     by_source: Vec<Attempt>,
     /// The index of the source in `by_source` that each store has just destroyed for a target.
-    destroyed: SortedMap<(StoreId, RegionId), u64>,
+    destroyed: SortedMap<(StoreId, RegionId), usize>,
     /// The regions that unsafe recoveries have created.
     recovered: Vec<Region>,
     /// Whether the run was observed from the beginning. If not, a merge may be prepared already.
@@ -26,14 +29,14 @@ struct Attempt {
     /// The source as frozen by `PrepareMerge`.
     source: Region,
     data_hash: Option<u64>,
-    outcome: Option<Outcome>,
+    outcome: Option<MergeOutcome>,
     /// The stores that have restored a snapshot of the source since. A snapshot from after a
     /// rollback changes the data before the store reports the new epoch.
     restored: Vec<StoreId>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Outcome {
+enum MergeOutcome {
     Committed,
     RolledBack,
 }
@@ -61,12 +64,14 @@ impl Merges {
         let attempt = position.map(|at| &mut self.by_source[at]);
         match (&fact.body, attempt) {
             (FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. }, _) => {
-                self.on_prepare(region, hashes.last_two(store, id).1);
+                self.on_prepare(region, hashes.last_two(store, id).map(|hashes| hashes.last));
                 Ok(())
             }
             (FactBody::RegionChanged { region, by: RegionChange::CommitMerge, .. }, _) => {
-                let source = self.destroyed.remove(&(store, id));
-                let source = source.and_then(|at| self.by_source.get(usize::try_from(at).ok()?));
+                let source = self
+                    .destroyed
+                    .remove(&(store, id))
+                    .and_then(|position| self.by_source.get(position));
                 match source.zip(held) {
                     Some((attempt, held)) => {
                         attempt.check_commit(held, region, hashes.last_two(store, id))
@@ -78,11 +83,11 @@ impl Merges {
                 FactBody::RegionChanged { region, by: RegionChange::RollbackMerge, .. },
                 Some(attempt),
             ) if region.epoch.version > attempt.source.epoch.version && !is_superseded => {
-                attempt.end(Outcome::RolledBack)
+                attempt.end(MergeOutcome::RolledBack)
             }
             (FactBody::Merged { target }, Some(attempt)) => {
-                self.destroyed.insert((store, *target), position.unwrap_or_default() as u64);
-                attempt.end(Outcome::Committed)
+                self.destroyed.insert((store, *target), position.unwrap_or_default());
+                attempt.end(MergeOutcome::Committed)
             }
             (FactBody::Merged { target }, None) if self.sees_whole_run => {
                 unsafe_merge(format!("{id} was merged into {target} without being prepared"))
@@ -131,7 +136,7 @@ impl Merges {
 }
 
 impl Attempt {
-    fn end(&mut self, outcome: Outcome) -> CheckResult {
+    fn end(&mut self, outcome: MergeOutcome) -> CheckResult {
         if *self.outcome.get_or_insert(outcome) == outcome {
             return Ok(());
         }
@@ -144,7 +149,7 @@ impl Attempt {
         &self,
         before: &Region,
         after: &Region,
-        hashes: (Option<u64>, Option<u64>),
+        hashes: Option<RecentHashes>,
     ) -> CheckResult {
         let source = &self.source;
         let is_valid = source.is_left_neighbor_of(before)
@@ -155,7 +160,9 @@ impl Attempt {
             return unsafe_merge(format!("{source:?} and {before:?} were merged into {after:?}"));
         }
         match (self.data_hash, hashes) {
-            (Some(left), (Some(right), Some(whole))) if left.wrapping_add(right) != whole => {
+            (Some(left), Some(RecentHashes { previous: Some(right), last: whole }))
+                if left.wrapping_add(right) != whole =>
+            {
                 let message = format!(
                     "the data of {} and {} hashed to {left:x} and {right:x}; after the merge, it \
                      has {whole:x}",

@@ -60,7 +60,7 @@ impl Tiling {
             known.is_none_or(|known| known.epoch.range_version() < region.epoch.range_version());
         // Replicas from before an unsafe recovery can go on splitting keys that they no longer own.
         let is_superseded =
-            || self.newest.values().any(|it| it.supersedes(region.epoch, &region.start));
+            || self.newest.values().any(|newer| newer.supersedes(region.epoch, &region.start));
         let is_merged = self.merged.contains(&(region.id, region.epoch.generation));
         let exists = !region.peers.is_empty() && !is_merged;
         if self.sees_whole_run && is_newer && exists && !is_superseded() {

@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 use types::id::{PeerId, RegionId, StoreId};
-use types::sort;
 use types::store::Region;
 
 use super::region_failure;
@@ -23,7 +22,7 @@ pub(crate) fn find_gap_or_overlap<'a>(
     regions: impl Iterator<Item = &'a Region>,
 ) -> Option<FailedCheck> {
     let mut regions: Vec<&Region> = regions.collect();
-    sort::by(&mut regions, |a, b| a.start.cmp(&b.start));
+    regions.sort_by(|a, b| a.start.cmp(&b.start));
     let mut reached = Some(Bytes::new());
     for region in regions {
         if reached.as_ref() != Some(&region.start) {
@@ -43,14 +42,16 @@ pub(crate) fn find_gap_or_overlap<'a>(
 pub(crate) fn find_leftover_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
     let epoch_of = |region: &Region| (region.epoch.range_version(), region.epoch.conf_ver);
     let newest = |id: RegionId| {
-        let region_peers = peers.iter().filter(|reported| reported.region == id);
-        let shapes = region_peers.map(|reported| &reported.shape);
-        shapes.max_by_key(|shape| epoch_of(shape))
+        peers
+            .iter()
+            .filter(|reported| reported.region == id)
+            .map(|reported| &reported.shape)
+            .max_by_key(|shape| epoch_of(shape))
     };
     let removed_peer = peers.iter().find(|reported| {
-        let newest = newest(reported.region);
-        let own = newest.and_then(|newest| newest.peer_on(reported.store));
-        own.is_none_or(|own| own.id != reported.peer)
+        newest(reported.region)
+            .and_then(|newest| newest.peer_on(reported.store))
+            .is_none_or(|own| own.id != reported.peer)
     })?;
     let message = format!(
         "{} left {} but is still on {}",
