@@ -84,7 +84,8 @@ impl AdminTracker {
         self.requests.iter().map(move |request| {
             let mut operation = request.operation.clone();
             if request.state(now) != operation.state {
-                (operation.state, operation.updated_at) = (request.state(now), request.deadline());
+                operation.state = request.state(now);
+                operation.updated_at = request.deadline();
             }
             operation
         })
@@ -165,8 +166,7 @@ impl AdminTracker {
     /// The requests without a final result. This includes those past their deadline, which can
     /// still complete.
     fn pending_mut(&mut self) -> impl Iterator<Item = &mut TrackedRequest> {
-        let requests = self.requests.iter_mut();
-        requests.filter(|request| request.operation.state == AdminState::Pending)
+        self.requests.iter_mut().filter(|request| request.operation.state == AdminState::Pending)
     }
 }
 
@@ -194,8 +194,13 @@ impl TrackedRequest {
         let is_repeat = matches!(state, AdminState::Failed(_)) && now >= self.deadline();
         // After the deadline, the request has already been reported as timed out. Keep that error
         // instead of reporting a second failure.
-        (self.operation.state, self.operation.updated_at) =
-            if is_repeat { (self.state(now), self.deadline()) } else { (state, now) };
+        if is_repeat {
+            self.operation.state = self.state(now);
+            self.operation.updated_at = self.deadline();
+        } else {
+            self.operation.state = state;
+            self.operation.updated_at = now;
+        }
     }
 
     /// Returns the request's final state if `fact`, reported by `store`, shows that the request has
@@ -256,15 +261,14 @@ fn shows_recovery(fact: &FactBody, before: &Region) -> bool {
 /// Returns the final state of a request if `fact` ends a merge of its region, or prevents the merge
 /// that `action` requests. `before` is the region's epoch when the request was accepted.
 fn merge_outcome(action: &Action, before: RegionEpoch, fact: &FactBody) -> Option<AdminState> {
-    let (requested, is_direct) = match action {
+    let is_direct = matches!(action, Action::Admin { .. });
+    let requested = match action {
         Action::Admin { request, .. } => match request.command {
-            AdminCommand::Step(OperatorStep::Merge { target }) => (Some(target), true),
-            _ => (None, true),
+            AdminCommand::Step(OperatorStep::Merge { target }) => Some(target),
+            _ => None,
         },
-        Action::Operator { request: OperatorRequest::Merge { target, .. } } => {
-            (Some(*target), false)
-        }
-        _ => (None, false),
+        Action::Operator { request: OperatorRequest::Merge { target, .. } } => Some(*target),
+        _ => None,
     };
     let error = match fact {
         FactBody::Merged { target } if requested == Some(*target) => return Some(AdminState::Done),

@@ -45,8 +45,8 @@ pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Bo
             // Skip this event, because the `HostEvent::Down` that follows it reports the stop.
             HostEvent::Stopped(_) => continue,
         };
-        let (at, event) = (observed.at, observed.event);
-        checker.observe(Moment { at, event }, observed.store, observation)?;
+        let moment = Moment { at: observed.at, event: observed.event };
+        checker.observe(moment, observed.store, observation)?;
     }
     Ok(())
 }
@@ -67,7 +67,8 @@ pub fn disk_changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use
             }
             RowOp::Delete(RowKey::ApplyState { region }) => {
                 let change = region_change_mut(*region, &mut changes);
-                (change.applied, change.truncated) = (None, None);
+                change.applied = None;
+                change.truncated = None;
             }
             RowOp::Delete(_) => {}
         }
@@ -120,7 +121,8 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
                 from: RowKey::Data { cf: first, key: from },
                 to: RowKey::Data { cf: last, key: to },
             } => {
-                let (from, to) = ((*first, from.clone()), (*last, to.clone()));
+                let from = (*first, from.clone());
+                let to = (*last, to.clone());
                 change.put.retain(|put| *put < from || *put >= to);
                 change.removed.push((from, to));
             }
@@ -131,9 +133,9 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
 }
 
 fn truncate_log(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChange {
-    let log = &mut region_change_mut(region, changes).log;
-    let entries = Vec::new();
-    let log = log.get_or_insert(LogChange { from, entries });
+    let log = region_change_mut(region, changes)
+        .log
+        .get_or_insert(LogChange { from, entries: Vec::new() });
     log.from = log.from.min(from);
     log.entries.retain(|entry| entry.index < from);
     log
@@ -143,7 +145,8 @@ fn record_put(row: &Row, changes: &mut Changes) {
     match &row.key {
         RowKey::RaftLog { region, .. } => {
             // The checker needs only each entry's index, term and kind.
-            let entries = LogRun::decode_entry_metadata(&row.value.bytes).expect("a valid row");
+            let entries = LogRun::decode_entry_metadata(&row.value.bytes)
+                .expect("a store writes only well-formed log rows");
             if let Some(first) = entries.first() {
                 let log = truncate_log(*region, first.index, changes);
                 log.entries.extend(entries);
@@ -174,7 +177,8 @@ fn record_put(row: &Row, changes: &mut Changes) {
 
 /// Decodes a freshly encoded row, skipping checksum verification.
 fn decode_row<T: DeserializeOwned>(row: &Row) -> T {
-    codec::decode(&row.value.bytes).expect("a valid row")
+    codec::decode(&row.value.bytes)
+        .unwrap_or_else(|error| panic!("a store wrote the malformed row {:?}: {error}", row.key))
 }
 
 #[cfg(test)]

@@ -177,8 +177,7 @@ impl Operation {
 
     /// The command for the next attempt. For a scan, it covers only the remaining range.
     fn command(&self) -> &Command {
-        let scan = self.scan.as_ref();
-        scan.map_or(&self.frame.command, |scan| &scan.rest)
+        self.scan.as_ref().map_or(&self.frame.command, |scan| &scan.rest)
     }
 
     /// Adds the result of one attempt to the operation. Returns the complete result, or `None` if
@@ -189,8 +188,7 @@ impl Operation {
         };
         let count = u32::try_from(pairs.len()).unwrap_or(u32::MAX);
         let rest = remaining_scan_command(self.command(), &self.region_end, count);
-        let scan = self.scan.take();
-        let mut found = scan.map(|scan| scan.found).unwrap_or_default();
+        let mut found = self.scan.take().map(|scan| scan.found).unwrap_or_default();
         found.extend(pairs);
         match rest {
             None => Some(CommandResult::Scan { pairs: found }),
@@ -220,8 +218,8 @@ impl Client {
 
     /// Stops generating operations if this client belongs to the user's workload.
     pub(crate) fn stop_workload(&mut self) {
-        if let Some(generator) =
-            self.generator.as_mut().filter(|generator| generator.is_user_workload())
+        if let Some(generator) = &mut self.generator
+            && generator.is_user_workload()
         {
             generator.stop();
         }
@@ -233,8 +231,7 @@ impl Client {
     }
 
     fn is_user_workload(&self) -> bool {
-        let generator = self.generator.as_ref();
-        generator.is_some_and(OperationGenerator::is_user_workload)
+        self.generator.as_ref().is_some_and(OperationGenerator::is_user_workload)
     }
 
     /// Starts recording this client's operations in the history. Workload clients always record.
@@ -250,7 +247,8 @@ impl Client {
         last_operation: u64,
         now: VirtualTime,
     ) {
-        (self.last_operation, self.earlier_operations) = (last_operation, last_operation);
+        self.last_operation = last_operation;
+        self.earlier_operations = last_operation;
         for mut frame in operations {
             let id = frame.id;
             if frame.state == OperationState::Open {
@@ -301,9 +299,9 @@ impl Client {
             state: OperationState::Open,
         });
         self.operations.insert(id, operation);
-        match self.oldest_open_operation().filter(|_| has_session(ctx)) {
-            Some((earlier, is_overdue)) if earlier != id => {
-                if is_overdue {
+        match self.oldest_open_operation() {
+            Some(earlier) if earlier != id && has_session(ctx) => {
+                if self.operations[&earlier].is_overdue {
                     self.finish(earlier, OperationState::Unknown { since: ctx.now }, ctx);
                 }
             }
@@ -313,12 +311,10 @@ impl Client {
         id
     }
 
-    /// Returns the oldest open operation, and whether its deadline has passed. With sessions, this
-    /// is the only operation that the client may send.
-    fn oldest_open_operation(&self) -> Option<(OperationId, bool)> {
-        let mut all = self.operations.iter();
-        let (id, first) = all.find(|(_, operation)| operation.is_open())?;
-        Some((*id, first.is_overdue))
+    /// Returns the oldest open operation. With sessions, this is the only operation that the client
+    /// may send.
+    fn oldest_open_operation(&self) -> Option<OperationId> {
+        self.operations.iter().find(|(_, operation)| operation.is_open()).map(|(id, _)| *id)
     }
 
     fn send(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
@@ -328,7 +324,8 @@ impl Client {
             return;
         };
         let store = operation.frame.via.unwrap_or_else(|| cached.target_store());
-        (operation.region, operation.epoch) = (cached.region.id, cached.region.epoch);
+        operation.region = cached.region.id;
+        operation.epoch = cached.region.epoch;
         operation.region_end = cached.region.end.clone();
         let needs_probe = !has_replied_recently(&self.last_reply_at, store, ctx)
             || operation.rejections
@@ -372,8 +369,7 @@ impl Client {
         self.unanswered.insert(request.id, id);
         let latency = sample_client_latency(ctx.settings, ctx.rng);
         let due = after_ms(ctx.now, latency);
-        let request = Box::new(request);
-        ctx.queue.push(due, Event::Request { store, request });
+        ctx.queue.push(due, Event::Request { store, request: Box::new(request) });
     }
 
     /// The operation that `request` belongs to, if the history shows it without a result.
@@ -496,8 +492,7 @@ impl Client {
 
     /// Schedules the next attempt in `ms` milliseconds, replacing any scheduled retry.
     fn schedule_send_in_ms(&mut self, id: OperationId, ms: u64, ctx: &mut ClientContext<'_>) {
-        let (client, operation) = (self.id, id);
-        let event = Event::Retry { client, operation };
+        let event = Event::Retry { client: self.id, operation: id };
         if let Some(operation) = self.operations.get_mut(&id) {
             let next = ctx.queue.push(after_ms(ctx.now, ms), event);
             if let Some(earlier) = operation.retry.replace(next) {
@@ -528,14 +523,13 @@ impl Client {
             return;
         };
         operation.deadline = None;
-        let (target, is_in_flight) = (operation.frame.asked, operation.in_flight.is_some());
-        let scan = operation.scan.as_ref();
-        let is_scanning = scan.is_some_and(|scan| ctx.now < scan.until);
-        let (region, is_undetermined) = (operation.region, operation.is_undetermined);
+        let is_in_flight = operation.in_flight.is_some();
+        let is_scanning = operation.scan.as_ref().is_some_and(|scan| ctx.now < scan.until);
+        let is_undetermined = operation.is_undetermined;
         let is_searching = operation.search.has_started();
-        if let Some(store) = target.filter(|_| is_in_flight) {
+        if is_in_flight && let Some(store) = operation.frame.asked {
             self.last_reply_at.remove(&store);
-            self.routes.on_timeout(region, store);
+            self.routes.on_timeout(operation.region, store);
         }
         let may_take_effect = is_undetermined || self.unanswered.values().any(|open| *open == id);
         let mut later = self.operations.range((Excluded(id), Unbounded));
@@ -543,7 +537,8 @@ impl Client {
         // A leader search in progress also keeps a session operation open, because the operation
         // may still succeed once the leader is found.
         let is_undecided = may_take_effect || is_searching;
-        if (is_scanning || has_session(ctx) && is_undecided) && !has_queued_next {
+        let can_keep_waiting = is_scanning || (has_session(ctx) && is_undecided);
+        if can_keep_waiting && !has_queued_next {
             if let Some(operation) = self.operations.get_mut(&id) {
                 operation.is_overdue = true;
             }
@@ -572,12 +567,12 @@ impl Client {
     /// Resets the deadline to one full timeout from now.
     fn reset_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let due = after_ms(ctx.now, ctx.settings.client_timeout_ms);
-        let (client, operation) = (self.id, id);
-        let event = Event::Deadline { client, operation };
+        let event = Event::Deadline { client: self.id, operation: id };
         if let Some(operation) = self.operations.get_mut(&id) {
             let next = ctx.queue.push(due, event);
-            let earlier = operation.deadline.replace(next);
-            earlier.and_then(|key| ctx.queue.remove(key));
+            if let Some(earlier) = operation.deadline.replace(next) {
+                ctx.queue.remove(earlier);
+            }
         }
     }
 
@@ -605,9 +600,8 @@ impl Client {
         }
         self.requests += 1;
         let id = RequestId { client: self.id, seq: ctx.unique_sequence_number(self.requests) };
-        let request = RouteRequest { id, key };
+        let request = Box::new(RouteRequest { id, key });
         let due = after_ms(ctx.now, sample_client_latency(ctx.settings, ctx.rng));
-        let request = Box::new(request);
         ctx.queue.push(due, Event::FindRoute { request });
     }
 
@@ -617,26 +611,27 @@ impl Client {
         let Some(route) = reply.route else {
             return;
         };
-        let (region, start) = (route.region.id, route.region.start.clone());
+        let region = route.region.id;
+        let start = route.region.start.clone();
         // Ignore the reported leader if the reported region is older than the cached one.
         let is_newer = self.routes.update(route.region);
-        let leader = route.leader.map(|leader| leader.store);
-        let leader = leader.filter(|_| is_newer);
-        if let Some(leader) = leader {
-            self.routes.set_leader_if_unknown(region, leader);
+        if is_newer && let Some(leader) = route.leader {
+            self.routes.set_leader_if_unknown(region, leader.store);
         }
         let is_waiting = |operation: &Operation| {
-            let is_open = operation.frame.state == OperationState::Open;
-            let key = operation.command().key();
-            let entry = self.routes.find(key);
-            is_open
-                && operation.retry.is_some()
-                && operation.region == RegionId::ZERO
-                && entry.is_some_and(|cached| cached.region.start == start)
+            let has_no_route = operation.retry.is_some() && operation.region == RegionId::ZERO;
+            let is_in_region = self
+                .routes
+                .find(operation.command().key())
+                .is_some_and(|cached| cached.region.start == start);
+            operation.is_open() && has_no_route && is_in_region
         };
-        let waiting = self.operations.iter();
-        let waiting: Vec<OperationId> =
-            waiting.filter(|(_, operation)| is_waiting(operation)).map(|(id, _)| *id).collect();
+        let waiting: Vec<OperationId> = self
+            .operations
+            .iter()
+            .filter(|(_, operation)| is_waiting(operation))
+            .map(|(id, _)| *id)
+            .collect();
         for id in waiting {
             self.retry(id, ctx);
         }
@@ -648,8 +643,10 @@ impl Client {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
-        let was_open = operation.frame.state == OperationState::Open;
-        ctx.ended = was_open.then_some(operation.frame.asked).or(ctx.ended);
+        let was_open = operation.is_open();
+        if was_open {
+            ctx.ended = Some(operation.frame.asked);
+        }
         for key in [operation.deadline.take(), operation.retry.take()].into_iter().flatten() {
             ctx.queue.remove(key);
         }
@@ -670,13 +667,16 @@ impl Client {
                 state,
             });
         }
-        let is_closed_loop =
-            |generator: &OperationGenerator| generator.max_open_operations().is_none();
-        if was_open && self.generator.as_ref().is_some_and(is_closed_loop) {
+        let is_closed_loop = self
+            .generator
+            .as_ref()
+            .is_some_and(|generator| generator.max_open_operations().is_none());
+        if was_open && is_closed_loop {
             self.schedule_next_operation(ctx);
         }
-        if let Some((next, _)) =
-            self.oldest_open_operation().filter(|_| was_open && has_session(ctx))
+        if was_open
+            && has_session(ctx)
+            && let Some(next) = self.oldest_open_operation()
         {
             self.send_with_deadline(next, ctx);
         }
@@ -697,14 +697,15 @@ impl Client {
 
     /// Starts a workload client's next operation.
     pub(crate) fn start_next_operation(&mut self, event: EventId, ctx: &mut ClientContext<'_>) {
-        let generator = self.generator.as_mut();
-        let Some(generator) = generator.filter(|generator| !generator.is_done(ctx.now)) else {
+        let Some(generator) =
+            self.generator.as_mut().filter(|generator| !generator.is_done(ctx.now))
+        else {
             return;
         };
         let command = generator.generate_command(self.id, event);
         if let Some(open_max) = generator.max_open_operations() {
             self.schedule_next_operation(ctx);
-            let open = self.operations.values().filter(|it| it.is_open()).count();
+            let open = self.operations.values().filter(|operation| operation.is_open()).count();
             if open as u64 >= u64::from(open_max) {
                 ctx.history.shed += 1;
                 return;
@@ -724,10 +725,15 @@ impl Client {
         else {
             return;
         };
-        let older = self.operations.range(..*oldest_shown);
-        let finished = older.filter(|(_, operation)| !operation.is_open());
-        let old: Vec<OperationId> = finished.map(|(id, _)| *id).collect();
-        old.into_iter().for_each(|id| self.evict_operation(id));
+        let finished: Vec<OperationId> = self
+            .operations
+            .range(..*oldest_shown)
+            .filter(|(_, operation)| !operation.is_open())
+            .map(|(id, _)| *id)
+            .collect();
+        for id in finished {
+            self.evict_operation(id);
+        }
     }
 
     fn evict_operation(&mut self, id: OperationId) {
@@ -742,7 +748,7 @@ fn remaining_scan_command(scan: &Command, region_end: &Bytes, found: u32) -> Opt
     let Command::Scan { cf, end, limit, .. } = &*scan.plain() else {
         return None;
     };
-    let is_last = region_end.is_empty() || !end.is_empty() && region_end >= end;
+    let is_last = region_end.is_empty() || (!end.is_empty() && region_end >= end);
     let limit = limit.saturating_sub(found);
     let rest = Command::Scan { cf: *cf, start: region_end.clone(), end: end.clone(), limit };
     (!is_last && limit > 0).then(|| match scan.consistency() {

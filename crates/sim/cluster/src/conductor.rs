@@ -206,22 +206,20 @@ impl Conductor {
 
     fn restore_stores(&mut self, stores: &[SavedStore]) {
         for store in stores {
-            let (id, incarnation) = (store.id, store.incarnation);
+            let id = store.id;
             let state = match &store.state {
-                SavedProcessState::Up => ProcessState::Crashed,
-                SavedProcessState::Crashed => ProcessState::Crashed,
+                SavedProcessState::Up | SavedProcessState::Crashed => ProcessState::Crashed,
                 SavedProcessState::Stopped(stop) => ProcessState::Stopped(stop.clone()),
             };
             let slot = Slot {
                 rules: store.rules.clone(),
                 is_full: store.is_full,
                 clock: store.clock,
-                ..Slot::new(id, incarnation, state)
+                ..Slot::new(id, store.incarnation, state)
             };
             self.slots.insert(id, slot);
             if store.is_full {
-                let (store, full) = (id, true);
-                self.effects.push(HostEffect::Fill { store, full });
+                self.effects.push(HostEffect::Fill { store: id, full: true });
             }
             if store.state == SavedProcessState::Up {
                 self.start_store(id, ceil_ms(self.now));
@@ -232,7 +230,7 @@ impl Conductor {
     /// Starts a new process for `store`, scheduled to boot at `due`.
     fn start_store(&mut self, store: StoreId, due: VirtualTime) {
         let boot = self.queue.push(due, Event::Boot { store });
-        let slot = self.slots.get_mut(&store).expect("unknown store");
+        let slot = expect_slot(&mut self.slots, store);
         slot.incarnation = slot.incarnation.next();
         slot.state = ProcessState::Starting(Load::Due { boot, loaded: false });
         self.effects.push(HostEffect::Load {
@@ -252,8 +250,9 @@ impl Conductor {
         let keys = KeyTable::new(&plan);
         for nth in 1..=u64::from(plan.clients) {
             let id = UI_CLIENT.plus(nth);
-            let (seed, segment) = (self.settings.seed, self.event.segment);
-            let generator = OperationGenerator::new(plan, keys.clone(), seed, segment, id);
+            let segment = self.event.segment;
+            let generator =
+                OperationGenerator::new(plan, keys.clone(), self.settings.seed, segment, id);
             let mut client = Client::new(id, self.region.clone(), Some(generator));
             // Operation IDs must be unique across reloads, but a workload client's last operation
             // ID is not saved. Each segment therefore gets its own range.
@@ -274,22 +273,14 @@ impl Conductor {
     /// every action and a few times per second. Virtual time since the last save is lost on reload.
     #[must_use]
     pub fn saved_state(&self) -> SavedCluster {
-        let store = |slot: &Slot| SavedStore {
-            id: slot.id,
-            incarnation: slot.incarnation,
-            rules: slot.rules.clone(),
-            state: match &slot.state {
-                ProcessState::Starting(_) | ProcessState::Up => SavedProcessState::Up,
-                ProcessState::Crashed => SavedProcessState::Crashed,
-                ProcessState::Stopped(stop) => SavedProcessState::Stopped(stop.clone()),
-            },
-            is_full: slot.is_full,
-            clock: slot.clock,
-        };
         let ui_client = &self.clients[&UI_CLIENT];
-        let admin = self.admin.operations(self.now);
-        let pending = admin.filter(|operation| operation.state == AdminState::Pending);
-        let pending = pending.map(|operation| operation.action);
+        let pending_admin = self
+            .admin
+            .operations(self.now)
+            .filter(|operation| operation.state == AdminState::Pending)
+            .map(|operation| operation.action)
+            .take(MAX_PENDING_ADMIN)
+            .collect();
         SavedCluster {
             segment: self.event.segment,
             settings: self.settings,
@@ -299,12 +290,12 @@ impl Conductor {
             cut: self.network.partition_groups().to_vec(),
             blocked: self.network.blocked_links(),
             links: self.network.link_overrides(),
-            stores: self.slots.values().map(store).collect(),
+            stores: self.slots.values().map(saved_store).collect(),
             next_store: self.next_store,
             operations: newest_operations(ui_client.operations()),
             last_operation: ui_client.last_operation(),
             ids: self.ids,
-            pending_admin: pending.take(MAX_PENDING_ADMIN).collect(),
+            pending_admin,
             regions: SavedRegions::new(
                 self.projection.saved_regions(),
                 self.projection.merge_attempts(),
@@ -367,9 +358,11 @@ impl Conductor {
     /// depends on the host's timing, so a replay may not reproduce it.
     #[must_use]
     pub fn running_stores(&self) -> Vec<(StoreId, Incarnation)> {
-        let running = |slot: &&Slot| slot.state == ProcessState::Up && slot.late.is_none();
-        let slots = self.slots.values().filter(running);
-        slots.map(|slot| (slot.id, slot.incarnation)).collect()
+        self.slots
+            .values()
+            .filter(|slot| slot.state == ProcessState::Up && slot.late.is_none())
+            .map(|slot| (slot.id, slot.incarnation))
+            .collect()
     }
 
     /// Starts recording the UI client's operations in the history. Without that client's writes,
@@ -384,16 +377,15 @@ impl Conductor {
         // still take effect.
         for operation in ui_client.operations() {
             if matches!(operation.state, OperationState::Unknown { .. }) {
-                let (client, id) = (UI_CLIENT, operation.id);
                 self.history.push(HistoryEvent::Invoked {
-                    client,
-                    operation: id,
+                    client: UI_CLIENT,
+                    operation: operation.id,
                     at: operation.submitted,
                     command: operation.command.clone(),
                 });
                 self.history.push(HistoryEvent::Returned {
-                    client,
-                    operation: id,
+                    client: UI_CLIENT,
+                    operation: operation.id,
                     at: self.now,
                     state: operation.state.clone(),
                 });
@@ -476,8 +468,7 @@ impl Conductor {
 
     /// Takes the hashes of all store outputs since the last call. Used by replay.
     pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
-        let recorder = self.recorder.as_mut();
-        recorder.map(Recorder::take_output_hashes).unwrap_or_default()
+        self.recorder.as_mut().map(Recorder::take_output_hashes).unwrap_or_default()
     }
 
     /// Advances the clock to the recorded time `now`. Used by replay.
@@ -528,17 +519,11 @@ impl Conductor {
         self.slots.get(&store).is_some_and(|slot| slot.is_full)
     }
 
-    /// Returns each store with its pending disk load: `None` if no load is pending, `Some(true)` if
-    /// the load must include the full disk image, and `Some(false)` otherwise.
-    pub(crate) fn pending_loads(&self) -> Vec<(StoreId, Option<bool>)> {
-        let pending = |slot: &Slot| {
-            let is_pending = matches!(
-                slot.state,
-                ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late)
-            );
-            (slot.id, is_pending.then_some(!slot.is_image_recorded))
-        };
-        self.slots.values().map(pending).collect()
+    /// Returns whether the disk load that `store` is waiting for must include the full image, or
+    /// `None` if no load is pending.
+    pub(crate) fn pending_load(&self, store: StoreId) -> Option<bool> {
+        let slot = self.slots.get(&store)?;
+        slot.is_awaiting_load().then_some(!slot.is_image_recorded)
     }
 
     /// The time on a store's own clock.
@@ -575,6 +560,31 @@ impl Conductor {
         }
         self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
         Some(result)
+    }
+}
+
+/// Returns the slot of a store that must exist. Unlike `Conductor::slot_mut`, this leaves the
+/// conductor's other fields available to the caller.
+#[track_caller]
+fn expect_slot(slots: &mut SortedMap<StoreId, Slot>, store: StoreId) -> &mut Slot {
+    let Some(slot) = slots.get_mut(&store) else {
+        panic!("{store} is not part of the cluster");
+    };
+    slot
+}
+
+fn saved_store(slot: &Slot) -> SavedStore {
+    SavedStore {
+        id: slot.id,
+        incarnation: slot.incarnation,
+        rules: slot.rules.clone(),
+        state: match &slot.state {
+            ProcessState::Starting(_) | ProcessState::Up => SavedProcessState::Up,
+            ProcessState::Crashed => SavedProcessState::Crashed,
+            ProcessState::Stopped(stop) => SavedProcessState::Stopped(stop.clone()),
+        },
+        is_full: slot.is_full,
+        clock: slot.clock,
     }
 }
 

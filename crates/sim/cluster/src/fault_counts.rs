@@ -50,12 +50,21 @@ pub struct FaultCounts {
 pub(crate) struct FaultCounter {
     baseline: Settings,
     /// The highest ID among the delivered messages, per link and lane. Used to detect reordering.
-    newest: SortedMap<(StoreId, StoreId, (bool, bool)), OutputId>,
+    newest: SortedMap<LinkLane, OutputId>,
     /// Messages that the user changed or duplicated. Their delays do not count as network faults.
     excluded: SortedSet<MessageKey>,
     /// The highest session sequence number that has reached a store, per client.
     sessions: SortedMap<ClientId, u64>,
     pub(crate) fault_counts: FaultCounts,
+}
+
+/// A class of messages on one link that normally arrive in the order in which they were sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct LinkLane {
+    from: StoreId,
+    to: StoreId,
+    is_chunk_response: bool,
+    is_short: bool,
 }
 
 impl FaultCounter {
@@ -98,9 +107,13 @@ impl FaultCounter {
             self.fault_counts.doubled += 1;
             return;
         }
-        let lane = (is_chunk_response(frame.kind), is_short(frame.kind));
-        let link = (frame.from, frame.to, lane);
-        let newest = self.newest.entry(link).or_default();
+        let lane = LinkLane {
+            from: frame.from,
+            to: frame.to,
+            is_chunk_response: is_chunk_response(frame.kind),
+            is_short: is_short(frame.kind),
+        };
+        let newest = self.newest.entry(lane).or_default();
         if frame.id < *newest {
             self.fault_counts.overtaken += 1;
         }
@@ -129,40 +142,36 @@ impl FaultCounter {
 /// Whether a write contains entries, a vote or a snapshot, which other peers may rely on.
 #[must_use]
 pub(crate) fn has_raft_state(write: &DiskWrite) -> bool {
-    let is_raft_state = |op: &RowOp| match op {
-        RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
-        RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
-    };
-    write.ops.iter().any(is_raft_state) || installs_snapshot(write)
+    let writes_state =
+        written_keys(write).any(|key| matches!(key.table(), Table::RaftLog | Table::RaftState));
+    writes_state || installs_snapshot(write)
 }
 
 pub(crate) fn writes_entries(write: &DiskWrite) -> bool {
-    let is_entry = |op: &RowOp| match op {
-        RowOp::Put(row) => row.key.table() == Table::RaftLog,
-        RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
-    };
-    write.ops.iter().any(is_entry)
+    written_keys(write).any(|key| key.table() == Table::RaftLog)
 }
 
 /// Whether a write installs a snapshot: it deletes a region's whole log and stores a new applied
 /// index. Removing a peer also deletes the log, but stores no applied index.
 #[must_use]
 pub(crate) fn installs_snapshot(write: &DiskWrite) -> bool {
-    let has_applied_index = |target: RegionId| {
-        let is_applied = |op: &RowOp| match op {
-            RowOp::Put(row) => row.key == RowKey::ApplyState { region: target },
-            RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
-        };
-        write.ops.iter().any(is_applied)
-    };
-    let replaces_log = |op: &RowOp| match op {
+    let has_applied_index =
+        |region: RegionId| written_keys(write).any(|key| *key == RowKey::ApplyState { region });
+    write.ops.iter().any(|op| match op {
         RowOp::DeleteRange {
             from: RowKey::RaftLog { region, first },
             to: RowKey::RaftLog { region: end, .. },
         } => *first == LogIndex::ZERO && end > region && has_applied_index(*region),
         _ => false,
-    };
-    write.ops.iter().any(replaces_log)
+    })
+}
+
+/// Returns the keys of the rows that `write` puts.
+fn written_keys(write: &DiskWrite) -> impl Iterator<Item = &RowKey> {
+    write.ops.iter().filter_map(|op| match op {
+        RowOp::Put(row) => Some(&row.key),
+        RowOp::Delete(_) | RowOp::DeleteRange { .. } => None,
+    })
 }
 
 #[cfg(test)]

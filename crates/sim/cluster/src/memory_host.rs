@@ -78,7 +78,8 @@ impl<N: Node> MemoryHost<N> {
     ) -> Self {
         let mut host = Self::new(setup);
         host.machines = machines;
-        for (store, load) in conductor.pending_loads() {
+        let stores: Vec<StoreId> = conductor.stores().collect();
+        for store in stores {
             let late = late.remove(&store);
             let machine = host.machine_mut(store);
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
@@ -86,13 +87,14 @@ impl<N: Node> MemoryHost<N> {
                 // again.
                 machine.unqueue_write(write.cycle);
             }
-            match load {
+            match conductor.pending_load(store) {
                 Some(wants_image) => host.load_disk(store, wants_image),
                 None if machine.node().is_none() => host.crash(store),
                 None => host.flush_writes(conductor, store),
             }
-            let late = late.map(|late| (store, Report::Output(late)));
-            host.reports.extend(late);
+            if let Some(output) = late {
+                host.reports.push_back((store, Report::Output(output)));
+            }
         }
         host
     }
@@ -138,9 +140,11 @@ impl<N: Node> MemoryHost<N> {
     /// Delivers a round's requests to the stores and queues their outputs.
     pub fn dispatch(&mut self, conductor: &mut Conductor, round: Round) {
         for delivery in &round.deliveries {
-            let (store, mut output) = (delivery.store, conductor.take_output_buffer());
-            let machine = self.machines.get_mut(&store);
-            let machine = machine.expect("store was not loaded");
+            let store = delivery.store;
+            let mut output = conductor.take_output_buffer();
+            let Some(machine) = self.machines.get_mut(&store) else {
+                panic!("{store} received a request before its disk was loaded");
+            };
             machine.handle_request(&delivery.request, &self.setup, &mut output);
             self.reports.push_back((store, Report::Output(output)));
         }
@@ -182,7 +186,10 @@ impl<N: Node> MemoryHost<N> {
                 stop
             }
         };
-        stop.inspect(|_| self.crash(store))
+        if stop.is_some() {
+            self.crash(store);
+        }
+        stop
     }
 
     fn load_disk(&mut self, store: StoreId, wants_image: bool) {
@@ -227,7 +234,9 @@ impl<N: Node> MemoryHost<N> {
                 // All reports have been delivered, so the pending I/O cannot complete. Report it as
                 // late instead of waiting.
                 Next::Held(pending) => {
-                    pending.into_iter().for_each(|item| report_late(conductor, item));
+                    for io in pending {
+                        report_late(conductor, io);
+                    }
                 }
                 Next::Idle { .. } => return false,
             }

@@ -87,14 +87,19 @@ impl LinkOutcome {
     fn sample(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.chance(plan.loss_permille);
         let is_duplicated = rng.chance(plan.duplicate_permille);
-        let (first_ms, is_reordered) = sample_delay(plan, rng);
-        let (second_ms, _) = sample_delay(plan, rng);
-        Self { lost, first_ms, second_ms: is_duplicated.then_some(second_ms), is_reordered }
+        let first = sample_delay(plan, rng);
+        let second = sample_delay(plan, rng);
+        Self {
+            lost,
+            first_ms: first.ms,
+            second_ms: is_duplicated.then_some(second.ms),
+            is_reordered: first.is_reordered,
+        }
     }
 
     /// Whether two outcomes are equivalent: they are equal, or both drop the message.
     fn is_equivalent(&self, other: &Self) -> bool {
-        self.lost && other.lost || self == other
+        (self.lost && other.lost) || self == other
     }
 }
 
@@ -109,11 +114,10 @@ pub(crate) enum Sent {
 
 impl Network {
     pub(crate) fn new(cut: Vec<Vec<StoreId>>, blocked: &[LinkId], links: &[LinkOverride]) -> Self {
-        let plan = |link: &LinkOverride| ((link.from, link.to), link.plan);
         Self {
             cut,
             blocked: blocked.iter().copied().collect(),
-            plans: links.iter().map(plan).collect(),
+            plans: links.iter().map(|link| ((link.from, link.to), link.plan)).collect(),
             ..Self::default()
         }
     }
@@ -137,8 +141,7 @@ impl Network {
 
     /// Returns the links that have their own settings, sorted by sender and receiver.
     pub(crate) fn link_overrides(&self) -> Vec<LinkOverride> {
-        let saved = |(&(from, to), &plan): (&LinkId, &LinkPlan)| LinkOverride { from, to, plan };
-        self.plans.iter().map(saved).collect()
+        self.plans.iter().map(|(&(from, to), &plan)| LinkOverride { from, to, plan }).collect()
     }
 
     /// Overrides a link's settings, or restores the cluster defaults if `plan` is `None`. If the
@@ -153,13 +156,11 @@ impl Network {
 
     /// The effective settings of a link.
     fn effective_plan(&self, link_id: LinkId, settings: &Settings) -> LinkPlan {
-        let own = self.plans.get(&link_id).copied();
-        own.unwrap_or_else(|| LinkPlan::from_settings(settings))
+        self.plans.get(&link_id).copied().unwrap_or_else(|| LinkPlan::from_settings(settings))
     }
 
     pub(crate) fn is_clogged(&self, from: StoreId, to: StoreId) -> bool {
-        let plan = self.plans.get(&(from, to));
-        plan.is_some_and(|plan| plan.clogged)
+        self.plans.get(&(from, to)).is_some_and(|plan| plan.clogged)
     }
 
     /// Ends the partition, and unblocks and unclogs all links. Call [`Network::release_unclogged`]
@@ -235,10 +236,11 @@ impl Network {
     ) -> Sent {
         let link_id = (message.from.store, message.to.store);
         let plan = self.effective_plan(link_id, settings);
-        let is_cut = self.is_cut(link_id.0, link_id.1);
-        let draw_default =
-            || LinkOutcome::sample(&LinkPlan::from_settings(settings), &mut rng.clone());
-        let default_outcome = self.plans.contains_key(&link_id).then(draw_default);
+        let is_cut = self.is_cut(message.from.store, message.to.store);
+        let default_outcome = self
+            .plans
+            .contains_key(&link_id)
+            .then(|| LinkOutcome::sample(&LinkPlan::from_settings(settings), &mut rng.clone()));
         let outcome = LinkOutcome::sample(&plan, rng);
         let differs =
             default_outcome.is_some_and(|default_outcome| !outcome.is_equivalent(&default_outcome));
@@ -251,9 +253,9 @@ impl Network {
         }
         let link = self.links.entry(link_id).or_default();
         let lane = link.select_lane(frame.kind, now);
-        let sent_at = link.reserve_bandwidth(&message, (&plan, settings), now);
-        let sent_at = sent_at.filter(|_| !plan.clogged || link.waiting.len() < MAX_HELD_MESSAGES);
-        let Some(sent_at) = sent_at else {
+        let sent_at = link.reserve_bandwidth(&message, &plan, settings, now);
+        let has_room = !plan.clogged || link.waiting.len() < MAX_HELD_MESSAGES;
+        let Some(sent_at) = sent_at.filter(|_| has_room) else {
             return Sent::Lost(Box::new(frame), LossReason::Full);
         };
         frame.due = after_ms(sent_at, first_ms);
@@ -266,8 +268,7 @@ impl Network {
                 duplicate: true,
                 ..frame.clone()
             };
-            let message = message.clone();
-            Box::new(Flight { frame, message })
+            Box::new(Flight { frame, message: message.clone() })
         });
         self.counts.queued += u64::from(sent_at > now);
         self.counts.long_tail += u64::from(plan.latency_shape == LatencyShape::LongTail);
@@ -304,8 +305,12 @@ impl Network {
         now: VirtualTime,
         settings: &Settings,
     ) -> Vec<Flight> {
-        let waiting = self.links.iter().filter(|(_, link)| !link.waiting.is_empty());
-        let link_ids: Vec<LinkId> = waiting.map(|(link_id, _)| *link_id).collect();
+        let link_ids: Vec<LinkId> = self
+            .links
+            .iter()
+            .filter(|(_, link)| !link.waiting.is_empty())
+            .map(|(link_id, _)| *link_id)
+            .collect();
         let mut released = Vec::new();
         for link_id in link_ids {
             if self.is_clogged(link_id.0, link_id.1) {
@@ -326,12 +331,14 @@ impl Network {
         now: VirtualTime,
         settings: &Settings,
     ) -> Vec<LinkId> {
-        let is_faster = |(link_id, link): &(&LinkId, &Link)| {
-            !self.is_clogged(link_id.0, link_id.1)
-                && link.has_bandwidth_increased(&self.effective_plan(**link_id, settings), now)
-        };
-        let faster = self.links.iter().filter(is_faster);
-        faster.map(|(link_id, _)| *link_id).collect()
+        self.links
+            .iter()
+            .filter(|&(&(from, to), link)| {
+                let plan = self.effective_plan((from, to), settings);
+                !self.is_clogged(from, to) && link.has_bandwidth_increased(&plan, now)
+            })
+            .map(|(link_id, _)| *link_id)
+            .collect()
     }
 
     /// Makes queued messages arrive earlier after a link's bandwidth increases. `flights` must
@@ -351,9 +358,12 @@ impl Network {
 
     /// Finds a message held by the user or by a clogged link.
     pub(crate) fn find_held(&self, key: MessageKey) -> Option<&Flight> {
-        let mut waiting = self.links.values().flat_map(|link| &link.waiting);
-        let find_waiting = || waiting.find(|flight| flight.message_key() == key);
-        self.held.get(&key).or_else(find_waiting)
+        self.held.get(&key).or_else(|| {
+            self.links
+                .values()
+                .flat_map(|link| &link.waiting)
+                .find(|flight| flight.message_key() == key)
+        })
     }
 
     /// Removes and returns a message held by the user or by a clogged link.
@@ -362,8 +372,7 @@ impl Network {
             return Some(flight);
         }
         self.links.values_mut().find_map(|link| {
-            let mut waiting = link.waiting.iter();
-            let position = waiting.position(|flight| flight.message_key() == key)?;
+            let position = link.waiting.iter().position(|flight| flight.message_key() == key)?;
             Some(link.waiting.remove(position))
         })
     }
@@ -371,8 +380,7 @@ impl Network {
     /// Holds a message until the user releases it.
     pub(crate) fn hold_message(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
-        let by = HoldReason::User;
-        flight.frame.held = Some(Held { since, by });
+        flight.frame.held = Some(Held { since, by: HoldReason::User });
         self.held.insert(flight.message_key(), flight);
     }
 
@@ -385,8 +393,7 @@ impl Network {
 
 /// Returns a random latency between a client and a store, in milliseconds.
 pub(crate) fn sample_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
-    let (min, max) = (settings.latency_ms_min, settings.latency_ms_max);
-    sample_latency(min, max, settings.latency_shape, rng)
+    sample_latency(settings.latency_ms_min, settings.latency_ms_max, settings.latency_shape, rng)
 }
 
 fn build_message_frame(

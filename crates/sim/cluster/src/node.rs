@@ -292,9 +292,12 @@ impl<N: Node> Machine<N> {
         let call = AssertUnwindSafe(|| self.handle_and_queue_write(request, setup, output));
         panic::catch_unwind(call).unwrap_or_else(|payload| {
             self.node = None;
-            let text = payload.downcast_ref::<String>().map(String::as_str);
-            let text = text.or_else(|| payload.downcast_ref::<&str>().copied());
-            let message = text.unwrap_or("unknown panic").to_owned();
+            let message = payload
+                .downcast_ref::<String>()
+                .map(String::as_str)
+                .or_else(|| payload.downcast_ref::<&str>().copied())
+                .unwrap_or("unknown panic")
+                .to_owned();
             Box::new(Output { stop: Some(Stop::Panic { message }), ..Output::default() })
         })
     }

@@ -21,7 +21,6 @@ use types::{
     joint::JointVoters,
     raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
     scheduler::RegionHeartbeat,
-    sort,
     sorted::{SortedMap, SortedSet},
     store::Region,
     time::{StoreClock, VirtualTime},
@@ -146,24 +145,28 @@ impl RegionView {
 
     fn leader(&self) -> Option<&StoreFrame> {
         let generation = self.region.epoch.generation;
-        let is_old = |region: &Region| region.epoch.generation < generation;
-        let peers = self.peers.values().filter(|it| !it.region.as_ref().is_some_and(is_old));
-        let frames = peers.map(|entry| &entry.frame);
-        let leaders = frames.filter(|frame| frame.role == Role::Leader);
-        leaders.max_by_key(|frame| frame.term)
+        let is_current = |peer: &&PeerProjection| {
+            peer.region.as_ref().is_none_or(|region| region.epoch.generation >= generation)
+        };
+        self.peers
+            .values()
+            .filter(is_current)
+            .map(|peer| &peer.frame)
+            .filter(|frame| frame.role == Role::Leader)
+            .max_by_key(|frame| frame.term)
     }
 }
 
 impl Projection {
     /// Creates the view of a cluster whose stores have not started yet.
     pub(crate) fn new(region: &Region) -> Self {
-        let peers = region.peers.iter();
-        let entry = peers.clone().map(|peer| (peer.store, PeerProjection::new(peer.store)));
-        let view = RegionView::new(region.clone(), entry.collect());
+        let peers =
+            region.peers.iter().map(|peer| (peer.store, PeerProjection::new(peer.store))).collect();
+        let view = RegionView::new(region.clone(), peers);
         Self {
             shown: region.id,
             regions: SortedMap::from([(region.id, view)]),
-            store_of: peers.map(|peer| (peer.id, peer.store)).collect(),
+            store_of: region.peers.iter().map(|peer| (peer.id, peer.store)).collect(),
             ..Self::default()
         }
     }
@@ -215,12 +218,12 @@ impl Projection {
     /// The view of the selected region, or of the region that replaced it. Falls back to the region
     /// with the lowest start key.
     fn shown_region_view(&self) -> Option<&RegionView> {
-        let chosen = self.regions.get(&self.shown);
-        let successor = |old: &RegionView| {
-            self.current_views().find(|view| view.region.contains(&old.region.start))
+        let chosen = match self.regions.get(&self.shown) {
+            Some(old) if old.is_replaced => {
+                self.current_views().find(|view| view.region.contains(&old.region.start))
+            }
+            view => view,
         };
-        let chosen =
-            chosen.and_then(|view| if view.is_replaced { successor(view) } else { Some(view) });
         chosen.or_else(|| self.current_views().min_by_key(|view| &view.region.start))
     }
 
@@ -267,7 +270,7 @@ impl Projection {
             }
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
-        sort::by(&mut frames, |a, b| a.region.start.cmp(&b.region.start));
+        frames.sort_by(|a, b| a.region.start.cmp(&b.region.start));
         frames
     }
 
@@ -283,24 +286,12 @@ impl Projection {
             return;
         }
         let before = self.max_term_and_commit(fact.region);
-        let reported = match &fact.body {
+        let is_newest = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
-                Some(region)
+                self.record_reported_region(region)
             }
-            _ => None,
+            _ => false,
         };
-        let is_newest = reported.is_some_and(|region| {
-            let peers = region.peers.iter();
-            self.store_of.extend(peers.map(|peer| (peer.id, peer.store)));
-            let known = self.newest_region(region.id).filter(|it| !it.peers.is_empty());
-            let known = known.map(|known| known.epoch.range_version());
-            self.record_generation(region);
-            let is_newest = self.region_view_mut(region).update_region(region);
-            if is_newest && known != Some(region.epoch.range_version()) {
-                self.mark_replaced_views(region);
-            }
-            is_newest
-        });
         if let FactBody::RulesChanged { name } = &fact.body {
             self.rules.insert(store, name.clone());
         }
@@ -309,9 +300,8 @@ impl Projection {
             if let FactBody::PeerRemoved { .. } = fact.body {
                 view.peers.remove(&store);
             } else {
-                let entry = view.peers.entry(store);
-                let entry = entry.or_insert_with(|| PeerProjection::new(store));
-                entry.apply_fact(&fact.body, clock, &self.store_of);
+                let peer = view.peers.entry(store).or_insert_with(|| PeerProjection::new(store));
+                peer.apply_fact(&fact.body, clock, &self.store_of);
             }
         }
         self.evict_fact_if_full();
@@ -319,6 +309,21 @@ impl Projection {
         let fact_before = Occurrence::Fact { fact: &fact, before };
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&fact_before));
         self.facts.push_back(fact);
+    }
+
+    /// Records the metadata that a store reported, and returns whether it is the newest known.
+    fn record_reported_region(&mut self, region: &Region) -> bool {
+        self.store_of.extend(region.peers.iter().map(|peer| (peer.id, peer.store)));
+        let known_version = self
+            .newest_region(region.id)
+            .filter(|known| !known.peers.is_empty())
+            .map(|known| known.epoch.range_version());
+        self.record_generation(region);
+        let is_newest = self.region_view_mut(region).update_region(region);
+        if is_newest && known_version != Some(region.epoch.range_version()) {
+            self.mark_replaced_views(region);
+        }
+        is_newest
     }
 
     /// Records a planned crash that occurred during the event `cause`.
@@ -358,11 +363,13 @@ impl Projection {
         let Some((until, view)) = self.until.zip(self.regions.get(&region)) else {
             return Default::default();
         };
-        let peers = view.peers.values().map(|entry| &entry.frame);
-        let peers = peers.filter(|peer| until.store.is_none_or(|store| peer.id == store));
-        peers.fold(Default::default(), |(term, index), peer| {
-            (peer.term.max(term), peer.commit.max(index))
-        })
+        view.peers
+            .values()
+            .map(|entry| &entry.frame)
+            .filter(|peer| until.store.is_none_or(|store| peer.id == store))
+            .fold(Default::default(), |(term, index), peer| {
+                (peer.term.max(term), peer.commit.max(index))
+            })
     }
 
     /// Marks the stop condition as reached if `event` meets it. Used for events that stores do not
@@ -383,8 +390,9 @@ impl Projection {
     }
 
     fn region_view_mut(&mut self, region: &Region) -> &mut RegionView {
-        let view = self.regions.entry(region.id);
-        view.or_insert_with(|| RegionView::new(region.clone(), SortedMap::new()))
+        self.regions
+            .entry(region.id)
+            .or_insert_with(|| RegionView::new(region.clone(), SortedMap::new()))
     }
 
     pub(crate) fn store_of(&self, peer: PeerId) -> Option<StoreId> {
@@ -445,8 +453,7 @@ impl Projection {
 
     /// The messages lost shortly before `now`.
     pub(crate) fn recently_lost_messages(&mut self, now: VirtualTime) -> Vec<LostMessage> {
-        let old = |lost: &LostMessage| now.since(lost.at) > LOST_RETENTION_US;
-        while self.lost.front().is_some_and(old) {
+        while self.lost.front().is_some_and(|lost| now.since(lost.at) > LOST_RETENTION_US) {
             self.lost.pop_front();
         }
         self.lost.iter().cloned().collect()
@@ -465,7 +472,8 @@ impl Projection {
 
     /// Sets the event at which the simulation pauses, or clears it if `until` is `None`.
     pub(crate) fn set_stop_event(&mut self, until: Option<Until>) {
-        (self.until, self.is_reached) = (until, false);
+        self.until = until;
+        self.is_reached = false;
     }
 
     /// Whether the stop event has occurred since the last call.
@@ -475,8 +483,7 @@ impl Projection {
 
     /// The facts since the last call, and how many were dropped because the list was full.
     pub(crate) fn take_facts(&mut self) -> (Vec<FactFrame>, u64) {
-        let facts = self.rare_facts.drain(..).chain(self.facts.drain(..));
-        let facts = facts.collect();
+        let facts = self.rare_facts.drain(..).chain(self.facts.drain(..)).collect();
         (facts, std::mem::take(&mut self.facts_skipped))
     }
 
@@ -590,11 +597,16 @@ impl PeerProjection {
     }
 
     fn members(&self, store_of: &SortedMap<PeerId, StoreId>) -> Option<Members> {
-        let (members, peer) = (self.members.as_ref()?, self.frame.peer?);
+        let members = self.members.as_ref()?;
+        let peer = self.frame.peer?;
         let stores = |lists: &[&[PeerId]]| {
-            let peers = lists.iter().copied().flatten();
-            let stores = peers.filter_map(|peer| store_of.get(peer).copied());
-            stores.collect::<SortedSet<_>>().into_iter().collect()
+            let distinct: SortedSet<StoreId> = lists
+                .iter()
+                .copied()
+                .flatten()
+                .filter_map(|peer| store_of.get(peer).copied())
+                .collect();
+            distinct.into_iter().collect()
         };
         Some(Members {
             voters: stores(&[&members.voters, &members.outgoing]),
@@ -690,7 +702,7 @@ impl PeerProjection {
                 if let Some(voter) = store(voter) {
                     frame.votes.retain(|(entry, _)| *entry != voter);
                     frame.votes.push((voter, *granted));
-                    sort::ascending(&mut frame.votes);
+                    frame.votes.sort();
                 }
             }
             RaftFact::Appended { entries, .. } => append_entries(frame, entries),
@@ -701,7 +713,7 @@ impl PeerProjection {
                 if let Some(store) = store(peer) {
                     frame.progress.retain(|(entry, ..)| *entry != store);
                     frame.progress.push((store, *matched, *next));
-                    sort::ascending(&mut frame.progress);
+                    frame.progress.sort();
                 }
             }
             RaftFact::SnapshotRestored { last, .. } => {
@@ -742,11 +754,9 @@ fn append_entries(frame: &mut StoreFrame, entries: &[EntryBrief]) {
 /// last term is unknown, so the truncated entry's term is used as a lower bound.
 fn truncate_log(frame: &mut StoreFrame, from: LogIndex) {
     frame.entries.retain(|entry| entry.index < from);
-    frame.last = frame
-        .entries
-        .last()
-        .map_or(LogPosition { index: from.prev(), term: frame.truncated.term }, |last| {
-            LogPosition { index: last.index, term: last.term }
-        });
+    frame.last = match frame.entries.last() {
+        Some(last) => LogPosition { index: last.index, term: last.term },
+        None => LogPosition { index: from.prev(), term: frame.truncated.term },
+    };
     frame.durable = frame.durable.min(frame.last.index);
 }

@@ -190,10 +190,7 @@ impl Queue {
     /// Panics if `due` is not a whole millisecond.
     pub(crate) fn push(&mut self, due: VirtualTime, event: Event) -> Key {
         assert_eq!(due.get() % US_PER_MS, 0, "due time is not a whole ms");
-        let due = match event.is_batched() {
-            true => self.batch_time(due),
-            false => due,
-        };
+        let due = if event.is_batched() { self.batch_time(due) } else { due };
         let order = self.next_order;
         self.next_order += 1;
         let key = Key { due, order };
@@ -210,14 +207,13 @@ impl Queue {
 
     /// Removes an event if it is still queued.
     pub(crate) fn remove(&mut self, key: Key) -> Option<Event> {
-        let index = self.events.binary_search_by_key(&key, |(key, _)| *key);
-        self.events.remove(index.ok()?).map(|(_, event)| event)
+        let index = self.events.binary_search_by_key(&key, |(key, _)| *key).ok()?;
+        self.events.remove(index).map(|(_, event)| event)
     }
 
     /// Removes and returns the earliest event, unless its key is greater than `last`.
     pub(crate) fn pop_up_to(&mut self, last: Key) -> Option<(Key, Event)> {
-        self.first().filter(|(key, _)| *key <= last)?;
-        self.events.pop_front()
+        self.events.pop_front_if(|(key, _)| *key <= last)
     }
 
     pub(crate) fn first(&self) -> Option<(Key, &Event)> {
@@ -226,14 +222,12 @@ impl Queue {
 
     /// The events up to and including `last`, in order.
     pub(crate) fn events_up_to(&self, last: Key) -> impl Iterator<Item = &Event> {
-        let events = self.events.iter().take_while(move |(key, _)| *key <= last);
-        events.map(|(_, event)| event)
+        self.events.iter().take_while(move |(key, _)| *key <= last).map(|(_, event)| event)
     }
 
     /// The key of the last event due at or before `due`.
     pub(crate) fn last_key_due_by(&self, due: VirtualTime) -> Option<Key> {
-        let events = self.events.iter().map(|(key, _)| *key);
-        events.take_while(|key| key.due <= due).last()
+        self.events.iter().map(|(key, _)| *key).take_while(|key| key.due <= due).last()
     }
 
     /// Finds a message in flight and returns it with its queue key.
@@ -252,14 +246,14 @@ impl Queue {
             Event::Message(flight) => flight.frame.from == from && flight.frame.to == to,
             _ => false,
         };
-        let keys = self.events.iter().filter(|(_, event)| on_link(event));
-        let keys: Vec<Key> = keys.map(|(key, _)| *key).collect();
-        let taken = keys.into_iter().filter_map(|key| self.remove(key));
-        let flight = |event| match event {
-            Event::Message(flight) => Some(*flight),
-            _ => None,
-        };
-        taken.filter_map(flight).collect()
+        let keys: Vec<Key> =
+            self.events.iter().filter(|(_, event)| on_link(event)).map(|(key, _)| *key).collect();
+        keys.into_iter()
+            .filter_map(|key| match self.remove(key)? {
+                Event::Message(flight) => Some(*flight),
+                _ => None,
+            })
+            .collect()
     }
 
     /// All events, in order.

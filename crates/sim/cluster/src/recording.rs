@@ -9,6 +9,7 @@
 //! postcard records`. Integers are little-endian. The chunks of a segment are numbered from 0. The
 //! end of a segment may be missing, because a browser may close at any time.
 
+use bytes::Buf;
 use serde::{Deserialize, Serialize};
 use types::{
     action::Action,
@@ -218,31 +219,29 @@ impl<'a> Chunk<'a> {
     /// Parses the chunk at `at` and returns it with its end offset, or `None` if it is truncated.
     fn parse(bytes: &'a [u8], at: usize) -> Result<Option<(Self, usize)>, RecordingError> {
         let rest = &bytes[at..];
-        let known = rest.len().min(MAGIC.len());
-        if rest[..known] != MAGIC[..known] {
+        let magic_len = rest.len().min(MAGIC.len());
+        if rest[..magic_len] != MAGIC[..magic_len] {
             return Err(RecordingError::NotARecording { at });
         }
-        let Some((header, rest)) = rest.split_at_checked(HEADER_BYTES) else {
+        let Some((mut header, rest)) = rest.split_at_checked(HEADER_BYTES) else {
             return Ok(None);
         };
-        let number = |from: usize| {
-            let four = header[from..from + 4].try_into().expect("four bytes");
-            u32::from_le_bytes(four)
-        };
-        let found = u16::from_le_bytes([header[4], header[5]]);
+        header.advance(MAGIC.len());
+        let found = header.get_u16_le();
         if found != RECORDING_VERSION {
-            let known = RECORDING_VERSION;
-            return Err(RecordingError::UnsupportedFormat { found, known });
+            return Err(RecordingError::UnsupportedFormat { found, known: RECORDING_VERSION });
         }
-        let length = usize::try_from(number(14)).unwrap_or(usize::MAX);
+        let segment = header.get_u32_le();
+        let number = header.get_u32_le();
+        let length = usize::try_from(header.get_u32_le()).unwrap_or(usize::MAX);
+        let hash = header.get_u64_le();
         if length > MAX_CHUNK_BYTES {
             return Err(RecordingError::TooLong { bytes: length, limit: MAX_CHUNK_BYTES });
         }
         let Some(payload) = rest.get(..length) else {
             return Ok(None);
         };
-        let hash = u64::from_le_bytes(header[18..26].try_into().expect("eight bytes"));
-        let chunk = Self { segment: number(6), number: number(10), hash, payload };
+        let chunk = Self { segment, number, hash, payload };
         Ok(Some((chunk, at + HEADER_BYTES + length)))
     }
 
@@ -268,15 +267,15 @@ impl Recording {
     /// Appends the chunks in `bytes` to this recording. If they continue its last segment, `next`
     /// must be the sequence number of the first chunk in `bytes`.
     pub fn append_chunks(mut self, next: u32, bytes: &[u8]) -> Result<Self, RecordingError> {
-        let last = self.segments.pop();
-        Self::decode_chunks(self.segments, last.map(|last| (last.into(), next)), bytes)
+        let open = self.segments.pop().map(|last| Builder::reopen(last, next));
+        Self::decode_chunks(self.segments, open, bytes)
     }
 
     /// Decodes the chunks in `bytes` and appends them to `segments`. `open` is an unfinished
-    /// segment that the chunks may continue, with the number of its next chunk.
+    /// segment that the chunks may continue.
     fn decode_chunks(
         mut segments: Vec<Segment>,
-        mut open: Option<(Builder, u32)>,
+        mut open: Option<Builder>,
         bytes: &[u8],
     ) -> Result<Self, RecordingError> {
         let mut at = 0;
@@ -287,29 +286,26 @@ impl Recording {
             at = end;
             let out_of_order =
                 RecordingError::OutOfOrder { segment: chunk.segment, chunk: chunk.number };
-            match &mut open {
-                Some((builder, next)) if builder.segment == chunk.segment => {
-                    if *next != chunk.number {
-                        return Err(out_of_order);
-                    }
-                    *next += 1;
-                }
-                before => {
-                    let later = before.as_ref().is_none_or(|(b, _)| b.segment < chunk.segment);
-                    if !later || chunk.number != 0 {
-                        return Err(out_of_order);
-                    }
-                    if let Some((done, _)) = before.replace((Builder::new(chunk.segment), 1)) {
+            let builder = match &mut open {
+                Some(builder) if builder.segment == chunk.segment => builder,
+                Some(builder) if builder.segment > chunk.segment => return Err(out_of_order),
+                _ if chunk.number != 0 => return Err(out_of_order),
+                _ => {
+                    if let Some(done) = open.take() {
                         segments.push(done.finish()?);
                     }
+                    open.insert(Builder::new(chunk.segment))
                 }
+            };
+            if chunk.number != builder.next_chunk {
+                return Err(out_of_order);
             }
-            let (builder, _) = open.as_mut().expect("a segment is open");
+            builder.next_chunk += 1;
             for record in chunk.decode_records()? {
                 builder.push_record(record)?;
             }
         }
-        if let Some((builder, _)) = open {
+        if let Some(builder) = open {
             segments.push(builder.finish()?);
         }
         if segments.is_empty() {
@@ -323,6 +319,8 @@ impl Recording {
 #[derive(Default)]
 struct Builder {
     segment: u32,
+    /// The sequence number that the next chunk must have.
+    next_chunk: u32,
     start: Option<(u32, SavedCluster)>,
     inputs: Vec<RecordedInput>,
     discarded_outputs: usize,
@@ -330,10 +328,11 @@ struct Builder {
     end: Option<Checkpoint>,
 }
 
-impl From<Segment> for Builder {
-    fn from(segment: Segment) -> Self {
+impl Builder {
+    fn reopen(segment: Segment, next_chunk: u32) -> Self {
         Self {
             segment: segment.segment,
+            next_chunk,
             start: Some((segment.engine_version, segment.saved)),
             inputs: segment.inputs,
             discarded_outputs: segment.discarded_outputs,
@@ -341,9 +340,7 @@ impl From<Segment> for Builder {
             end: Some(segment.end),
         }
     }
-}
 
-impl Builder {
     fn new(segment: u32) -> Self {
         Self { segment, ..Self::default() }
     }
@@ -371,16 +368,20 @@ impl Builder {
                     ExternalInput::Loaded { cycle, .. } => cycle,
                     _ => Cycle::ZERO,
                 };
-                if recorded.at.now > MAX_INSTANT || cycle > MAX_CYCLE {
-                    return inconsistent("a number is too large");
+                if recorded.at.now > MAX_INSTANT {
+                    return inconsistent("the time of an external input is too large");
+                }
+                if cycle > MAX_CYCLE {
+                    return inconsistent("the write count of a loaded disk is too large");
                 }
                 self.inputs.push(recorded);
             }
             Record::Output(output) => self.outputs.push(output),
             Record::Checkpoint(checkpoint) => {
-                let backwards =
-                    |end: Checkpoint| end.seq > checkpoint.seq || end.now > checkpoint.now;
-                if self.end.is_some_and(backwards) || checkpoint.now > MAX_INSTANT {
+                let goes_backward = self
+                    .end
+                    .is_some_and(|end| end.seq > checkpoint.seq || end.now > checkpoint.now);
+                if goes_backward || checkpoint.now > MAX_INSTANT {
                     return inconsistent("its checkpoints are out of order");
                 }
                 self.end = Some(checkpoint);
@@ -390,15 +391,12 @@ impl Builder {
     }
 
     fn finish(self) -> Result<Segment, RecordingError> {
-        let missing = || RecordingError::inconsistent(self.segment, "no start record");
-        let (engine_version, saved) = self.start.ok_or_else(missing)?;
-        let missing_end = || RecordingError::inconsistent(self.segment, "no checkpoint");
-        let end = self.end.ok_or_else(missing_end)?;
+        let inconsistent = |reason| RecordingError::inconsistent(self.segment, reason);
+        let (engine_version, saved) = self.start.ok_or_else(|| inconsistent("no start record"))?;
+        let end = self.end.ok_or_else(|| inconsistent("no checkpoint"))?;
         let last = Position { seq: end.seq, closed: true, now: end.now };
-        let beyond = |recorded: &RecordedInput| !recorded.at.precedes(&last);
-        if self.inputs.last().is_some_and(beyond) {
-            let reason = "an external input comes after the end";
-            return Err(RecordingError::inconsistent(self.segment, reason));
+        if self.inputs.last().is_some_and(|recorded| !recorded.at.precedes(&last)) {
+            return Err(inconsistent("an external input comes after the end"));
         }
         Ok(Segment {
             segment: self.segment,
@@ -458,11 +456,13 @@ impl Recorder {
 
     /// Takes the hashes of the outputs applied since the last call, discarding all other records.
     pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
-        let outputs = self.pending.drain(..).filter_map(|record| match record {
-            Record::Output(output) => Some(output),
-            _ => None,
-        });
-        outputs.collect()
+        self.pending
+            .drain(..)
+            .filter_map(|record| match record {
+                Record::Output(output) => Some(output),
+                _ => None,
+            })
+            .collect()
     }
 }
 

@@ -8,6 +8,8 @@ mod playback;
 mod why;
 mod why_entry;
 
+use std::fmt::Display;
+
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::DiskImage,
@@ -21,8 +23,7 @@ use types::{
 
 use crate::{
     conductor::Conductor,
-    node::{Machine, Node, check_injected_bug_supported},
-    node::{RuleRegistries, Server},
+    node::{Machine, Node, RuleRegistries, Server, check_injected_bug_supported},
     recording::{ENGINE_VERSION, ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
     saved::version_mismatch_message,
@@ -126,9 +127,12 @@ pub fn replay_nodes<N: Node>(
     recording: &Recording,
     setup: &N::Setup,
 ) -> Result<Replayed, Divergence> {
-    let segments = recording.segments.iter();
-    let ends = segments.map(|segment| replay_segment::<N>(segment, setup));
-    Ok(Replayed { segments: ends.collect::<Result<_, _>>()? })
+    let segments = recording
+        .segments
+        .iter()
+        .map(|segment| replay_segment::<N>(segment, setup))
+        .collect::<Result<_, _>>()?;
+    Ok(Replayed { segments })
 }
 
 pub fn replay_segment<N: Node>(
@@ -202,8 +206,8 @@ impl<'a, N: Node> Replayer<'a, N> {
         self.conductor.event()
     }
 
-    fn invalid_input_error(&self, reason: &str) -> Divergence {
-        Divergence::ExternalInput { event: self.event(), reason: reason.to_owned() }
+    fn invalid_input_error(&self, reason: impl Display) -> Divergence {
+        Divergence::ExternalInput { event: self.event(), reason: reason.to_string() }
     }
 
     /// Replays up to and including event `seq`. If `open` is set, that event's round is left open.
@@ -249,7 +253,8 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn dispatch_round(&mut self, round: &Round) -> Result<(), Divergence> {
         self.verify_and_apply_effects()?;
         for delivery in &round.deliveries {
-            let (setup, buffer) = (self.setup, self.conductor.take_output_buffer());
+            let setup = self.setup;
+            let buffer = self.conductor.take_output_buffer();
             let machine = self.machine_mut(delivery.store);
             let output = machine.handle_and_queue_write(&delivery.request, setup, buffer);
             self.outputs.insert(delivery.store, output);
@@ -266,8 +271,9 @@ impl<'a, N: Node> Replayer<'a, N> {
     fn verify_and_apply_effects(&mut self) -> Result<(), Divergence> {
         // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
         // them.
-        let outputs = self.has_hashes.then(|| self.conductor.take_output_hashes());
-        for output in outputs.into_iter().flatten() {
+        let outputs =
+            if self.has_hashes { self.conductor.take_output_hashes() } else { Vec::new() };
+        for output in outputs {
             if self.to_skip > 0 {
                 self.to_skip -= 1;
                 continue;
@@ -320,7 +326,9 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
         if self.machine_mut(store).flush(cycle, |_| {}).is_err() {
-            return Err(self.invalid_input_error("a write completed but was never issued"));
+            return Err(self.invalid_input_error(format!(
+                "write {cycle} of {store} completed but was never issued"
+            )));
         }
         self.conductor.on_write_done(store, cycle);
         Ok(())
@@ -330,27 +338,29 @@ impl<'a, N: Node> Replayer<'a, N> {
         match &recorded.input {
             ExternalInput::Act(action) => {
                 check_injected_bug_supported::<N>(self.setup, action)
-                    .map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
-                let acted = self.conductor.act(action.clone());
-                acted.map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
+                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                self.conductor
+                    .act(action.clone())
+                    .map_err(|misuse| self.invalid_input_error(misuse))?;
             }
             ExternalInput::Step => self.step()?,
             ExternalInput::OutputReceived(store) => {
-                let output = self.outputs.remove(store);
-                let output = output.ok_or_else(|| self.invalid_input_error("unexpected output"))?;
+                let output = self.outputs.remove(store).ok_or_else(|| {
+                    self.invalid_input_error(format!("unexpected output from {store}"))
+                })?;
                 self.conductor.submit_output(*store, output);
             }
             ExternalInput::StoreLate(store) => {
-                let output = self.outputs.remove(store);
-                let output =
-                    output.ok_or_else(|| self.invalid_input_error("a late store has no output"))?;
+                let output = self.outputs.remove(store).ok_or_else(|| {
+                    self.invalid_input_error(format!("{store} is late but has no output"))
+                })?;
                 self.late.insert(*store, output);
                 self.conductor.on_store_late(*store);
             }
             ExternalInput::LateOutput(store) => {
-                let output = self.late.remove(store);
-                let output =
-                    output.ok_or_else(|| self.invalid_input_error("unexpected late output"))?;
+                let output = self.late.remove(store).ok_or_else(|| {
+                    self.invalid_input_error(format!("unexpected late output from {store}"))
+                })?;
                 self.conductor.submit_late_output(*store, output);
             }
             ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
@@ -366,8 +376,9 @@ impl<'a, N: Node> Replayer<'a, N> {
                 self.conductor.on_process_exit(*store, stop.clone());
             }
             ExternalInput::Client(input) => {
-                let repeated = self.conductor.replay_client_input(input.clone());
-                repeated.map_err(|misuse| self.invalid_input_error(&misuse.to_string()))?;
+                self.conductor
+                    .replay_client_input(input.clone())
+                    .map_err(|misuse| self.invalid_input_error(misuse))?;
             }
         }
         self.verify_and_apply_effects()
@@ -396,24 +407,26 @@ impl<'a, N: Node> Replayer<'a, N> {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
             if rows::last_cycle(image).map_err(unusable)? != cycle {
-                return Err(
-                    self.invalid_input_error("a disk's last write differs from the recording")
-                );
+                return Err(self.invalid_input_error(format!(
+                    "the last write on the disk of {store} differs from the recording"
+                )));
             }
             self.machines.insert(store, Machine::with_disk(disk));
         } else {
-            let machine_slot = self.machines.get_mut(&store);
-            let flushed = machine_slot.map(|machine| {
+            let flushed = self.machines.get_mut(&store).map(|machine| {
                 let flushed = machine.flush(cycle, |_| {});
                 machine.crash(0, |_| {});
                 flushed
             });
             if flushed != Some(Ok(())) {
-                return Err(self.invalid_input_error("a store starts from an unknown disk"));
+                return Err(
+                    self.invalid_input_error(format!("{store} starts from an unknown disk"))
+                );
             }
         }
         if !self.conductor.is_awaiting_load(store, image.is_some()) {
-            return Err(self.invalid_input_error("a disk was loaded without a request"));
+            return Err(self
+                .invalid_input_error(format!("the disk of {store} was loaded without a request")));
         }
         self.conductor.on_disk_loaded(store, cycle, image.cloned());
         Ok(())
@@ -421,7 +434,8 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     fn finish(self, segment: &Segment) -> Result<SegmentEnd, Divergence> {
         let event = self.event();
-        let (found, recorded) = (self.conductor.run_hash(), segment.end.run_hash);
+        let found = self.conductor.run_hash();
+        let recorded = segment.end.run_hash;
         let missing = self.recorded.len();
         if missing > 0 {
             return Err(Divergence::OutputsMissing { event, missing });

@@ -33,47 +33,70 @@ struct Tracked {
 impl RequestCosts {
     /// The costs of the requests that have been committed or confirmed.
     pub(crate) fn to_frame(&self) -> Vec<RequestCost> {
-        let is_ordered = |it: &&Tracked| it.index.is_some_and(|index| index <= it.commit);
-        self.0.iter().filter(is_ordered).map(|it| it.cost).collect()
+        self.0
+            .iter()
+            .filter(|tracked| tracked.index.is_some_and(|index| index <= tracked.commit))
+            .map(|tracked| tracked.cost)
+            .collect()
     }
 
     /// Observes a fact from `store`. `is_local` checks whether a peer is on that store.
     pub(crate) fn on_fact(
         &mut self,
-        (store, fact): (StoreId, &Fact),
+        store: StoreId,
+        fact: &Fact,
         unanswered: &SortedMap<RequestId, OperationId>,
         is_local: &dyn Fn(PeerId) -> bool,
     ) {
+        if unanswered.is_empty() {
+            return;
+        }
         let replica = (store, fact.region);
-        let (operation, read, commit, index) = match &fact.body {
-            _ if unanswered.is_empty() => return,
+        match &fact.body {
             FactBody::Proposed { request, at } => {
-                (unanswered.get(request), None, LogIndex::ZERO, Some(at.index))
+                if let Some(&operation) = unanswered.get(request) {
+                    self.push(Tracked {
+                        index: Some(at.index),
+                        ..Tracked::new(operation, replica)
+                    });
+                }
             }
             // The replica reports the read before the leader does, and again with each retry.
             FactBody::Raft(RaftFact::ReadAsked { id, commit, .. })
-                if self.0.iter().all(|it| it.read != Some(*id)) =>
+                if self.0.iter().all(|tracked| tracked.read != Some(*id)) =>
             {
-                let found = unanswered.iter().find(|(it, _)| it.read_id() == *id);
-                (found.map(|(_, operation)| operation), Some(*id), *commit, None)
+                let asked = unanswered.iter().find(|(request, _)| request.read_id() == *id);
+                if let Some((_, &operation)) = asked {
+                    self.push(Tracked {
+                        read: Some(*id),
+                        commit: *commit,
+                        ..Tracked::new(operation, replica)
+                    });
+                }
             }
             FactBody::Raft(fact) => {
-                return self.0.iter_mut().for_each(|it| it.update(replica, fact, is_local));
+                for tracked in &mut self.0 {
+                    tracked.update(replica, fact, is_local);
+                }
             }
-            _ => return,
-        };
-        let Some(&operation) = operation else {
-            return;
-        };
+            _ => {}
+        }
+    }
+
+    fn push(&mut self, tracked: Tracked) {
         if self.0.len() == MAX_FRAME_OPERATIONS {
             self.0.pop_front();
         }
-        let cost = RequestCost { operation, served_by: ServedBy::Log, messages: 0 };
-        self.0.push_back(Tracked { cost, read, replica, commit, index });
+        self.0.push_back(tracked);
     }
 }
 
 impl Tracked {
+    const fn new(operation: OperationId, replica: (StoreId, RegionId)) -> Self {
+        let cost = RequestCost { operation, served_by: ServedBy::Log, messages: 0 };
+        Self { cost, read: None, replica, commit: LogIndex::ZERO, index: None }
+    }
+
     fn update(
         &mut self,
         from: (StoreId, RegionId),
@@ -88,14 +111,17 @@ impl Tracked {
                 if self.read == Some(*id) && self.index.is_none() =>
             {
                 self.index = Some(*index);
-                (self.cost.served_by, self.cost.messages) = match evidence {
-                    ReadEvidence::Lease { .. } => (ServedBy::Lease, 0),
-                    ReadEvidence::Round { needed, answered } => {
-                        let acks =
-                            answered.iter().map(|(peer, at)| round_trip(*peer, at >= needed));
-                        (ServedBy::ReadIndex, acks.sum())
+                match evidence {
+                    ReadEvidence::Lease { .. } => {
+                        self.cost.served_by = ServedBy::Lease;
+                        self.cost.messages = 0;
                     }
-                };
+                    ReadEvidence::Round { needed, answered } => {
+                        self.cost.served_by = ServedBy::ReadIndex;
+                        self.cost.messages =
+                            answered.iter().map(|(peer, at)| round_trip(*peer, at >= needed)).sum();
+                    }
+                }
                 if from != self.replica {
                     self.cost.served_by = ServedBy::FollowerRead;
                     self.cost.messages += 2;

@@ -61,7 +61,8 @@ impl Rng {
 /// multiplication, so small bounds take a 64-bit fast path.
 fn mul_high(draw: u64, bound: u64) -> u64 {
     if bound <= u64::from(u32::MAX) {
-        let (high, low) = (draw >> 32, draw & u64::from(u32::MAX));
+        let high = draw >> 32;
+        let low = draw & u64::from(u32::MAX);
         return (high * bound + ((low * bound) >> 32)) >> 32;
     }
     let wide = u128::from(draw) * u128::from(bound);

@@ -12,7 +12,6 @@ use types::{
     io::Stop,
     link::LinkOverride,
     settings::{SettingError, Settings},
-    sort,
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
 };
@@ -94,10 +93,8 @@ pub enum SavedError {
 
 /// The error text for data from another version. `kind` is "format" or "engine".
 pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, known: u32) -> String {
-    let (age, advice) = match found > known {
-        true => ("a newer", "; reload the page to update"),
-        false => ("an older", ""),
-    };
+    let (age, advice) =
+        if found > known { ("a newer", "; reload the page to update") } else { ("an older", "") };
     format!("{action} by {age} playground version ({kind} {found}, expected {known}){advice}")
 }
 
@@ -165,12 +162,10 @@ impl SavedCluster {
         }
         let found = u32::from_le_bytes([head[4], head[5], head[6], head[7]]);
         if found != SAVED_VERSION {
-            let known = SAVED_VERSION;
-            return Err(SavedError::OtherVersion { found, known });
+            return Err(SavedError::OtherVersion { found, known: SAVED_VERSION });
         }
-        let malformed =
-            |error: codec::DecodeError| SavedError::Malformed { reason: error.to_string() };
-        let saved: Self = codec::decode(rest).map_err(malformed)?;
+        let saved: Self = codec::decode(rest)
+            .map_err(|error| SavedError::Malformed { reason: error.to_string() })?;
         saved.check()?;
         Ok(saved)
     }
@@ -180,72 +175,76 @@ impl SavedCluster {
     fn are_ids_valid(&self) -> bool {
         let ids: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let stores = ids.iter().filter(|id| **id != StoreId::SCHEDULER).count();
-        (1..=MAX_STORES).contains(&(stores as u64))
-            && ids.is_sorted_by(|a, b| a < b)
-            && ids.contains(&StoreId::SCHEDULER) == (self.settings.scheduler)
-            && ids.iter().all(|id| *id < self.next_store)
-            && self.next_store.get() <= MAX_STORE_ID
-            && self.ids.max_id() < MAX_COUNTER_VALUE
+        let is_count_valid = (1..=MAX_STORES).contains(&(stores as u64));
+        let are_allocated =
+            ids.is_sorted_by(|a, b| a < b) && ids.iter().all(|id| *id < self.next_store);
+        let matches_settings = ids.contains(&StoreId::SCHEDULER) == self.settings.scheduler;
+        let are_counters_valid =
+            self.next_store.get() <= MAX_STORE_ID && self.ids.max_id() < MAX_COUNTER_VALUE;
+        is_count_valid && are_allocated && matches_settings && are_counters_valid
     }
 
     /// Checks that a conductor can start from this cluster.
     pub fn check(&self) -> Result<(), SavedError> {
         self.settings.validate()?;
-        let clocks = self.stores.iter().map(|store| store.clock);
-        let operation_ids: Vec<u64> = self.operations.iter().map(|op| op.id.get()).collect();
-        let ascending = operation_ids.is_sorted_by(|a, b| a < b);
-        let known = operation_ids.last().is_none_or(|last| *last <= self.last_operation);
-        let incarnations = self.stores.iter().map(|store| store.incarnation.get());
-        let all: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
-        let mut store_ids = all.clone();
-        store_ids.retain(|store| *store != StoreId::SCHEDULER);
-        let links = self.links.iter().map(|link| (link.from, link.to));
-        let links: Vec<(StoreId, StoreId)> = links.collect();
-        let has_no_self_links = links.iter().all(|(from, to)| from != to);
         for link in &self.links {
             link.plan.validate()?;
         }
-        let rules = [
-            (self.segment < MAX_SEGMENTS, "too many segments"),
-            (self.now <= MAX_INSTANT, "the clock is out of range"),
-            (self.are_ids_valid(), "invalid store IDs or store count"),
-            (
-                clocks.into_iter().all(|clock| {
-                    clock.rate().is_valid() && clock.max_timestamp_us() <= 2 * MAX_INSTANT.get()
-                }),
-                "invalid clock rate",
-            ),
-            (
-                incarnations.into_iter().all(|count| count < MAX_COUNTER_VALUE),
-                "a store has too many restarts",
-            ),
-            (
-                self.cut.is_empty() || is_partition(&self.cut, &store_ids),
-                "invalid partition groups",
-            ),
-            (
-                are_links_valid(&self.blocked, &all),
-                "blocked links are unsorted or refer to unknown stores",
-            ),
-            (
-                are_links_valid(&links, &all) && has_no_self_links,
-                "link settings are unsorted or refer to unknown stores",
-            ),
-            (self.workload.is_none_or(|plan| plan.is_valid()), "invalid workload parameters"),
-            (
-                self.operations.len() <= MAX_FRAME_OPERATIONS
-                    && self.pending_admin.len() <= MAX_PENDING_ADMIN,
-                "too many operations",
-            ),
-            (self.regions.is_valid(), "invalid regions"),
-            (ascending && known, "the operations are out of order"),
-            (self.last_operation < MAX_COUNTER_VALUE, "too many operations in total"),
-        ];
-        match rules.iter().find(|(holds, _)| !holds) {
-            None => Ok(()),
-            Some((_, reason)) => Err(SavedError::Inconsistent { reason: (*reason).to_owned() }),
-        }
+        require(self.segment < MAX_SEGMENTS, "too many segments")?;
+        require(self.now <= MAX_INSTANT, "the clock is out of range")?;
+        self.check_stores()?;
+        self.check_network()?;
+        require(self.workload.is_none_or(|plan| plan.is_valid()), "invalid workload parameters")?;
+        require(self.regions.is_valid(), "invalid regions")?;
+        self.check_operations()
     }
+
+    fn check_stores(&self) -> Result<(), SavedError> {
+        require(self.are_ids_valid(), "invalid store IDs or store count")?;
+        let are_clocks_valid = self.stores.iter().all(|store| {
+            store.clock.rate().is_valid() && store.clock.max_timestamp_us() <= 2 * MAX_INSTANT.get()
+        });
+        require(are_clocks_valid, "invalid clock rate")?;
+        require(
+            self.stores.iter().all(|store| store.incarnation.get() < MAX_COUNTER_VALUE),
+            "a store has too many restarts",
+        )
+    }
+
+    fn check_network(&self) -> Result<(), SavedError> {
+        let processes: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
+        let stores: Vec<StoreId> =
+            processes.iter().copied().filter(|id| *id != StoreId::SCHEDULER).collect();
+        require(
+            self.cut.is_empty() || is_partition(&self.cut, &stores),
+            "invalid partition groups",
+        )?;
+        require(
+            are_links_valid(&self.blocked, &processes),
+            "blocked links are unsorted or refer to unknown stores",
+        )?;
+        let links: Vec<_> = self.links.iter().map(|link| (link.from, link.to)).collect();
+        require(
+            are_links_valid(&links, &processes) && links.iter().all(|(from, to)| from != to),
+            "link settings are unsorted or refer to unknown stores",
+        )
+    }
+
+    fn check_operations(&self) -> Result<(), SavedError> {
+        let are_counts_valid = self.operations.len() <= MAX_FRAME_OPERATIONS
+            && self.pending_admin.len() <= MAX_PENDING_ADMIN;
+        require(are_counts_valid, "too many operations")?;
+        let are_ascending = self.operations.is_sorted_by(|a, b| a.id < b.id);
+        let are_allocated =
+            self.operations.last().is_none_or(|last| last.id.get() <= self.last_operation);
+        require(are_ascending && are_allocated, "the operations are out of order")?;
+        require(self.last_operation < MAX_COUNTER_VALUE, "too many operations in total")
+    }
+}
+
+/// Fails with [`SavedError::Inconsistent`] unless `condition` holds.
+fn require(condition: bool, reason: &str) -> Result<(), SavedError> {
+    if condition { Ok(()) } else { Err(SavedError::Inconsistent { reason: reason.to_owned() }) }
 }
 
 /// Whether `links` is sorted and every link connects two of `stores`.
@@ -257,7 +256,7 @@ fn are_links_valid(links: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
 /// Whether there are at least two non-empty groups and each of `stores` appears exactly once.
 pub(crate) fn is_partition(groups: &[Vec<StoreId>], stores: &[StoreId]) -> bool {
     let mut members: Vec<StoreId> = groups.iter().flatten().copied().collect();
-    sort::ascending(&mut members);
+    members.sort();
     groups.len() >= 2 && groups.iter().all(|group| !group.is_empty()) && members == stores
 }
 

@@ -111,8 +111,7 @@ impl<N: Node> Simulation<N> {
     /// Runs the next script step or round of events due at or before `until`. If there is none,
     /// advances the clock to `until` and returns `false`.
     pub fn advance(&mut self, until: VirtualTime) -> bool {
-        let next = self.script.last().map(|(at, _)| *at);
-        let next = next.filter(|at| *at <= until);
+        let next = self.script.last().map(|(at, _)| *at).filter(|at| *at <= until);
         if self.host.advance(&mut self.conductor, next.unwrap_or(until)) {
             return true;
         }
@@ -137,14 +136,12 @@ impl<N: Node> Simulation<N> {
         self.end_faults();
         let mut actions = vec![Action::Heal];
         for name in FAULT_SETTINGS {
-            let value = baseline.get(name).expect("unknown setting");
-            let name = name.to_owned();
-            actions.push(Action::Set { name, value });
+            let value = baseline.get(name).expect("`FAULT_SETTINGS` lists only existing settings");
+            actions.push(Action::Set { name: name.to_owned(), value });
         }
         let saved = self.conductor.saved_state();
         for LinkOverride { from, to, .. } in saved.links {
-            let plan = None;
-            actions.push(Action::Link { from, to, plan });
+            actions.push(Action::Link { from, to, plan: None });
         }
         let is_held_by_user =
             |frame: &MessageFrame| frame.held.is_some_and(|held| held.by == HoldReason::User);
@@ -156,12 +153,10 @@ impl<N: Node> Simulation<N> {
                 action: MessageAction::Release,
             });
         }
-        for store in saved.stores {
-            let (store, rate) = (store.id, ClockRate::NORMAL);
+        for store in saved.stores.iter().map(|store| store.id) {
             actions.push(Action::Resume { store });
-            actions.push(Action::Drift { store, rate });
-            let full = false;
-            actions.push(Action::FillDisk { store, full });
+            actions.push(Action::Drift { store, rate: ClockRate::NORMAL });
+            actions.push(Action::FillDisk { store, full: false });
         }
         for action in actions {
             // Ignore errors, because some of these actions may not apply; for example, only a

@@ -117,9 +117,15 @@ impl Slot {
         matches!(self.state, ProcessState::Starting(_) | ProcessState::Up)
     }
 
+    /// Returns whether the store is starting and the host has not loaded its disk yet.
+    pub(crate) const fn is_awaiting_load(&self) -> bool {
+        matches!(self.state, ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late))
+    }
+
     /// Starts a disk transaction that completes at `due`, or fails it if the disk is full.
     pub(crate) fn start_write(&mut self, cycle: Cycle, due: VirtualTime, queue: &mut Queue) {
-        let (store, fails) = (self.id, self.is_full);
+        let store = self.id;
+        let fails = self.is_full;
         assert!(
             self.write.is_none(),
             "{store} writes cycle {cycle} while {:?} is open",

@@ -103,8 +103,7 @@ impl Client {
         ctx: &mut ClientContext<'_>,
     ) {
         let is_fully_rejected = !self.unanswered.values().any(|open| *open == id);
-        let operation = self.operations.get_mut(&id);
-        let operation = operation.expect("open operation is tracked");
+        let operation = self.operations.get_mut(&id).expect("open operation is tracked");
         operation.rejections += 1;
         if let Rejection::Error(ReplyError::EpochNotMatch { .. }) = rejection {
             let cached = self.routes.find(operation.command().key());

@@ -33,9 +33,14 @@ impl Client {
         id: OperationId,
         error: &ReplyError,
     ) -> bool {
-        let operation = self.operations.get(&id);
-        let consistency = operation.and_then(|operation| operation.command().consistency());
-        let (Some(_), ReplyError::EpochNotMatch { current }) = (consistency, error) else {
+        let is_replica_read = self
+            .operations
+            .get(&id)
+            .is_some_and(|operation| operation.command().consistency().is_some());
+        if !is_replica_read {
+            return false;
+        }
+        let ReplyError::EpochNotMatch { current } = error else {
             return false;
         };
         for region in current {

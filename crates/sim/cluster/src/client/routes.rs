@@ -86,11 +86,14 @@ impl Routes {
         if !self.is_current(&region) {
             return false;
         }
-        let overlaps = |cached: &&Route| cached.region.overlaps(&region);
-        let old = self.by_start.values().filter(overlaps);
-        let old: Vec<Bytes> = old.map(|cached| cached.region.start.clone()).collect();
+        let overlapping: Vec<Bytes> = self
+            .by_start
+            .values()
+            .filter(|cached| cached.region.overlaps(&region))
+            .map(|cached| cached.region.start.clone())
+            .collect();
         let mut cached = Route::new(region);
-        for start in old {
+        for start in overlapping {
             if let Some(before) = self.by_start.remove(&start) {
                 cached.inherit_target_store(&before);
             }
@@ -123,9 +126,10 @@ impl Routes {
 
     /// Whether `region` is at least as new as every cached region that overlaps it.
     pub(crate) fn is_current(&self, region: &Region) -> bool {
-        let is_newer =
-            |cached: &Route| cached.region.overlaps(region) && is_older(region, &cached.region);
-        !self.by_start.values().any(is_newer)
+        !self
+            .by_start
+            .values()
+            .any(|cached| cached.region.overlaps(region) && is_older(region, &cached.region))
     }
 
     /// Records that a request to `store` timed out.
@@ -139,7 +143,8 @@ impl Routes {
     /// Records `store` as the leader after it executed a request.
     pub(crate) fn on_success(&mut self, region: RegionId, store: StoreId) {
         if let Some(cached) = self.get_mut(region) {
-            (cached.leader, cached.timed_out) = (Some(store), None);
+            cached.leader = Some(store);
+            cached.timed_out = None;
         }
     }
 
@@ -171,13 +176,11 @@ impl Routes {
     }
 
     pub(crate) fn leader(&self, region: RegionId) -> Option<StoreId> {
-        let mut all = self.by_start.values();
-        all.find(|cached| cached.region.id == region)?.leader
+        self.by_start.values().find(|cached| cached.region.id == region)?.leader
     }
 
     fn get_mut(&mut self, region: RegionId) -> Option<&mut Route> {
-        let mut all = self.by_start.values_mut();
-        all.find(|cached| cached.region.id == region)
+        self.by_start.values_mut().find(|cached| cached.region.id == region)
     }
 }
 

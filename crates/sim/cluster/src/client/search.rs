@@ -46,8 +46,7 @@ impl LeaderSearch {
 
     /// The number of stores that report `leader` as the leader.
     fn supporter_count(&self, leader: StoreId) -> usize {
-        let reported_leaders = self.reported_leaders.values();
-        reported_leaders.filter(|reported_leaders| **reported_leaders == Some(leader)).count()
+        self.reported_leaders.values().filter(|reported| **reported == Some(leader)).count()
     }
 
     /// Returns the store that is most likely the leader, and its region. Prefers an up-to-date
@@ -87,8 +86,7 @@ pub(super) fn has_replied_recently(
     ctx: &ClientContext<'_>,
 ) -> bool {
     let timeout = ctx.settings.election_ticks * ctx.settings.tick_ms * US_PER_MS;
-    let last = last_reply_at.get(&store);
-    last.is_some_and(|last| ctx.now.since(*last) < timeout)
+    last_reply_at.get(&store).is_some_and(|last| ctx.now.since(*last) < timeout)
 }
 
 /// Whether `error` suggests that the key is now in another region. `NotLeader` without a leader
@@ -105,7 +103,8 @@ pub(super) const fn suggests_key_moved(error: &ReplyError) -> bool {
 impl Client {
     /// Clears the route cache and all store liveness data, as if the client had just started.
     pub(crate) fn clear_routes(&mut self) {
-        (self.routes, self.last_reply_at) = (Routes::default(), SortedMap::new());
+        self.routes = Routes::default();
+        self.last_reply_at.clear();
     }
 
     /// Asks every store for the leader of an operation's key.
@@ -115,8 +114,7 @@ impl Client {
         };
         operation.search = LeaderSearch::default();
         operation.rejections_at_search = operation.rejections;
-        let stores = ctx.stores.keys().copied();
-        for store in stores.filter(|store| *store != StoreId::SCHEDULER) {
+        for store in ctx.stores.keys().copied().filter(|store| *store != StoreId::SCHEDULER) {
             self.requests += 1;
             let request = Request {
                 id: RequestId { client: self.id, seq: ctx.unique_sequence_number(self.requests) },
@@ -127,8 +125,7 @@ impl Client {
             };
             operation.search.pending.insert(request.id);
             let due = after_ms(ctx.now, sample_client_latency(ctx.settings, ctx.rng));
-            let request = Box::new(request);
-            ctx.queue.push(due, Event::Request { store, request });
+            ctx.queue.push(due, Event::Request { store, request: Box::new(request) });
         }
         let round_trip_ms = 2 * ctx.settings.latency_ms_max;
         self.schedule_send_in_ms(id, round_trip_ms + MAX_BACKOFF_MS, ctx);
@@ -144,9 +141,10 @@ impl Client {
         let leader = match &reply.result {
             Err(ReplyError::NotLeader { leader, .. }) => leader.map(|peer| peer.store),
             Err(ReplyError::EpochNotMatch { current }) => {
-                let operation = self.operation_for_probe(reply.id);
-                let operation = operation.and_then(|id| self.operations.get_mut(&id));
-                if let Some((operation, region)) = operation.zip(current.first()) {
+                if let Some(id) = self.operation_for_probe(reply.id)
+                    && let Some(operation) = self.operations.get_mut(&id)
+                    && let Some(region) = current.first()
+                {
                     self.routes.on_epoch_not_match(region.id, from, current);
                     operation.search.claims.insert(from, region.clone());
                 }
@@ -159,10 +157,10 @@ impl Client {
 
     /// Finds the operation that is waiting for the response to a probe.
     fn operation_for_probe(&self, probe: RequestId) -> Option<OperationId> {
-        let mut all = self.operations.iter();
-        let sent_probe = |operation: &super::Operation| operation.search.pending.contains(&probe);
-        let (id, _) = all.find(|(_, operation)| sent_probe(operation))?;
-        Some(*id)
+        self.operations
+            .iter()
+            .find(|(_, operation)| operation.search.pending.contains(&probe))
+            .map(|(id, _)| *id)
     }
 
     /// Records the leader reported by a store, if any, and sends the operation once the search is
@@ -212,10 +210,8 @@ impl Client {
             // Treat the leader as having just replied. The search may have waited longer than an
             // election timeout for other stores, which would otherwise trigger another search.
             self.last_reply_at.insert(leader, ctx.now);
-        } else if let Some((region, assumed_leader)) =
-            route.map(|route| (route.region.id, route.target_store()))
-        {
-            self.routes.try_next_store(region, assumed_leader);
+        } else if let Some(route) = route {
+            self.routes.try_next_store(route.region.id, route.target_store());
             self.query_scheduler(key, ctx);
         }
     }

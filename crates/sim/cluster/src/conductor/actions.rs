@@ -87,25 +87,16 @@ impl Conductor {
     /// Validates an action against the current state and returns the resulting settings.
     pub(super) fn check_action(&self, action: &Action) -> Result<Settings, Misuse> {
         match action {
-            Action::Crash { store } => {
-                let store = *store;
-                if !self.require_slot(store)?.is_alive() {
-                    return Err(Misuse::NotRunning { store });
-                }
-            }
+            Action::Crash { store } => self.check_store_is_alive(*store)?,
             Action::Start { store } => {
-                let store = *store;
-                if self.require_slot(store)?.is_alive() {
-                    return Err(Misuse::AlreadyRunning { store });
+                if self.require_slot(*store)?.is_alive() {
+                    return Err(Misuse::AlreadyRunning { store: *store });
                 }
             }
-            Action::Pause { store } => {
-                self.check_pausable(*store)?;
-            }
+            Action::Pause { store } => self.check_pausable(*store)?,
             Action::Resume { store } => {
-                let store = *store;
-                if self.require_slot(store)?.pause.is_none() {
-                    return Err(Misuse::NotPaused { store });
+                if self.require_slot(*store)?.pause.is_none() {
+                    return Err(Misuse::NotPaused { store: *store });
                 }
             }
             Action::Drift { store, rate } => {
@@ -119,13 +110,16 @@ impl Conductor {
             Action::AddStore => self.check_add_store()?,
             Action::RemoveStore { store } => self.check_remove_store(*store)?,
             Action::Partition { groups } => {
-                let is_valid = is_partition(groups, &self.store_ids());
-                return is_valid.then_some(self.settings).ok_or(Misuse::BadGroups);
+                if !is_partition(groups, &self.store_ids()) {
+                    return Err(Misuse::BadGroups);
+                }
             }
             Action::Heal | Action::Workload(None) => {}
             Action::Workload(Some(workload)) => check_workload(*workload)?,
             Action::Operator { request } => self.check_operator_request(request)?,
-            Action::Recover { region } => drop(self.plan_recovery(*region)?),
+            Action::Recover { region } => {
+                self.plan_recovery(*region)?;
+            }
             Action::ForgetRoutes => self.check_scheduler_exists()?,
             Action::Block { ways } => {
                 for &(from, to) in ways {
@@ -144,10 +138,16 @@ impl Conductor {
             }
             Action::Submit { command, via } => {
                 check_command(command)?;
-                via.map_or(Ok(()), |store| self.check_target_store(command, store))?;
+                if let Some(store) = via {
+                    self.check_target_store(command, *store)?;
+                }
             }
             Action::Set { name, value } => return self.settings_after_change(name, *value),
-            _ => action.store().map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
+            _ => {
+                if let Some(store) = action.store() {
+                    self.require_slot(store)?;
+                }
+            }
         }
         Ok(self.settings)
     }
@@ -174,9 +174,8 @@ impl Conductor {
     }
 
     fn check_add_store(&self) -> Result<(), Misuse> {
-        let limit = MAX_STORES;
-        if self.store_ids().len() as u64 >= limit {
-            return Err(Misuse::TooManyStores { limit });
+        if self.store_ids().len() as u64 >= MAX_STORES {
+            return Err(Misuse::TooManyStores { limit: MAX_STORES });
         }
         if self.next_store.get() >= MAX_STORE_ID {
             return Err(Misuse::NoIdLeft);
@@ -214,13 +213,13 @@ impl Conductor {
     }
 
     /// The IDs of all stores, excluding the scheduler.
-    fn store_ids(&self) -> Vec<StoreId> {
-        let stores = self.slots.keys().copied();
-        stores.filter(|id| *id != StoreId::SCHEDULER).collect()
+    pub(super) fn store_ids(&self) -> Vec<StoreId> {
+        self.slots.keys().copied().filter(|id| *id != StoreId::SCHEDULER).collect()
     }
 
     fn settings_after_change(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
-        let (mut settings, name) = (self.settings, name.to_owned());
+        let mut settings = self.settings;
+        let name = name.to_owned();
         let spec = TABLE.iter().find(|spec| spec.name == name);
         match spec.map(|spec| spec.scope) {
             None => return Err(SettingError::Unknown { name }.into()),
@@ -234,8 +233,10 @@ impl Conductor {
     }
 
     pub(super) fn check_scheduler_exists(&self) -> Result<(), Misuse> {
-        let scheduler = self.require_slot(StoreId::SCHEDULER);
-        scheduler.map(drop).map_err(|_| Misuse::NoScheduler)
+        if !self.slots.contains_key(&StoreId::SCHEDULER) {
+            return Err(Misuse::NoScheduler);
+        }
+        Ok(())
     }
 
     fn check_pausable(&self, store: StoreId) -> Result<(), Misuse> {
@@ -256,6 +257,13 @@ impl Conductor {
         Ok(())
     }
 
+    fn check_store_is_alive(&self, store: StoreId) -> Result<(), Misuse> {
+        if !self.require_slot(store)?.is_alive() {
+            return Err(Misuse::NotRunning { store });
+        }
+        Ok(())
+    }
+
     pub(super) fn require_slot(&self, store: StoreId) -> Result<&Slot, Misuse> {
         self.slots.get(&store).ok_or(Misuse::NoSuchStore { store })
     }
@@ -265,8 +273,8 @@ fn check_workload(workload: Workload) -> Result<(), Misuse> {
     let Some(parameter) = workload.invalid_parameter() else {
         return Ok(());
     };
-    let (name, (min, max)) = (parameter.name.to_owned(), parameter.range());
-    Err(Misuse::BadWorkload { name, min, max })
+    let (min, max) = parameter.range();
+    Err(Misuse::BadWorkload { name: parameter.name.to_owned(), min, max })
 }
 
 fn check_command(command: &Command) -> Result<(), Misuse> {
@@ -287,8 +295,7 @@ fn check_command(command: &Command) -> Result<(), Misuse> {
             expected.iter().chain([new]).try_for_each(check_value)
         }
         Command::Batch { changes } => {
-            let mut values = changes.iter().filter_map(|change| change.value.as_ref());
-            values.try_for_each(check_value)?;
+            changes.iter().filter_map(|change| change.value.as_ref()).try_for_each(check_value)?;
             check_batch(changes)
         }
         Command::Delete { .. }
@@ -307,14 +314,13 @@ pub(super) fn check_length(text: &Bytes, limit: u64) -> Result<(), Misuse> {
 }
 
 fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
-    let (changes, limit) = (batch.len() as u64, MAX_BATCH_CHANGES);
-    if !(1..=limit).contains(&changes) {
-        return Err(Misuse::BadBatch { changes, limit });
+    let changes = batch.len() as u64;
+    if !(1..=MAX_BATCH_CHANGES).contains(&changes) {
+        return Err(Misuse::BadBatch { changes, limit: MAX_BATCH_CHANGES });
     }
     let bytes = batch.iter().map(|change| change.size_bytes() as u64).sum();
-    let limit = MAX_BATCH_BYTES;
-    if bytes > limit {
-        return Err(Misuse::BatchTooLong { bytes, limit });
+    if bytes > MAX_BATCH_BYTES {
+        return Err(Misuse::BatchTooLong { bytes, limit: MAX_BATCH_BYTES });
     }
     Ok(())
 }

@@ -24,14 +24,18 @@ impl Conductor {
     ) -> Result<(), Misuse> {
         self.check_store_exists(store)?;
         self.check_membership_change_allowed(command.is_membership_change())?;
+        if command.has_preallocated_ids() {
+            return Err(Misuse::NamesNewIds);
+        }
         match command {
-            _ if command.has_preallocated_ids() => Err(Misuse::NamesNewIds),
             AdminCommand::AddVoter { store } => self.check_store_exists(*store),
             AdminCommand::ChangeVoters { voters } => {
                 voters.iter().try_for_each(|store| self.check_store_exists(*store))?;
                 let distinct: SortedSet<_> = voters.iter().collect();
-                let is_valid = !voters.is_empty() && distinct.len() == voters.len();
-                is_valid.then_some(()).ok_or(Misuse::BadVoters)
+                if voters.is_empty() || distinct.len() != voters.len() {
+                    return Err(Misuse::BadVoters);
+                }
+                Ok(())
             }
             AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => {
                 check_length(key, MAX_KEY_BYTES)
@@ -66,15 +70,16 @@ impl Conductor {
     pub(super) fn send_admin_request(&mut self, store: StoreId, request: AdminRequest) {
         let action = Action::Admin { store, request: request.clone() };
         let id = self.admin.submit(action, self.now);
-        let request = Box::new(request);
-        self.schedule_with_client_latency(Event::Admin { id, store, request });
+        self.schedule_with_client_latency(Event::Admin { id, store, request: Box::new(request) });
     }
 
     pub(super) fn send_operator_request(&mut self, request: OperatorRequest) {
         let action = Action::Operator { request: request.clone() };
-        let id = Some(self.admin.submit(action, self.now));
-        let request = Box::new(request);
-        self.schedule_with_client_latency(Event::Operator { id, request });
+        let id = self.admin.submit(action, self.now);
+        self.schedule_with_client_latency(Event::Operator {
+            id: Some(id),
+            request: Box::new(request),
+        });
     }
 
     /// Checks an input immediately before `store` processes it, and withdraws it if it is an

@@ -7,7 +7,6 @@ use types::{
         StoreFrame,
     },
     id::{RegionId, StoreId},
-    sort,
     store::RequestId,
     verdict::{Checks, Violation},
 };
@@ -23,8 +22,6 @@ impl Conductor {
     /// caller must fill in the `pace` field, because it depends on real time.
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
-        let ids = self.slots.keys().copied();
-        let ids: Vec<StoreId> = ids.filter(|id| *id != StoreId::SCHEDULER).collect();
         let regions = self.projection.region_frames();
         Frame {
             event: self.event,
@@ -36,7 +33,7 @@ impl Conductor {
             recovery: self.recovery_frame(&regions),
             regions,
             scheduler: self.scheduler_status(),
-            stores: ids.into_iter().map(|id| self.store_frame(id)).collect(),
+            stores: self.store_ids().into_iter().map(|id| self.store_frame(id)).collect(),
             messages: self.message_frames(),
             lost: self.projection.recently_lost_messages(self.now),
             cut: self.network.partition_groups().to_vec(),
@@ -60,9 +57,10 @@ impl Conductor {
 
     /// Finds the UI client's operation that an unanswered request belongs to.
     pub(crate) fn ui_operation_for_request(&self, request: RequestId) -> Option<OperationId> {
-        let ui_client = self.clients.get(&request.client);
-        let ui_client = ui_client.filter(|_| request.client == UI_CLIENT);
-        ui_client?.unanswered.get(&request).copied()
+        if request.client != UI_CLIENT {
+            return None;
+        }
+        self.clients.get(&UI_CLIENT)?.unanswered.get(&request).copied()
     }
 
     /// Takes the facts since the last call, oldest first. Used by replay.
@@ -108,14 +106,13 @@ impl Conductor {
 
     /// The messages in flight, sorted by ID.
     fn message_frames(&self) -> Vec<MessageFrame> {
-        let in_flight = |event: &Event| match event {
+        let scheduled = self.queue.events().filter_map(|event| match event {
             Event::Message(flight) => Some(flight.frame.clone()),
             _ => None,
-        };
+        });
         let held = self.network.held_messages().map(|flight| flight.frame.clone());
-        let scheduled = self.queue.events().filter_map(in_flight);
         let mut messages: Vec<MessageFrame> = scheduled.chain(held).collect();
-        sort::by_key(&mut messages, |message| (message.id, message.duplicate));
+        messages.sort_by_key(|message| (message.id, message.duplicate));
         messages
     }
 

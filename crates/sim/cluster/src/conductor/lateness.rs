@@ -19,9 +19,7 @@ impl Conductor {
     /// Stops waiting for `store` in the open round. Call this if the store has not responded within
     /// 100 ms of real time. Its inputs are queued until it responds.
     pub fn on_store_late(&mut self, store: StoreId) {
-        let round = self.round.as_ref();
-        let pending = round.and_then(|round| round.pending.get(&store));
-        if pending.is_none_or(|pending| pending.output.is_some()) {
+        if !self.is_awaiting_output(store) {
             return;
         }
         self.record_input(ExternalInput::StoreLate(store));
@@ -66,10 +64,9 @@ impl Conductor {
 
     /// Lets the clock advance past a pending write. Call this after waiting 100 ms of real time.
     pub fn on_write_late(&mut self, store: StoreId, cycle: Cycle) {
-        let slot = self.slots.get(&store);
-        let open = slot.and_then(|slot| slot.write);
-        let Some(due) = open.filter(|write| write.cycle == cycle).and_then(|write| write.due)
-        else {
+        let open =
+            self.slots.get(&store).and_then(|slot| slot.write).filter(|write| write.cycle == cycle);
+        let Some(due) = open.and_then(|write| write.due) else {
             return;
         };
         if self.completed_writes.contains(&(store, cycle)) {
@@ -117,12 +114,9 @@ impl Conductor {
     /// Whether `store` is waiting for its disk to load. The first load in a segment also needs a
     /// disk image; `image` indicates whether the caller has one. Used by replay.
     pub(crate) fn is_awaiting_load(&self, store: StoreId, image: bool) -> bool {
-        self.slots.get(&store).is_some_and(|slot| {
-            matches!(
-                slot.state,
-                ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late)
-            ) && (slot.is_image_recorded || image)
-        })
+        self.slots
+            .get(&store)
+            .is_some_and(|slot| slot.is_awaiting_load() && (slot.is_image_recorded || image))
     }
 
     /// Lets the clock advance while a starting store is still loading its disk.
@@ -160,27 +154,33 @@ impl Conductor {
     /// Records that the store has already responded in the open round, if it has, and passes its
     /// output to the invariant monitor. Call this before ending the store's process.
     pub(super) fn record_received_output(&mut self, store: StoreId) {
-        let round = self.round.as_ref();
-        let pending = round.and_then(|round| round.pending.get(&store));
-        let Some(pending) = pending else { return };
+        let Some(pending) = self.round.as_ref().and_then(|round| round.pending.get(&store)) else {
+            return;
+        };
         let Some(output) = &pending.output else {
             return;
         };
         // The monitor must see the output before the exit of the process that produced it.
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
-            let (at, event) = (self.now, pending.event);
-            invariant_monitor.on_output(Moment { at, event }, store, output);
+            let moment = Moment { at: self.now, event: pending.event };
+            invariant_monitor.on_output(moment, store, output);
         }
         self.record_input(ExternalInput::OutputReceived(store));
     }
 
     /// Stops waiting for a store's output. An output that has already arrived is kept.
     pub(super) fn cancel_pending_output(&mut self, store: StoreId) {
-        let round = self.round.as_ref();
-        let pending = round.and_then(|round| round.pending.get(&store));
-        if pending.is_some_and(|pending| pending.output.is_none()) {
+        if self.is_awaiting_output(store) {
             self.remove_pending_output(store);
         }
+    }
+
+    /// Returns whether the open round still needs the output of `store`.
+    fn is_awaiting_output(&self, store: StoreId) -> bool {
+        self.round
+            .as_ref()
+            .and_then(|round| round.pending.get(&store))
+            .is_some_and(|pending| pending.output.is_none())
     }
 
     fn remove_pending_output(&mut self, store: StoreId) {

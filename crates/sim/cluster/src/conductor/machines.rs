@@ -9,7 +9,7 @@ use types::{
     time::{ClockRate, StoreClock, StoreTime, US_PER_MS, VirtualTime},
 };
 
-use super::{Conductor, PlannedCrash};
+use super::{Conductor, PlannedCrash, expect_slot};
 use crate::{
     queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
@@ -30,13 +30,12 @@ impl Conductor {
             }
             Action::StallDisk { store } => {
                 let until = after_ms(self.now, DISK_STALL_MS);
-                let slot = self.slots.get_mut(&store).expect("unknown store");
-                slot.stall_disk(until, &mut self.queue);
+                expect_slot(&mut self.slots, store).stall_disk(until, &mut self.queue);
             }
             Action::CrashAt { store, moment } => {
                 self.slot_mut(store).planned_crash = moment.map(PlannedCrash::new);
             }
-            _ => unreachable!("not a machine fault"),
+            _ => unreachable!("not a machine fault: {fault:?}"),
         }
     }
 
@@ -44,12 +43,9 @@ impl Conductor {
     pub(super) fn resume_store(&mut self, store: StoreId) {
         let due = ceil_ms(self.now);
         let resume_event = self.queue.push(due, Event::Resumed { store });
-        let before = self
-            .slot_mut(store)
-            .pause
-            .as_mut()
-            .and_then(|pause| pause.resume_event.replace(resume_event));
-        if let Some(before) = before {
+        if let Some(pause) = &mut self.slot_mut(store).pause
+            && let Some(before) = pause.resume_event.replace(resume_event)
+        {
             self.queue.remove(before);
         }
     }
@@ -81,17 +77,17 @@ impl Conductor {
         self.slot_mut(store).is_full = full;
         self.effects.push(HostEffect::Fill { store, full });
         let failed = self.slots[&store].write.filter(|write| write.fails);
-        if let (Some(write), false) = (failed, full) {
+        if !full && let Some(write) = failed {
             let due = self.sample_write_completion_time();
-            let slot = self.slots.get_mut(&store).expect("unknown store");
+            let slot = expect_slot(&mut self.slots, store);
             slot.write = None;
             slot.start_write(write.cycle, due, &mut self.queue);
         }
     }
 
     pub(super) fn sample_write_completion_time(&mut self) -> VirtualTime {
-        let (min, max) = (self.settings.disk_ms_min, self.settings.disk_ms_max);
-        after_ms(self.now, self.rng.between(min, max))
+        let duration_ms = self.rng.between(self.settings.disk_ms_min, self.settings.disk_ms_max);
+        after_ms(self.now, duration_ms)
     }
 
     /// Wipes a store's disk and restarts the store. Returns its ID, which is new if `identity` is
@@ -105,7 +101,7 @@ impl Conductor {
                 replacement
             }
         };
-        let old = self.slots.remove(&store).expect("unknown store");
+        let old = self.slots.remove(&store).expect("`check_wipe` found the store");
         let incarnation = if replacement == store { old.incarnation } else { Incarnation::ZERO };
         let slot = Slot {
             is_image_recorded: old.is_image_recorded && replacement == store,
@@ -142,8 +138,7 @@ impl Conductor {
         let slot = Slot::new(store, Incarnation::ZERO, ProcessState::Crashed);
         self.slots.insert(store, slot);
         self.network.add_store(store);
-        let replacement = store;
-        self.effects.push(HostEffect::Wipe { store, replacement });
+        self.effects.push(HostEffect::Wipe { store, replacement: store });
         let due = self.sample_write_completion_time();
         self.start_store(store, due);
         store
@@ -161,8 +156,7 @@ impl Conductor {
         self.reschedule_link_messages();
         self.recovery.forget_recoveries_on(store);
         self.projection.remove_store(store);
-        let replacement = store;
-        self.effects.push(HostEffect::Wipe { store, replacement });
+        self.effects.push(HostEffect::Wipe { store, replacement: store });
         self.close_round_if_complete();
     }
 }

@@ -72,8 +72,7 @@ impl Conductor {
     pub(crate) fn replay_client_input(&mut self, input: ClientInput) -> Result<(), Misuse> {
         match input {
             ClientInput::Drive { client, command, via } => {
-                let submitted = command.clone();
-                self.check_action(&Action::Submit { command: submitted, via })?;
+                self.check_action(&Action::Submit { command: command.clone(), via })?;
                 self.submit_as_client_via(client, command, via);
             }
             ClientInput::AllowAnyStore { client, operation } => {
@@ -108,8 +107,8 @@ impl Conductor {
             client.enable_history();
             client
         });
-        let operation = self.with_client(client, |client, ctx| client.submit(command, via, ctx));
-        operation.expect("the client exists")
+        self.with_client(client, |client, ctx| client.submit(command, via, ctx))
+            .expect("the client was just inserted")
     }
 
     /// Allows the operation to be sent to any store, even if it was submitted for a specific one.

@@ -11,12 +11,12 @@ use types::{
     raft::RaftFact,
     scheduler::ToScheduler,
     store::{Reply, StoreMessage},
-    time::{ClockRate, StoreTime},
+    time::{ClockRate, StoreClock, StoreTime},
     until::{Until, UntilEvent},
-    view::FactBody,
+    view::{Fact, FactBody},
 };
 
-use super::{Conductor, UI_CLIENT, machines::wake_time};
+use super::{Conductor, UI_CLIENT, expect_slot, machines::wake_time};
 use crate::{
     fault_counts::writes_entries,
     network::{Sent, sample_client_latency},
@@ -55,8 +55,7 @@ impl Conductor {
         let is_alive = slot.is_some_and(|slot| slot.incarnation == incarnation && slot.is_alive());
         // Once the monitor has seen a process exit, it must not see further output from it.
         if is_alive && let Some(invariant_monitor) = &mut self.invariant_monitor {
-            let at = self.now;
-            invariant_monitor.on_output(Moment { at, event }, store, &output);
+            invariant_monitor.on_output(Moment { at: self.now, event }, store, &output);
         }
         let crashes = is_alive && self.update_planned_crash(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
@@ -67,34 +66,14 @@ impl Conductor {
         }
         self.send_scheduler_messages(store, &mut output);
         for reply in output.routes.drain(..) {
-            let reply = Box::new(reply);
-            self.schedule_with_client_latency(Event::Route { reply });
+            self.schedule_with_client_latency(Event::Route { reply: Box::new(reply) });
         }
         for reply in output.admin_replies.drain(..) {
             self.recovery.on_admin_reply(reply);
             self.on_admin_reply(reply);
         }
         for fact in output.facts.drain(..) {
-            self.admin.on_fact(store, &fact, self.now);
-            let is_local = |peer| self.projection.store_of(peer) == Some(store);
-            let unanswered = &self.clients[&UI_CLIENT].unanswered;
-            self.costs.on_fact((store, &fact), unanswered, &is_local);
-            self.track_recovery_fact(store, &fact);
-            if let FactBody::Proposed { request, at } = fact.body
-                && let Some(operation) = self.ui_operation_for_request(request)
-            {
-                let region = fact.region;
-                self.projection.on_operation_logged(LoggedOperation { operation, region, at });
-            }
-            if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
-                self.meter.sample_at(self.now).entries += entries.len() as u64;
-            }
-            let reports_region =
-                matches!(fact.body, FactBody::Started { .. } | FactBody::RegionChanged { .. });
-            self.projection.on_fact(store, &clock, self.now, fact);
-            if reports_region {
-                self.schedule_superseded_notices();
-            }
+            self.merge_fact(store, &clock, fact);
         }
         if is_alive {
             self.apply_write_and_timer(store, event, &mut output);
@@ -103,6 +82,30 @@ impl Conductor {
             self.crash_as_planned(store);
         }
         self.buffers.recycle_output(output);
+    }
+
+    /// Passes a fact that `store` reported to everything that tracks facts.
+    fn merge_fact(&mut self, store: StoreId, clock: &StoreClock, fact: Fact) {
+        self.admin.on_fact(store, &fact, self.now);
+        let is_local = |peer| self.projection.store_of(peer) == Some(store);
+        let unanswered = &self.clients[&UI_CLIENT].unanswered;
+        self.costs.on_fact(store, &fact, unanswered, &is_local);
+        self.track_recovery_fact(store, &fact);
+        if let FactBody::Proposed { request, at } = fact.body
+            && let Some(operation) = self.ui_operation_for_request(request)
+        {
+            let logged = LoggedOperation { operation, region: fact.region, at };
+            self.projection.on_operation_logged(logged);
+        }
+        if let FactBody::Raft(RaftFact::Appended { entries, .. }) = &fact.body {
+            self.meter.sample_at(self.now).entries += entries.len() as u64;
+        }
+        let reports_region =
+            matches!(fact.body, FactBody::Started { .. } | FactBody::RegionChanged { .. });
+        self.projection.on_fact(store, clock, self.now, fact);
+        if reports_region {
+            self.schedule_superseded_notices();
+        }
     }
 
     /// Starts the disk write and sets the timer that `output` requests. If the output reports that
@@ -130,10 +133,9 @@ impl Conductor {
             store: Some(message.from.store),
             region: Some(message.region),
         });
-        let (now, settings) = (self.now, &self.settings);
-        match self.network.send(message, id, now, settings, &mut self.rng) {
+        match self.network.send(message, id, self.now, &self.settings, &mut self.rng) {
             Sent::InFlight(first, second) => {
-                self.counter.on_sent(&first.frame, now, settings);
+                self.counter.on_sent(&first.frame, self.now, &self.settings);
                 for mut flight in std::iter::once(first).chain(second) {
                     let due = self.queue.batch_time(flight.frame.due);
                     flight.frame.due = due;
@@ -147,8 +149,7 @@ impl Conductor {
 
     fn send_reply(&mut self, from: StoreId, reply: Reply) {
         self.track_reply(&reply);
-        let reply = Box::new(reply);
-        self.schedule_with_client_latency(Event::Reply { from, reply });
+        self.schedule_with_client_latency(Event::Reply { from, reply: Box::new(reply) });
     }
 
     /// Sends messages between stores and the scheduler, with the same latency as client messages.
@@ -161,17 +162,20 @@ impl Conductor {
         }
         for message in output.to_scheduler.drain(..) {
             if self.settings.scheduler {
-                let message = Box::new(message);
-                self.schedule_with_client_latency(Event::ToScheduler { from, message });
-            } else if let Some(message) = self.ids.respond(message) {
-                let (to, message) = (from, Box::new(message));
-                let due = ceil_ms(self.now);
-                self.queue.push(due, Event::FromScheduler { to, message });
+                self.schedule_with_client_latency(Event::ToScheduler {
+                    from,
+                    message: Box::new(message),
+                });
+            } else if let Some(response) = self.ids.respond(message) {
+                let event = Event::FromScheduler { to: from, message: Box::new(response) };
+                self.queue.push(ceil_ms(self.now), event);
             }
         }
         for (to, message) in output.from_scheduler.drain(..) {
-            let message = Box::new(message);
-            self.schedule_with_client_latency(Event::FromScheduler { to, message });
+            self.schedule_with_client_latency(Event::FromScheduler {
+                to,
+                message: Box::new(message),
+            });
         }
     }
 
@@ -181,16 +185,15 @@ impl Conductor {
     }
 
     fn start_write(&mut self, store: StoreId, write: &DiskWrite) {
-        let (cycle, due) = (write.cycle, self.sample_write_completion_time());
+        let due = self.sample_write_completion_time();
         self.counter.on_write(write, due.since(self.now));
         self.meter.sample_at(self.now).log_writes += u64::from(writes_entries(write));
-        let slot = self.slots.get_mut(&store).expect("unknown store");
-        slot.start_write(cycle, due, &mut self.queue);
+        expect_slot(&mut self.slots, store).start_write(write.cycle, due, &mut self.queue);
     }
 
     pub(super) fn set_timer(&mut self, store: StoreId, wake_at: Option<StoreTime>, event: EventId) {
         let now = self.now;
-        let slot = self.slots.get_mut(&store).expect("unknown store");
+        let slot = expect_slot(&mut self.slots, store);
         let due = wake_at.map(|at| self.queue.batch_time(wake_time(&slot.clock, now, at)));
         if slot.timer.map(|timer| timer.key.due) == due {
             return;
@@ -214,7 +217,7 @@ impl Conductor {
 
     /// Ends the process of a store. Messages that it has already sent still arrive.
     pub(super) fn end_process(&mut self, store: StoreId, state: ProcessState) {
-        let slot = self.slots.get_mut(&store).expect("unknown store");
+        let slot = expect_slot(&mut self.slots, store);
         let pending_write = slot.write.map(|write| write.cycle);
         slot.end_process(state, &mut self.queue);
         self.completed_writes.retain(|(other, _)| *other != store);

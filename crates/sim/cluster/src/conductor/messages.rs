@@ -53,10 +53,9 @@ impl Conductor {
         for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
-        for link in self.network.links_with_increased_bandwidth(self.now, &self.settings) {
-            let mut flights = self.queue.take_link_messages(link.0, link.1);
-            let (now, settings) = (self.now, &self.settings);
-            self.network.reschedule(link, &mut flights, now, settings);
+        for (from, to) in self.network.links_with_increased_bandwidth(self.now, &self.settings) {
+            let mut flights = self.queue.take_link_messages(from, to);
+            self.network.reschedule((from, to), &mut flights, self.now, &self.settings);
             for flight in flights {
                 self.schedule_message(flight);
             }
@@ -81,8 +80,9 @@ impl Conductor {
 
     /// Finds an undelivered message, whether held or in flight.
     fn find_message(&self, key: MessageKey) -> Option<&Flight> {
-        let in_flight = || self.queue.find_message(key).map(|(_, flight)| flight);
-        self.network.find_held(key).or_else(in_flight)
+        self.network
+            .find_held(key)
+            .or_else(|| self.queue.find_message(key).map(|(_, flight)| flight))
     }
 
     pub(super) fn check_message_action(
@@ -91,18 +91,15 @@ impl Conductor {
         action: MessageAction,
     ) -> Result<(), Misuse> {
         let (id, duplicate) = key;
-        let flight = self.find_message(key);
-        let flight = flight.ok_or(Misuse::NoSuchMessage { id })?;
-        let held = flight.frame.held;
-        let is_held_by_user = held.is_some_and(|held| held.by == HoldReason::User);
+        let flight = self.find_message(key).ok_or(Misuse::NoSuchMessage { id })?;
+        let is_held_by_user = flight.frame.held.is_some_and(|held| held.by == HoldReason::User);
         match action {
             MessageAction::Hold | MessageAction::Delay { .. } if is_held_by_user => {
                 Err(Misuse::MessageHeld { id })
             }
             MessageAction::Release if !is_held_by_user => Err(Misuse::MessageNotHeld { id }),
             MessageAction::Delay { ms } if !(1..=MAX_DELAY_MS).contains(&ms) => {
-                let limit = MAX_DELAY_MS;
-                Err(Misuse::BadDelay { ms, limit })
+                Err(Misuse::BadDelay { ms, limit: MAX_DELAY_MS })
             }
             MessageAction::Double if self.find_message((id, !duplicate)).is_some() => {
                 Err(Misuse::MessageDoubled { id })

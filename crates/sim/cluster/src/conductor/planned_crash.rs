@@ -42,9 +42,12 @@ impl PlannedCrash {
                     self.uncommitted = self.uncommitted.or(last);
                 }
                 FactBody::Raft(RaftFact::Committed { to, .. }) => {
-                    let is_committed = |last: &mut (_, _)| last.0 == fact.region && last.1 <= *to;
-                    self.is_writing &= self.uncommitted.take_if(is_committed).is_none()
-                        || self.moment != CrashMoment::AfterAppend;
+                    let committed = self
+                        .uncommitted
+                        .take_if(|(region, index)| *region == fact.region && *index <= *to);
+                    if committed.is_some() && self.moment == CrashMoment::AfterAppend {
+                        self.is_writing = false;
+                    }
                 }
                 _ => {}
             }
@@ -78,8 +81,7 @@ impl Conductor {
     /// that case, the host must not persist the output's write.
     #[must_use]
     pub fn crashes_at_vote(&self, store: StoreId) -> bool {
-        let slot = self.slots.get(&store);
-        slot.is_some_and(|slot| slot.crashes_at_vote)
+        self.slots.get(&store).is_some_and(|slot| slot.crashes_at_vote)
     }
 
     /// Checks `output` against the trigger of the store's planned crash, and updates the trigger's
@@ -94,8 +96,7 @@ impl Conductor {
 
     /// Whether the write that has just become durable triggers the planned crash.
     pub(super) fn is_crash_due_after_write(&self, store: StoreId) -> bool {
-        let planned = self.slots[&store].planned_crash;
-        planned.is_some_and(|planned| planned.is_writing)
+        self.slots[&store].planned_crash.is_some_and(|planned| planned.is_writing)
     }
 
     pub(super) fn crash_as_planned(&mut self, store: StoreId) {

@@ -15,7 +15,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{Conductor, OpenRound, PendingOutput};
+use super::{Conductor, OpenRound, PendingOutput, expect_slot};
 use crate::{
     queue::{Event, Flight, Key},
     recording::ExternalInput,
@@ -92,8 +92,8 @@ impl Conductor {
     /// The store outputs that the open round is still waiting for.
     #[must_use]
     pub fn pending_outputs(&self) -> Vec<PendingIo> {
-        let round = self.round.iter();
-        round
+        self.round
+            .iter()
             .flat_map(|round| round.pending.iter())
             .filter(|(_, pending)| pending.output.is_none())
             .map(|(store, _)| PendingIo::Output { store: *store })
@@ -124,8 +124,7 @@ impl Conductor {
 
     /// The disk loads and writes that the host must finish before the events up to `last` can run.
     fn blocking_io_up_to(&self, last: Key) -> Vec<PendingIo> {
-        let events = self.queue.events_up_to(last);
-        events.filter_map(|event| self.blocking_io_for(event)).collect()
+        self.queue.events_up_to(last).filter_map(|event| self.blocking_io_for(event)).collect()
     }
 
     fn blocking_io_for(&self, event: &Event) -> Option<PendingIo> {
@@ -278,12 +277,8 @@ impl Conductor {
         match event {
             Event::ToScheduler { from, message } => {
                 if self.try_reach_scheduler(from) {
-                    let message = *message;
-                    self.deliver_input(
-                        scheduler,
-                        Input::ToScheduler { from, message },
-                        pending_requests,
-                    );
+                    let input = Input::ToScheduler { from, message: *message };
+                    self.deliver_input(scheduler, input, pending_requests);
                 } else if let ToScheduler::AskPeerIds(change) = &*message {
                     self.on_peer_id_request_failed(change, AdminError::SchedulerUnavailable);
                 }
@@ -293,11 +288,8 @@ impl Conductor {
                     self.counter.fault_counts.scheduler_unreached += 1;
                     AdminError::SchedulerUnavailable
                 } else if self.is_up(to) {
-                    return self.deliver_input(
-                        to,
-                        Input::FromScheduler(*message),
-                        pending_requests,
-                    );
+                    self.deliver_input(to, Input::FromScheduler(*message), pending_requests);
+                    return;
                 } else {
                     AdminError::StoreDown(to)
                 };
@@ -320,7 +312,7 @@ impl Conductor {
                     self.admin.fail_request(id, AdminError::SchedulerUnavailable, self.now);
                 }
             }
-            _ => unreachable!("not a scheduler event"),
+            other => unreachable!("not a scheduler event: {other:?}"),
         }
     }
 
@@ -359,10 +351,9 @@ impl Conductor {
     /// as down until it has responded to its boot request.
     fn deliver_message(&mut self, flight: Flight, pending_requests: &mut PendingRequests) {
         let frame = flight.frame;
-        let up = self.is_up(frame.to);
         if self.network.is_cut(frame.from, frame.to) {
             self.drop_message(frame, LossReason::Cut);
-        } else if up {
+        } else if self.is_up(frame.to) {
             self.counter.on_arrived(&frame);
             self.deliver_input(frame.to, Input::Message(flight.message), pending_requests);
             self.projection.on_arrived(frame, self.now);
@@ -373,8 +364,7 @@ impl Conductor {
 
     /// Whether the store exists and is running.
     pub(super) fn is_up(&self, store: StoreId) -> bool {
-        let slot = self.slots.get(&store);
-        slot.is_some_and(|slot| slot.state == ProcessState::Up)
+        self.slots.get(&store).is_some_and(|slot| slot.state == ProcessState::Up)
     }
 
     /// Adds an input to those that the store receives in this round. If the store is paused or its
@@ -396,8 +386,10 @@ impl Conductor {
             late.waiting.push(delivered);
             return;
         }
-        let empty = || PendingRequest::Inputs(self.buffers.take_inputs());
-        match pending_requests.entry(store).or_insert_with(empty) {
+        match pending_requests
+            .entry(store)
+            .or_insert_with(|| PendingRequest::Inputs(self.buffers.take_inputs()))
+        {
             PendingRequest::Inputs(inputs) => inputs.push(delivered),
             PendingRequest::Boot(_) => unreachable!("{store} received input before booting"),
         }
@@ -411,14 +403,14 @@ impl Conductor {
         output: Box<Output>,
         pending_requests: &mut PendingRequests,
     ) {
-        let (id, slot) = (self.event, self.slot_mut(store));
+        let slot = self.slot_mut(store);
         let incarnation = slot.incarnation;
         let mut waiting = slot.late.take().map(|late| late.waiting).unwrap_or_default();
         if let Some(pause) = &mut slot.pause {
             waiting.append(&mut pause.waiting);
             pause.waiting = std::mem::take(&mut waiting);
         }
-        self.merge_output(store, incarnation, id, output);
+        self.merge_output(store, incarnation, self.event, output);
         if self.slots[&store].is_alive() && !waiting.is_empty() {
             pending_requests.insert(store, PendingRequest::Inputs(waiting));
         }
@@ -477,13 +469,12 @@ impl Conductor {
 
     /// Closes the round if all outputs have arrived.
     pub(super) fn close_round_if_complete(&mut self) {
-        let has_output = |pending: &PendingOutput| pending.output.is_some();
-        let complete =
-            |round: &OpenRound| round.pending.iter().all(|(_, pending)| has_output(pending));
-        if !self.round.as_ref().is_some_and(complete) {
+        let Some(round) = self
+            .round
+            .take_if(|round| round.pending.values().all(|pending| pending.output.is_some()))
+        else {
             return;
-        }
-        let round = self.round.take().expect("a round is open");
+        };
         for (store, pending) in round.pending {
             let output = pending.output.expect("all outputs arrived");
             self.merge_output(store, pending.incarnation, pending.event, output);
@@ -491,6 +482,6 @@ impl Conductor {
     }
 
     pub(super) fn slot_mut(&mut self, store: StoreId) -> &mut Slot {
-        self.slots.get_mut(&store).expect("unknown store")
+        expect_slot(&mut self.slots, store)
     }
 }

@@ -26,7 +26,9 @@ impl Conductor {
     /// replies.
     pub(super) fn switch_workload(&mut self, workload: Option<Workload>) {
         self.meter.set_workload(self.now, workload);
-        self.set_batching(workload.is_some_and(|it| it.per_second > MAX_UNBATCHED_RATE));
+        self.set_batching(
+            workload.is_some_and(|workload| workload.per_second > MAX_UNBATCHED_RATE),
+        );
         self.clients.values_mut().for_each(Client::stop_workload);
         let Some(workload) = workload else {
             return;
@@ -36,8 +38,12 @@ impl Conductor {
         self.clients.retain(|_, client| !client.is_finished());
         for nth in 1..=u64::from(workload.clients) {
             let id: ClientId = last.plus(nth);
-            let (settings, segment) = (&self.settings, self.event.segment);
-            let generator = OperationGenerator::for_user_workload(workload, settings, segment, id);
+            let generator = OperationGenerator::for_user_workload(
+                workload,
+                &self.settings,
+                self.event.segment,
+                id,
+            );
             let client = self.clients[&UI_CLIENT].for_workload(id, generator);
             self.clients.insert(id, client);
             for _ in 0..streams_per_client(workload) {

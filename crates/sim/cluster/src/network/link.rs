@@ -14,7 +14,6 @@ use types::{
     link::{LatencyShape, LinkPlan},
     raft::{MessageBody, MessageKind},
     settings::Settings,
-    sort,
     store::{PeerMessage, StoreMessage, TransferMessage},
     time::{US_PER_MS, VirtualTime},
 };
@@ -125,7 +124,8 @@ impl HeartbeatRound {
     /// Returns whether a heartbeat may be sent now. Starts the next batch if it is due.
     fn try_admit(&mut self, now: VirtualTime, settings: &Settings) -> bool {
         if now >= self.next {
-            (self.since, self.duration_us) = (now, 0);
+            self.since = now;
+            self.duration_us = 0;
         }
         now.since(self.since) < settings.tick_ms * settings.heartbeat_ticks * US_PER_MS
     }
@@ -186,7 +186,8 @@ impl Link {
     pub(super) fn reserve_bandwidth(
         &mut self,
         message: &StoreMessage,
-        (plan, settings): (&LinkPlan, &Settings),
+        plan: &LinkPlan,
+        settings: &Settings,
         now: VirtualTime,
     ) -> Option<VirtualTime> {
         if plan.bytes_per_ms == 0 {
@@ -265,8 +266,7 @@ impl Link {
     /// which it was first held.
     pub(super) fn hold_on_link(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
-        let by = HoldReason::Link;
-        flight.frame.held = Some(Held { since, by });
+        flight.frame.held = Some(Held { since, by: HoldReason::Link });
         self.waiting.push(flight);
     }
 
@@ -274,12 +274,12 @@ impl Link {
     /// times if the bandwidth is limited.
     pub(super) fn release_all(&mut self, plan: &LinkPlan, now: VirtualTime) -> Vec<Flight> {
         let mut released = std::mem::take(&mut self.waiting);
-        sort::by_key(&mut released, |flight| (flight.frame.due, flight.message_key()));
-        let mut before = None;
+        released.sort_by_key(|flight| (flight.frame.due, flight.message_key()));
+        let mut before: Option<VirtualTime> = None;
         for flight in &mut released {
             let bytes = message_size(&flight.message.body);
-            let after = |before: VirtualTime| ceil_ms(before.plus(transmission_us(bytes, plan)));
-            let earliest = before.map_or(ceil_ms(now), after);
+            let earliest =
+                ceil_ms(before.map_or(now, |before| before.plus(transmission_us(bytes, plan))));
             flight.frame.due = flight.frame.due.max(earliest);
             before = Some(flight.frame.due);
         }
@@ -329,8 +329,7 @@ pub(super) fn message_size(body: &PeerMessage) -> u64 {
     let content = match body {
         PeerMessage::Raft(message) => match &message.body {
             MessageBody::Append { entries, .. } => {
-                let bytes = |data: usize| ENTRY_OVERHEAD_BYTES + data as u64;
-                entries.iter().map(|entry| bytes(entry.data.len())).sum()
+                entries.iter().map(|entry| ENTRY_OVERHEAD_BYTES + entry.data.len() as u64).sum()
             }
             MessageBody::Snapshot { snapshot } => snapshot.data.len() as u64,
             _ => 0,
@@ -364,22 +363,28 @@ pub(super) fn sample_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut 
 /// both below [`LONG_TAIL_SAMPLE_RANGE`].
 fn long_tail_quantile(draw: u64) -> u64 {
     let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
-    let (part, rest) =
-        (draw / (LONG_TAIL_SAMPLE_RANGE / parts), draw % (LONG_TAIL_SAMPLE_RANGE / parts));
-    let at = |part: u64| LONG_TAIL_PERCENTILES[usize::try_from(part).expect("index fits in usize")];
-    let (below, above) = (at(part), at(part + 1));
+    let part_size = LONG_TAIL_SAMPLE_RANGE / parts;
+    let part = usize::try_from(draw / part_size).expect("index fits in usize");
+    let rest = draw % part_size;
+    let below = LONG_TAIL_PERCENTILES[part];
+    let above = LONG_TAIL_PERCENTILES[part + 1];
     below * (LONG_TAIL_SAMPLE_RANGE / 1_000) + (above - below) * rest * parts / 1_000
 }
 
-/// Returns a random delay in milliseconds for one copy of a message, and whether that copy is
-/// reordered.
-pub(super) fn sample_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
+/// How long one copy of a message travels.
+pub(super) struct Delay {
+    pub(super) ms: u64,
+    /// Whether later messages may overtake this copy.
+    pub(super) is_reordered: bool,
+}
+
+pub(super) fn sample_delay(plan: &LinkPlan, rng: &mut Rng) -> Delay {
     let longest = plan.latency_ms_max;
     let latency = sample_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
     let is_reordered = rng.chance(plan.reorder_permille);
     let (min_factor, max_factor) = REORDER_DELAY_FACTORS;
     let extra = rng.between(min_factor * longest, max_factor * longest);
-    if is_reordered { (latency + extra, true) } else { (latency, false) }
+    Delay { ms: if is_reordered { latency + extra } else { latency }, is_reordered }
 }
 
 #[cfg(test)]

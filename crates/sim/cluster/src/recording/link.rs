@@ -46,9 +46,11 @@ impl Recording {
     pub fn append_actions(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
             let at = Position { seq: segment.end.seq, closed: true, now: segment.end.now };
-            let inputs = actions.into_iter().map(ExternalInput::Act);
-            let inputs = inputs.map(|input| RecordedInput { at, input });
-            segment.inputs.extend(inputs);
+            segment.inputs.extend(
+                actions
+                    .into_iter()
+                    .map(|action| RecordedInput { at, input: ExternalInput::Act(action) }),
+            );
         }
         self
     }
@@ -64,8 +66,8 @@ impl Recording {
         let Some(packed) = bytes.strip_prefix(&MAGIC) else {
             return Ok(Cow::Borrowed(bytes));
         };
-        let unpacked = decompress_to_vec_with_limit(packed, limit);
-        let unpacked = unpacked.map_err(|_| RecordingError::NotARecording { at: 0 })?;
+        let unpacked = decompress_to_vec_with_limit(packed, limit)
+            .map_err(|_| RecordingError::NotARecording { at: 0 })?;
         Ok(Cow::Owned(unpacked))
     }
 
@@ -73,11 +75,14 @@ impl Recording {
     /// them.
     #[must_use]
     pub fn engine_version(chunks: &[u8]) -> Option<u32> {
-        let records = chunks.get(HEADER_BYTES..);
-        let records = records.filter(|_| chunks.starts_with(&super::MAGIC))?;
+        if !chunks.starts_with(&super::MAGIC) {
+            return None;
+        }
+        let records = chunks.get(HEADER_BYTES..)?;
         // The payload starts with the record count, the first record's variant tag, and that
         // record's first field, which is the engine version.
-        let (start, _) = postcard::take_from_bytes::<(u64, u32, u32)>(records).ok()?;
-        (start.1 == 0).then_some(start.2)
+        let ((_count, tag, version), _) =
+            postcard::take_from_bytes::<(u64, u32, u32)>(records).ok()?;
+        (tag == 0).then_some(version)
     }
 }

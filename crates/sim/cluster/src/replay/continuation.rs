@@ -45,7 +45,7 @@ impl<N: Node> Continuation<N> {
     ///
     /// Panics if the recording has no segments. A decoded recording always has at least one.
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
-        let mut segment = recording.segments.pop().expect("empty recording");
+        let mut segment = recording.segments.pop().expect("a decoded recording has a segment");
         check_engine_version(&segment)?;
         // Verify only the final run hash. Comparing output hashes would drain the recorder, whose
         // records the continued run needs.
@@ -92,12 +92,13 @@ impl<N: Node> Continuation<N> {
     /// The time of the next recorded user action, ignoring key-value operations.
     #[must_use]
     pub fn next_action_at(&self) -> Option<VirtualTime> {
-        let next = self.segment.inputs[self.cursor.inputs..].iter();
-        let mut next = next.filter(|event| match &event.input {
-            ExternalInput::Act(action) => !matches!(action, Action::Submit { .. }),
-            _ => false,
-        });
-        next.next().map(|event| event.at.now)
+        self.segment.inputs[self.cursor.inputs..]
+            .iter()
+            .find(|recorded| match &recorded.input {
+                ExternalInput::Act(action) => !matches!(action, Action::Submit { .. }),
+                _ => false,
+            })
+            .map(|recorded| recorded.at.now)
     }
 
     /// Returns the UI state at the current time, including the facts and messages since the

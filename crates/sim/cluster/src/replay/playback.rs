@@ -148,9 +148,11 @@ impl<N: Node> Playback<N> {
                 self.replay_to(segment, Target::Time(now))
             }
             Goal::Event { event, now } => {
-                let mut segments = self.recording.segments.iter();
-                let segment = segments.position(|item| item.segment == event.segment);
-                let segment = segment
+                let segment = self
+                    .recording
+                    .segments
+                    .iter()
+                    .position(|segment| segment.segment == event.segment)
                     .filter(|nth| event.seq <= self.recording.segments[*nth].end.seq)
                     .ok_or(SeekError::NoSuchEvent { event })?;
                 self.replay_to(segment, Target::Event(event.seq, now))
@@ -194,32 +196,29 @@ impl<N: Node> Playback<N> {
     /// The recorded user actions, oldest first.
     #[must_use]
     pub fn actions(&self) -> Vec<TimelineItem> {
-        let segments = self.recording.segments.iter();
-        let inputs = segments.flat_map(|segment| {
-            let inputs = segment.inputs.iter();
-            inputs.map(move |input| (segment.segment, input))
-        });
-        let actions = inputs.filter_map(|(segment, input)| match &input.input {
-            ExternalInput::Act(action) => Some(TimelineItem::Act {
-                at: input.at.now,
-                event: EventId { segment, seq: input.at.seq },
-                action: action.clone(),
-            }),
-            _ => None,
-        });
-        actions.collect()
+        let mut actions = Vec::new();
+        for segment in &self.recording.segments {
+            for recorded in &segment.inputs {
+                if let ExternalInput::Act(action) = &recorded.input {
+                    actions.push(TimelineItem::Act {
+                        at: recorded.at.now,
+                        event: EventId { segment: segment.segment, seq: recorded.at.seq },
+                        action: action.clone(),
+                    });
+                }
+            }
+        }
+        actions
     }
 
     /// The index of the last segment that starts at or before `now`, or 0 if there is none.
     fn segment_at(&self, now: VirtualTime) -> usize {
-        let segments = self.recording.segments.iter();
-        let begun = segments.take_while(|segment| segment.saved.now <= now);
+        let begun = self.recording.segments.iter().take_while(|segment| segment.saved.now <= now);
         begun.count().saturating_sub(1)
     }
 
     fn cursor(&self) -> Cursor {
-        let current = self.current.as_ref().map(|(cursor, _)| *cursor);
-        current.unwrap_or(Cursor::beginning(0))
+        self.current.as_ref().map_or(Cursor::beginning(0), |(cursor, _)| *cursor)
     }
 
     fn step_forward(&mut self) -> Result<(), SeekError> {
@@ -263,18 +262,20 @@ impl<N: Node> Playback<N> {
     /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
     fn nearest_keyframe(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
         let current = self.current.as_ref().map(|(cursor, keyframe)| (cursor, keyframe));
-        let known = self.keyframes.iter().chain(current);
-        let earlier = known.filter(|(cursor, keyframe)| {
-            cursor.segment == segment
-                && match until {
-                    Target::Time(now) => keyframe.conductor.now() <= now,
-                    Target::End => true,
-                    // A keyframe at event `seq` itself may already include later user actions, so
-                    // require an earlier one.
-                    Target::Event(seq, _) => cursor.seq < seq,
-                }
-        });
-        match earlier.max_by_key(|(cursor, _)| **cursor) {
+        let nearest = self
+            .keyframes
+            .iter()
+            .chain(current)
+            .filter(|(cursor, _)| cursor.segment == segment)
+            .filter(|(cursor, keyframe)| match until {
+                Target::Time(now) => keyframe.conductor.now() <= now,
+                Target::End => true,
+                // A keyframe at event `seq` itself may already include later user actions, so
+                // require an earlier one.
+                Target::Event(seq, _) => cursor.seq < seq,
+            })
+            .max_by_key(|(cursor, _)| **cursor);
+        match nearest {
             Some((cursor, keyframe)) => (*cursor, keyframe.clone()),
             None => {
                 let first = Keyframe::at_segment_start(&self.recording.segments[segment]);
@@ -416,8 +417,7 @@ impl<N: Node> Playback<N> {
             now: current.conductor.now(),
             run_hash: current.conductor.run_hash(),
         };
-        let segments = vec![segment];
-        Some(Recording { segments })
+        Some(Recording { segments: vec![segment] })
     }
 
     /// Whether the replay matches the recorded run. This can be verified only at the end of a
@@ -435,9 +435,12 @@ impl<N: Node> Playback<N> {
     #[must_use]
     pub fn saved_state_and_disks(&self) -> Option<(SavedCluster, Vec<(StoreId, DiskImage)>)> {
         let current = self.current_keyframe()?;
-        let disks = current.machines.iter();
-        let disks = disks.map(|(store, machine)| (*store, machine.disk().image()));
-        Some((current.conductor.saved_state(), disks.collect()))
+        let disks = current
+            .machines
+            .iter()
+            .map(|(store, machine)| (*store, machine.disk().image()))
+            .collect();
+        Some((current.conductor.saved_state(), disks))
     }
 
     /// A store's node at the current position, or `None` if it was down.
@@ -557,10 +560,9 @@ impl<N: Node> Keyframe<N> {
     }
 
     fn time_and_size(&self) -> Cost {
-        let disks = self.machines.values().map(Machine::disk);
         Cost {
             us: self.conductor.now().get(),
-            rows: disks.map(|disk| disk.rows().size() as u64).sum(),
+            rows: self.machines.values().map(|machine| machine.disk().rows().size() as u64).sum(),
         }
     }
 

@@ -86,9 +86,12 @@ impl Causes {
             WhyTopic::Role(store) => {
                 let is_down =
                     find_store(store).is_some_and(|store| store.life == ProcessStatus::Crashed);
+                let stop = self.find_stop_action(store);
                 let planned = self.find_planned_crash(0, self.happenings.len(), store);
-                let (stop, planned) = (self.find_stop_action(store), planned.filter(|_| is_down));
-                if let Some(crash) = planned.filter(|_| planned > stop) {
+                if is_down
+                    && planned > stop
+                    && let Some(crash) = planned
+                {
                     self.add_planned_crash(crash, store, &mut links);
                 } else if let Some(stop) = stop {
                     links.push(stop);
@@ -104,9 +107,8 @@ impl Causes {
                 self.explain_vote(store, term, &frame.region, &mut links);
             }
             WhyTopic::Report(store, event) => {
-                let all = &self.happenings;
                 if let Some(nth) =
-                    all.iter().rposition(|item| is_explainable_fact(item, store, event))
+                    self.happenings.iter().rposition(|item| is_explainable_fact(item, store, event))
                 {
                     self.happenings.truncate(nth + 1);
                     self.explain_fact(nth, &frame.region, &mut links);
@@ -126,16 +128,15 @@ impl Causes {
     fn build_chain(&self, mut links: Vec<usize>) -> Vec<TimelineItem> {
         links.sort_unstable();
         links.dedup();
-        let links = links.split_off(links.len().saturating_sub(MAX_CHAIN_LENGTH));
+        let skipped = links.len().saturating_sub(MAX_CHAIN_LENGTH);
         let mut chain: Vec<TimelineItem> =
-            links.into_iter().map(|nth| self.happenings[nth].clone()).collect();
+            links[skipped..].iter().map(|nth| self.happenings[*nth].clone()).collect();
         chain.sort_by_key(timestamp);
         chain
     }
 
     fn role_changes(&self) -> impl DoubleEndedIterator<Item = RoleChange> {
-        let all = self.happenings.iter().enumerate();
-        all.filter_map(|(nth, happening)| match happening {
+        self.happenings.iter().enumerate().filter_map(|(nth, happening)| match happening {
             TimelineItem::Fact(fact) => match fact.fact.body {
                 FactBody::Raft(RaftFact::RoleChanged { role, term, .. }) => {
                     Some(RoleChange { nth, store: fact.store, role, term })
@@ -153,12 +154,16 @@ impl Causes {
         to: usize,
         predicate: impl Fn(&Action) -> bool,
     ) -> Option<usize> {
-        let mut part = self.happenings.iter().enumerate().take(to).skip(from);
-        let predicate = |happening: &TimelineItem| match happening {
-            TimelineItem::Act { action, .. } => predicate(action),
-            TimelineItem::Fact(_) => false,
-        };
-        part.rfind(|(_, happening)| predicate(happening)).map(|(nth, _)| nth)
+        self.happenings
+            .iter()
+            .enumerate()
+            .take(to)
+            .skip(from)
+            .rfind(|(_, happening)| match happening {
+                TimelineItem::Act { action, .. } => predicate(action),
+                TimelineItem::Fact(_) => false,
+            })
+            .map(|(nth, _)| nth)
     }
 
     /// Finds the action that stopped or paused a store, if the store is still not running.
@@ -175,8 +180,8 @@ impl Causes {
             _ => false,
         };
         let end = self.happenings.len();
-        let stop = self.find_action(from, end, stops);
-        stop.filter(|stop| self.find_action(*stop, end, starts).is_none())
+        self.find_action(from, end, stops)
+            .filter(|stop| self.find_action(*stop, end, starts).is_none())
     }
 
     /// Finds the store's last planned crash in `from..to`.
@@ -258,17 +263,19 @@ impl Causes {
     /// Adds the last two vote rejections in `term` at or after index `from`. If `by` is set, only
     /// rejections by that store count.
     fn add_rejections(&self, from: usize, term: Term, by: Option<StoreId>, links: &mut Vec<usize>) {
-        let after = self.happenings.iter().enumerate().skip(from);
-        let rejections = after.filter(|(_, happening)| match happening {
-            TimelineItem::Fact(fact) => {
-                matches!(
-                    fact.fact.body,
-                    FactBody::Raft(RaftFact::VoteDecided { term: target, verdict, .. })
-                        if target == term && verdict != VoteVerdict::Granted
-                ) && by.is_none_or(|by| by == fact.store)
-            }
-            TimelineItem::Act { .. } => false,
-        });
+        let rejections =
+            self.happenings.iter().enumerate().skip(from).filter(
+                |(_, happening)| match happening {
+                    TimelineItem::Fact(fact) => {
+                        matches!(
+                            fact.fact.body,
+                            FactBody::Raft(RaftFact::VoteDecided { term: target, verdict, .. })
+                                if target == term && verdict != VoteVerdict::Granted
+                        ) && by.is_none_or(|by| by == fact.store)
+                    }
+                    TimelineItem::Act { .. } => false,
+                },
+            );
         links.extend(rejections.map(|(nth, _)| nth).rev().take(2));
     }
 
@@ -353,8 +360,7 @@ impl Causes {
             return;
         };
         let last = |predicate: &dyn Fn(&RoleChange) -> bool| {
-            let mut changes = self.role_changes();
-            changes.rfind(|change| change.nth <= nth && predicate(change))
+            self.role_changes().rfind(|change| change.nth <= nth && predicate(change))
         };
         let own = || last(&|change| change.store == fact.store);
         let leader = || last(&|change| change.role == Role::Leader);
@@ -369,7 +375,8 @@ impl Causes {
             FactBody::Raft(RaftFact::VoteDecided { candidate, term, verdict, .. }) => match verdict
             {
                 VoteVerdict::AlreadyVoted { .. } => {
-                    return links.extend(self.find_vote(fact.store, *term));
+                    links.extend(self.find_vote(fact.store, *term));
+                    return;
                 }
                 VoteVerdict::HasLeader { .. } | VoteVerdict::LeaderActive { leader: Some(_) } => {
                     leader()
@@ -378,13 +385,25 @@ impl Causes {
                 VoteVerdict::Granted | VoteVerdict::LogBehind => {
                     let store = region.peer(*candidate).map(|peer| peer.store);
                     let campaign = last(&|item| item.is_campaign() && Some(item.store) == store);
-                    campaign.inspect(|campaign| _ = self.add_campaign(*campaign, links))
+                    if let Some(campaign) = campaign {
+                        self.add_campaign(campaign, links);
+                    }
+                    campaign
                 }
             },
-            _ => own().inspect(|now| match now.role {
-                Role::Leader => self.add_winning_votes(*now, links),
-                _ => _ = self.add_campaign(*now, links),
-            }),
+            _ => {
+                let change = own();
+                match change {
+                    Some(elected) if elected.role == Role::Leader => {
+                        self.add_winning_votes(elected, links);
+                    }
+                    Some(other) => {
+                        self.add_campaign(other, links);
+                    }
+                    None => {}
+                }
+                change
+            }
         };
         links.extend(reason.map(|change| change.nth));
     }
@@ -394,21 +413,24 @@ impl Causes {
     /// it, so this also looks for a partition.
     fn explain_missing_replica(&self, store: StoreId, is_member: bool, links: &mut Vec<usize>) {
         let end = self.happenings.len();
-        let facts = self.happenings.iter().enumerate();
-        let versions = facts.filter_map(|(nth, happening)| match happening {
-            TimelineItem::Fact(fact) => match &fact.fact.body {
-                FactBody::RegionChanged { region, .. } => Some((nth, region)),
-                _ => None,
-            },
-            TimelineItem::Act { .. } => None,
-        });
+        let mut versions =
+            self.happenings.iter().enumerate().filter_map(|(nth, happening)| match happening {
+                TimelineItem::Fact(fact) => match &fact.fact.body {
+                    FactBody::RegionChanged { region, .. } => Some((nth, region)),
+                    _ => None,
+                },
+                TimelineItem::Act { .. } => None,
+            });
         let matches_now = |region: &Region| region.peer_on(store).is_some() == is_member;
         // Stores report the same change at different times. Only the epoch shows which is newer.
-        let before = versions.clone().filter(|(_, region)| !matches_now(region));
-        let before = before.map(|(_, region)| region.epoch.membership_version()).max();
-        let mut versions =
-            versions.filter(|(_, region)| Some(region.epoch.membership_version()) > before);
-        let change = versions.next().map(|(nth, _)| nth);
+        let before = versions
+            .clone()
+            .filter(|(_, region)| !matches_now(region))
+            .map(|(_, region)| region.epoch.membership_version())
+            .max();
+        let change = versions
+            .find(|(_, region)| Some(region.epoch.membership_version()) > before)
+            .map(|(nth, _)| nth);
         links.extend(change);
         let requests_change =
             |action: &Action| is_membership_change_for(action, self.region, store, is_member);
@@ -441,7 +463,9 @@ impl Causes {
         let cuts = |(nth, happening): &(usize, &TimelineItem)| match happening {
             TimelineItem::Act { action, .. } => match action {
                 Action::Partition { groups } => groups.len() > 1,
-                Action::Block { ways } => ways.iter().any(|way| way.0 == store || way.1 == store),
+                Action::Block { ways } => {
+                    ways.iter().any(|&(from, to)| from == store || to == store)
+                }
                 Action::Link { from, to, plan } => {
                     (*from == store || *to == store)
                         && is_link_closed(plan.as_ref())

@@ -57,8 +57,7 @@ impl EntryHistory {
 
     pub(super) fn on_action(&mut self, at: VirtualTime, event: EventId, action: &Action) {
         if let Action::Submit { .. } = action {
-            let action = action.clone();
-            self.submissions.push(TimelineItem::Act { at, event, action });
+            self.submissions.push(TimelineItem::Act { at, event, action: action.clone() });
         }
     }
 
@@ -85,8 +84,7 @@ impl EntryHistory {
                 return;
             }
             FactBody::Raft(RaftFact::Appended { entries, .. }) => {
-                let is_match = |entry: &&EntryBrief| Some(entry_position(entry)) == self.entry;
-                let entry = entries.iter().find(is_match);
+                let entry = entries.iter().find(|entry| Some(entry_position(entry)) == self.entry);
                 let election_win = self.election_win.take_if(|election_win| {
                     election_win.store == store
                         && entry.is_some_and(|entry| entry.kind == EntryKind::NoOp)
@@ -108,7 +106,7 @@ impl EntryHistory {
                 let is_match = self.entry.is_some_and(|entry| *to >= entry.index);
                 let is_target = matches!(self.topic, WhyTopic::Entry(target, _) if target == store);
                 let is_quorum = matches!(evidence, CommitEvidence::Quorum { .. });
-                let is_first = is_quorum && self.committed.is_empty() || is_target;
+                let is_first = (is_quorum && self.committed.is_empty()) || is_target;
                 is_match && is_first && self.committed.insert(store)
             }
             _ => false,
@@ -144,13 +142,13 @@ impl EntryHistory {
     /// Builds the causal chain as of `frame`, oldest first.
     pub(super) fn into_chain(mut self, frame: &Frame) -> Vec<TimelineItem> {
         let mut links = Vec::new();
-        if let WhyTopic::Operation(id) = self.topic {
-            let operation = frame.operations.iter().find(|item| item.id == id);
-            let is_match = |happening: &&TimelineItem| match (happening, operation) {
-                (TimelineItem::Act { at, .. }, Some(operation)) => *at == operation.submitted,
-                _ => false,
-            };
-            links.extend(self.submissions.iter().find(is_match).cloned());
+        if let WhyTopic::Operation(id) = self.topic
+            && let Some(operation) = frame.operations.iter().find(|operation| operation.id == id)
+        {
+            let submission = self.submissions.iter().find(
+                |item| matches!(item, TimelineItem::Act { at, .. } if *at == operation.submitted),
+            );
+            links.extend(submission.cloned());
         }
         if !self.entry.is_some_and(|entry| is_committed(frame, entry)) {
             // The entry is not committed, so any commit facts refer to a different entry at the

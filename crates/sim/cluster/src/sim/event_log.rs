@@ -1,7 +1,7 @@
 //! Collects the events of a simulated host for checkers and tests.
 
 use invariants::Moment;
-use types::{disk::DiskWrite, id::StoreId};
+use types::{disk::DiskWrite, id::StoreId, io::Output};
 
 use crate::{
     checker_adapter::{data_change, disk_changes},
@@ -31,6 +31,25 @@ impl EventLog {
     ) {
         if let Some(events) = &mut self.0 {
             events.push(Observed { store, at: moment.at, event: moment.event, host_event: make() });
+        }
+    }
+
+    /// Logs the facts, messages, replies and stop in a store's output.
+    pub(super) fn on_output(&mut self, moment: Moment, store: StoreId, output: &Output) {
+        for fact in &output.facts {
+            self.push(moment, store, || HostEvent::Fact(fact.clone()));
+        }
+        for message in &output.messages {
+            self.push(moment, store, || HostEvent::Sent(message.clone()));
+        }
+        for reply in &output.replies {
+            self.push(moment, store, || HostEvent::Reply(reply.clone()));
+        }
+        for reply in &output.routes {
+            self.push(moment, store, || HostEvent::RouteReply(reply.clone()));
+        }
+        if let Some(stop) = &output.stop {
+            self.push(moment, store, || HostEvent::Stopped(stop.clone()));
         }
     }
 

@@ -130,6 +130,14 @@ enum LateKind {
     Start,
 }
 
+/// A crash that the host injects during a round.
+#[derive(Clone, Copy)]
+struct RandomCrash {
+    store: StoreId,
+    /// Whether the store's output reaches the conductor before the crash.
+    is_after_output: bool,
+}
+
 /// The maximum delay of a late event, measured in [`SimulatedHost::steps`].
 const MAX_DELAY_STEPS: u64 = 40;
 
@@ -138,8 +146,7 @@ fn reports_durable_write(round: &Round, store: StoreId) -> bool {
     let delivery = round.deliveries.iter().find(|delivery| delivery.store == store);
     match delivery.map(|delivery| &delivery.request) {
         Some(StoreRequest::Handle(envelope)) => {
-            let mut inputs = envelope.inputs.iter();
-            inputs.any(|delivered| matches!(delivered.input, Input::Durable(_)))
+            envelope.inputs.iter().any(|delivered| matches!(delivered.input, Input::Durable(_)))
         }
         Some(StoreRequest::Boot { .. }) | None => false,
     }
@@ -147,19 +154,16 @@ fn reports_durable_write(round: &Round, store: StoreId) -> bool {
 
 /// Whether the store is a leader after these facts, or `None` if they contain no role change.
 fn is_leader_after(facts: &[Fact]) -> Option<bool> {
-    let role = |fact: &Fact| match &fact.body {
+    facts.iter().rev().find_map(|fact| match &fact.body {
         FactBody::Raft(RaftFact::RoleChanged { role, .. }) => Some(*role == Role::Leader),
         _ => None,
-    };
-    facts.iter().rev().find_map(role)
+    })
 }
 
 fn has_split(facts: &[Fact]) -> bool {
-    let by_split = |fact: &Fact| match &fact.body {
-        FactBody::RegionChanged { by, .. } => *by == RegionChange::Split,
-        _ => false,
-    };
-    facts.iter().any(by_split)
+    facts
+        .iter()
+        .any(|fact| matches!(fact.body, FactBody::RegionChanged { by: RegionChange::Split, .. }))
 }
 
 /// The simulated host. Only the fields that affect the run are serialized.
@@ -363,20 +367,18 @@ impl<N: Node> SimulatedHost<N> {
     fn crash(&mut self, conductor: &Conductor, store: StoreId) {
         self.loading.remove(&store);
         self.late.retain(|late| late.store != store || matches!(late.kind, LateKind::Start));
-        let (log, moment) = (&mut self.event_log, conductor.moment());
+        let moment = conductor.moment();
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
         };
         let was_running = machine.node().is_some();
-        let writing = machine.pending_write_count();
-        let bound = u64::try_from(writing).expect("count fits") + 1;
-        let mut durable = usize::try_from(self.rng.below(bound)).expect("count fits");
+        let mut durable = self.rng.index(machine.pending_write_count() + 1);
         if self.unwritable.remove(&store) {
             durable = 0;
         }
-        let lost = machine.crash(durable, |write| log.on_write(moment, store, write));
+        let lost = machine.crash(durable, |write| self.event_log.on_write(moment, store, write));
         if was_running {
-            log.push(moment, store, || HostEvent::Down);
+            self.event_log.push(moment, store, || HostEvent::Down);
         }
         if durable > 0 {
             self.counts.open_writes_kept += 1;
@@ -410,7 +412,8 @@ impl<N: Node> SimulatedHost<N> {
                 late.push((store, output));
                 continue;
             }
-            if random_crash == Some((store, false)) {
+            let crash = random_crash.filter(|crash| crash.store == store);
+            if crash.is_some_and(|crash| !crash.is_after_output) {
                 self.crash_and_schedule_restart(conductor, store, CrashCause::Random);
                 continue;
             }
@@ -418,7 +421,7 @@ impl<N: Node> SimulatedHost<N> {
             conductor.submit_output(store, output);
             if crashes {
                 self.crash_and_schedule_restart(conductor, store, CrashCause::CrashPoint);
-            } else if random_crash == Some((store, true)) && conductor.is_round_open() {
+            } else if crash.is_some() && conductor.is_round_open() {
                 self.crash_and_schedule_restart(conductor, store, CrashCause::Random);
             }
         }
@@ -486,15 +489,15 @@ impl<N: Node> SimulatedHost<N> {
         true
     }
 
-    /// Randomly picks a store to crash during this round, if any. The flag is `true` if the store
-    /// submits its output before it crashes.
-    fn pick_random_crash(&mut self, round: &Round) -> Option<(StoreId, bool)> {
+    /// Randomly picks a store to crash during this round, if any.
+    fn pick_random_crash(&mut self, round: &Round) -> Option<RandomCrash> {
         let permille = self.config.crashes_permille;
         let mut chosen = None;
         for delivery in &round.deliveries {
-            let (crash, answered) = (self.rng.chance(permille), self.rng.chance(500));
-            if crash {
-                chosen = Some((delivery.store, answered));
+            let crashes = self.rng.chance(permille);
+            let is_after_output = self.rng.chance(500);
+            if crashes {
+                chosen = Some(RandomCrash { store: delivery.store, is_after_output });
             }
         }
         chosen
@@ -523,20 +526,20 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call_store(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let (buffer, crashes_at_vote) =
-            (conductor.take_output_buffer(), conductor.crashes_at_vote(store));
-        let (log, moment) = (&mut self.event_log, conductor.moment());
+        let buffer = conductor.take_output_buffer();
+        let moment = conductor.moment();
         if let StoreRequest::Handle(envelope) = &delivery.request {
-            let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
-            for input in inputs.clone() {
-                if let Input::Request(request) = input {
-                    log.push(moment, store, || HostEvent::Request(request.clone()));
+            for delivered in &envelope.inputs {
+                match &delivered.input {
+                    Input::Request(request) => {
+                        self.event_log.push(moment, store, || HostEvent::Request(request.clone()));
+                    }
+                    Input::Message(_) => self.counts.messages += 1,
+                    _ => {}
                 }
             }
-            let messages = inputs.filter(|input| matches!(input, Input::Message(_)));
-            self.counts.messages += u64::try_from(messages.count()).expect("count fits");
         }
-        let machine = self.machines.get_mut(&store).expect("unknown store");
+        let machine = self.machines.get_mut(&store).expect("a store is loaded before it is called");
         let output = if self.config.catch_panics {
             machine.handle_catching_panic(&delivery.request, &self.setup, buffer)
         } else {
@@ -548,7 +551,7 @@ impl<N: Node> SimulatedHost<N> {
             self.unwritable.insert(store);
             self.counts.full_disks += u64::from(has_raft_state(write));
         }
-        if crashes_at_vote && has_voted(&output) {
+        if conductor.crashes_at_vote(store) && has_voted(&output) {
             self.unwritable.insert(store);
         }
         if let Some(leads) = is_leader_after(&output.facts) {
@@ -558,23 +561,9 @@ impl<N: Node> SimulatedHost<N> {
                 self.leading.remove(&store);
             }
         }
-        let done = output.replies.iter().filter(|reply| reply.result.is_ok());
-        self.counts.requests_done += u64::try_from(done.count()).expect("count fits");
-        for fact in &output.facts {
-            log.push(moment, store, || HostEvent::Fact(fact.clone()));
-        }
-        for message in &output.messages {
-            log.push(moment, store, || HostEvent::Sent(message.clone()));
-        }
-        for reply in &output.replies {
-            log.push(moment, store, || HostEvent::Reply(reply.clone()));
-        }
-        for reply in &output.routes {
-            log.push(moment, store, || HostEvent::RouteReply(reply.clone()));
-        }
-        if let Some(stop) = &output.stop {
-            log.push(moment, store, || HostEvent::Stopped(stop.clone()));
-        }
+        self.counts.requests_done +=
+            output.replies.iter().filter(|reply| reply.result.is_ok()).count() as u64;
+        self.event_log.on_output(moment, store, &output);
         output
     }
 
@@ -611,14 +600,16 @@ impl<N: Node> SimulatedHost<N> {
 
     fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
         let crashes = self.trigger_crash_point_on_write(store);
-        let (log, moment) = (&mut self.event_log, conductor.moment());
-        let machine = self.machines.get_mut(&store).expect("unknown store");
+        let moment = conductor.moment();
+        let machine = self.machines.get_mut(&store).expect("a store is loaded before it writes");
         if machine.next_write().is_some_and(has_raft_state) {
             self.wrote_raft_state.insert(store);
         } else {
             self.wrote_raft_state.remove(&store);
         }
-        if let Err(missing) = machine.flush(cycle, |write| log.on_write(moment, store, write)) {
+        if let Err(missing) =
+            machine.flush(cycle, |write| self.event_log.on_write(moment, store, write))
+        {
             panic!("{store} never wrote cycle {cycle}: {missing:?}");
         }
         if crashes {
@@ -647,20 +638,19 @@ impl<N: Node> SimulatedHost<N> {
     /// were any. A stuck store's output is still withheld.
     fn deliver_late_events(&mut self, conductor: &mut Conductor, all: bool) -> bool {
         self.steps += 1;
-        let step = self.steps;
-        let stuck = &self.stuck;
-        let due = |late: &LateEvent| {
-            let is_output = matches!(late.kind, LateKind::Output(_));
-            (all || late.due_step <= step) && !(is_output && stuck.contains(&late.store))
-        };
         if self.late.is_empty() {
             return false;
         }
-        let (now, later): (Vec<LateEvent>, Vec<LateEvent>) =
-            std::mem::take(&mut self.late).into_iter().partition(due);
-        self.late = later;
-        let any = !now.is_empty();
-        for late in now {
+        let due: Vec<LateEvent> = self
+            .late
+            .extract_if(.., |late| {
+                let is_stuck =
+                    matches!(late.kind, LateKind::Output(_)) && self.stuck.contains(&late.store);
+                (all || late.due_step <= self.steps) && !is_stuck
+            })
+            .collect();
+        let has_due_events = !due.is_empty();
+        for late in due {
             let store = late.store;
             match late.kind {
                 LateKind::Output(output) => {
@@ -673,6 +663,6 @@ impl<N: Node> SimulatedHost<N> {
             }
             self.execute_effects(conductor);
         }
-        any
+        has_due_events
     }
 }

@@ -65,8 +65,7 @@ impl History {
     /// Returns [`InvalidHistory`] if the history is incomplete or inconsistent.
     pub fn convert(&self) -> Result<Vec<Operation>, InvalidHistory> {
         if self.skipped > 0 {
-            let events = self.skipped;
-            return Err(InvalidHistory::Incomplete { events });
+            return Err(InvalidHistory::Incomplete { events: self.skipped });
         }
         let mut operations = Vec::new();
         let mut clients = CheckerClients::default();
@@ -110,22 +109,20 @@ impl History {
         let mut positions: BTreeMap<(ClientId, OperationId), usize> = BTreeMap::new();
         let mut all: Vec<KnownOperation<'_>> = Vec::new();
         for event in &self.events {
-            match event {
-                HistoryEvent::Invoked { client, operation, at, command } => {
-                    let (client, operation) = (*client, *operation);
+            match *event {
+                HistoryEvent::Invoked { client, operation, at, ref command } => {
                     if positions.insert((client, operation), all.len()).is_some() {
                         return Err(InvalidHistory::InvokedTwice { client, operation });
                     }
                     all.push(KnownOperation {
                         client,
                         operation,
-                        invoked: *at,
+                        invoked: at,
                         command,
                         state: None,
                     });
                 }
-                HistoryEvent::Returned { client, operation, state, .. } => {
-                    let (client, operation) = (*client, *operation);
+                HistoryEvent::Returned { client, operation, ref state, .. } => {
                     let stray = InvalidHistory::NeverInvoked { client, operation };
                     let position = positions.get(&(client, operation)).ok_or(stray)?;
                     all[*position].state = Some(state);
@@ -203,10 +200,10 @@ pub(super) fn key_actions(
 }
 
 fn batch_change_to_key_action(change: &Change) -> KeyAction {
-    let action = change.value.as_ref().map_or(Action::Delete, |value| {
-        let value = value.to_vec();
-        Action::Put { value }
-    });
+    let action = match &change.value {
+        Some(value) => Action::Put { value: value.to_vec() },
+        None => Action::Delete,
+    };
     (encode_key(change.cf, &change.key), action)
 }
 
@@ -248,9 +245,15 @@ fn single_key_action(
 /// Assigns operations to checker clients so that each has at most one open operation.
 #[derive(Default)]
 struct CheckerClients {
-    /// For each cluster client, its checker clients and the time at which each becomes free.
-    by_client: BTreeMap<ClientId, Vec<(u64, u64)>>,
+    by_client: BTreeMap<ClientId, Vec<CheckerClient>>,
     count: u64,
+}
+
+#[derive(Debug)]
+struct CheckerClient {
+    id: u64,
+    /// When its last operation returned, in microseconds.
+    busy_until: u64,
 }
 
 impl CheckerClients {
@@ -261,14 +264,14 @@ impl CheckerClients {
         let clients = self.by_client.entry(client).or_default();
         // An operation with an unknown result is open until the end.
         let until = returned.unwrap_or(u64::MAX);
-        match clients.iter_mut().find(|(_, free)| *free < invoked) {
-            Some((id, free)) => {
-                *free = until;
-                *id
+        match clients.iter_mut().find(|client| client.busy_until < invoked) {
+            Some(idle) => {
+                idle.busy_until = until;
+                idle.id
             }
             None => {
                 self.count += 1;
-                clients.push((self.count, until));
+                clients.push(CheckerClient { id: self.count, busy_until: until });
                 self.count
             }
         }

@@ -175,17 +175,17 @@ impl OperationGenerator {
             left = left.saturating_sub(share);
             hit
         };
-        let value = || Bytes::from(format!("{client}@{event}"));
+        let name = format!("{client}@{event}");
         if picks(self.plan.put_permille) {
             let size = self.value_bytes.unwrap_or(0) as usize;
-            let value = Bytes::from(format!("{:.<size$}", format!("{client}@{event}")));
+            let value = Bytes::from(format!("{name:.<size$}"));
             let cf = self.random_column_family();
             Command::Put { cf, key, value }
         } else if picks(self.plan.delete_permille) {
             let cf = self.random_column_family();
             Command::Delete { cf, key }
         } else if picks(self.plan.append_permille) {
-            let value = Bytes::from(format!("+{client}@{event}"));
+            let value = Bytes::from(format!("+{name}"));
             Command::Append { key, value }
         } else if picks(self.plan.scan_permille) {
             let limit = self.rng.between(1, MAX_SCAN_PAIRS);
@@ -198,11 +198,11 @@ impl OperationGenerator {
         } else if picks(self.plan.compare_and_set_permille) {
             Command::CompareAndSet {
                 expected: self.seen.get(&key).cloned().flatten(),
-                new: value(),
+                new: Bytes::from(name),
                 key,
             }
         } else if picks(self.plan.batch_permille) {
-            self.generate_batch(key, &format!("{client}@{event}"))
+            self.generate_batch(key, &name)
         } else {
             let cf = self.random_column_family();
             Command::Get { cf, key }

@@ -4,7 +4,6 @@
 use std::collections::VecDeque;
 
 use types::{
-    sort,
     time::VirtualTime,
     workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_INTERVAL_US, Workload},
 };
@@ -58,7 +57,7 @@ impl LoadMeter {
         }
         while self.open.number < current && (self.running.is_some() || self.open.done > 0) {
             let mut sample = std::mem::take(&mut self.open);
-            sort::ascending(&mut self.latencies_us);
+            self.latencies_us.sort();
             sample.p50_us = percentile(&self.latencies_us, 50);
             sample.p99_us = percentile(&self.latencies_us, 99);
             self.latencies_us.clear();

@@ -130,13 +130,14 @@ impl WorkloadPlan {
             ClientLoop::Closed => true,
             ClientLoop::Open { open_max } => (1..=MAX_OPEN_OPERATIONS).contains(&open_max),
         };
-        (1..=MAX_WORKLOAD_CLIENTS).contains(&self.clients)
-            && (1..=MAX_WORKLOAD_KEYS).contains(&self.keys)
-            && (1..=MAX_WORKLOAD_THINK_MS).contains(&self.think_ms_max)
-            && shares.iter().sum::<u64>() <= 1_000
+        let is_size_valid = (1..=MAX_WORKLOAD_CLIENTS).contains(&self.clients)
+            && (1..=MAX_WORKLOAD_KEYS).contains(&self.keys);
+        let is_pace_valid =
+            (1..=MAX_WORKLOAD_THINK_MS).contains(&self.think_ms_max) && open_is_in_range;
+        let are_shares_valid = shares.iter().sum::<u64>() <= 1_000
             && self.family_permille <= 1_000
-            && self.replica_read_permille <= 1_000
-            && open_is_in_range
+            && self.replica_read_permille <= 1_000;
+        is_size_valid && is_pace_valid && are_shares_valid
     }
 }
 

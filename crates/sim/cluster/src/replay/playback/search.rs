@@ -11,11 +11,13 @@ use super::{
 impl<N: Node> Playback<N> {
     /// Seeks to the next or previous event that matches `until`.
     pub(super) fn search(&mut self, until: Until, is_later: bool) -> Result<(), SeekError> {
-        let found = match is_later {
+        let found = if until.event == UntilEvent::Violation {
             // A replay does not check invariants, so it can never find a violation.
-            _ if until.event == UntilEvent::Violation => None,
-            true => self.find_next(until)?,
-            false => self.find_previous(until)?,
+            None
+        } else if is_later {
+            self.find_next(until)?
+        } else {
+            self.find_previous(until)?
         };
         let (segment, seq) = found.ok_or(SeekError::NotFound { until, is_later })?;
         self.replay_to(segment, Target::Event(seq, None))
@@ -26,9 +28,9 @@ impl<N: Node> Playback<N> {
         let current = self.cursor();
         let mut first = current.seq + 1;
         for nth in current.segment..self.recording.segments.len() {
-            let start = self.nearest_keyframe(nth, Target::Event(first, None));
+            let (cursor, keyframe) = self.nearest_keyframe(nth, Target::Event(first, None));
             let events = first..=self.recording.segments[nth].end.seq;
-            if let Some(seq) = self.scan_events(start, events, until, true)? {
+            if let Some(seq) = self.scan_events(cursor, keyframe, events, until, true)? {
                 return Ok(Some((nth, seq)));
             }
             first = 0;
@@ -42,14 +44,15 @@ impl<N: Node> Playback<N> {
     fn find_previous(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
         let current = self.cursor();
         for nth in (0..=current.segment).rev() {
-            let mut last = match nth == current.segment {
-                true => current.seq.saturating_sub(1),
-                false => self.recording.segments[nth].end.seq,
+            let mut last = if nth == current.segment {
+                current.seq.saturating_sub(1)
+            } else {
+                self.recording.segments[nth].end.seq
             };
             while last > 0 {
-                let start = self.nearest_keyframe(nth, Target::Event(last, None));
-                let first = start.0.seq;
-                if let Some(seq) = self.scan_events(start, first..=last, until, false)? {
+                let (cursor, keyframe) = self.nearest_keyframe(nth, Target::Event(last, None));
+                let first = cursor.seq;
+                if let Some(seq) = self.scan_events(cursor, keyframe, first..=last, until, false)? {
                     return Ok(Some((nth, seq)));
                 }
                 last = first;
@@ -62,7 +65,8 @@ impl<N: Node> Playback<N> {
     /// `is_first` is set, and the last match otherwise.
     fn scan_events(
         &self,
-        (mut cursor, keyframe): (Cursor, Keyframe<N>),
+        mut cursor: Cursor,
+        keyframe: Keyframe<N>,
         events: RangeInclusive<u64>,
         until: Until,
         is_first: bool,
