@@ -17,8 +17,8 @@ use clap::Args;
 use i18n::{Lang, Locale, format::format_seconds};
 use indicatif::ProgressBar;
 use lab::{
-    Bug, Cause, GENERATED_TEST_PREFIX, Program, Progress, RunResult, SavedRun, Schedule, Search,
-    ToRunner, Verdict,
+    Bug, BugTest, Cause, GENERATED_TEST_PREFIX, Program, RunResult, SavedRun, Schedule, Search,
+    SearchProgress, ToRunner, Verdict,
 };
 use serde::Serialize;
 use trace_check::Code;
@@ -101,7 +101,7 @@ struct JsonReport<'a> {
     tests: &'a [String],
     /// The verdict of each test, in the same order as `tests`.
     verdicts: Vec<Verdict>,
-    progress: &'a Progress,
+    progress: &'a SearchProgress,
     bugs: Vec<BugSummary>,
     runs: &'a [RunSummary],
 }
@@ -143,23 +143,26 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
         Some(number) => run_schedule(options, number),
         None => run_search(options),
     };
-    ExitCode::from(exit_code(result.unwrap_or_else(|error| {
+    let verdict = result.unwrap_or_else(|error| {
         eprintln!("{error:#}");
         Verdict::Inconclusive
-    })))
+    });
+    ExitCode::from(exit_code(verdict))
 }
 
 /// Runs a single schedule and prints the program's output.
 fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
     let (mut runner, program) = Runner::start(&options.runner, &options.program)?;
     let filter = options.test.as_deref().unwrap_or_default();
-    let test = program.tests.iter().position(|name| name.contains(filter));
-    let test = test.with_context(|| format!("no test has `{filter}` in its name"))?;
+    let test = program
+        .tests
+        .iter()
+        .position(|name| name.contains(filter))
+        .with_context(|| no_such_test(filter))?;
     let schedule = Schedule { test: u16::try_from(test)?, number };
     let request =
         ToRunner { schedule, include_lines: true, plan: None, shrink: !options.no_shrink };
-    let result = runner.run(&request, None);
-    let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
+    let result = runner.run(&request, None).unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
         std::fs::write(trace, &result.lines)
             .with_context(|| format!("cannot write {}", trace.display()))?;
@@ -168,10 +171,7 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
         let run = SavedRun {
             test: program.tests[usize::from(schedule.test)].clone(),
             result: result.clone(),
-            files: match options.with_code {
-                true => program.files.clone(),
-                false => Default::default(),
-            },
+            files: if options.with_code { program.files.clone() } else { Default::default() },
         };
         std::fs::write(file, run.write(options.with_code))
             .with_context(|| format!("cannot write {}", file.display()))?;
@@ -205,8 +205,8 @@ fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
 /// Searches for failures by running the selected tests under many schedules.
 fn run_search(options: &CheckRaft) -> Result<Verdict> {
     let (first, mut program) = Runner::start(&options.runner, &options.program)?;
-    let limit = options.time_limit.map(|it| Duration::from_secs(it.into()));
-    let deadline = limit.map(|limit| Instant::now() + limit);
+    let deadline =
+        options.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
     let all_tests = program.tests.clone();
     options.select_tests(&mut program)?;
     let planned = options.generated.unwrap_or(options.schedules);
@@ -220,7 +220,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         options,
         program: &program,
         all_tests,
-        results: Mutex::new((search, Vec::new())),
+        results: Mutex::new(Results { search, runs: Vec::new() }),
         bar: ProgressBar::new(planned.into()),
         deadline,
     };
@@ -236,11 +236,15 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
         }
     });
     worker.bar.finish_and_clear();
-    let (search, runs) = &*worker.lock();
+    let Results { search, runs } = &*worker.lock();
     let progress = search.progress();
     print_results(options, &program, progress, runs)?;
     if progress.runs < progress.planned && progress.bugs.is_empty() && !is_expired(deadline) {
-        bail!("only {} of {} runs finished", progress.runs, progress.planned);
+        bail!(
+            "only {} of {} runs finished: fix the errors above and run again",
+            progress.runs,
+            progress.planned
+        );
     }
     Ok(progress.verdict())
 }
@@ -249,7 +253,7 @@ fn run_search(options: &CheckRaft) -> Result<Verdict> {
 fn print_results(
     options: &CheckRaft,
     program: &Program,
-    progress: &Progress,
+    progress: &SearchProgress,
     runs: &[RunSummary],
 ) -> Result<()> {
     let locale = &options.locale();
@@ -261,7 +265,9 @@ fn print_results(
             line: locate_bug(bug, program, locale)
                 .map(|(code, _)| code.known_place().unwrap_or_default()),
             related: related_failures(bug, &progress.bugs, locale),
-            steps: bug.story().map(|it| it.lines().map(|it| locale.translate(&it)).collect()),
+            steps: bug
+                .story()
+                .map(|story| story.lines().map(|line| locale.translate(&line)).collect()),
         };
         let report = JsonReport {
             verdict: progress.verdict(),
@@ -287,7 +293,7 @@ fn print_results(
 }
 
 /// Prints one line per test with its verdict and run counts by outcome, followed by the totals.
-fn print_table(program: &Program, progress: &Progress, locale: &Locale) {
+fn print_table(program: &Program, progress: &SearchProgress, locale: &Locale) {
     use Verdict::{Failed, Inconclusive, NotRun, Passed};
     let counted = |count, verdict| format!("{count} {}", verdict_label(verdict, locale));
     for (name, test) in program.tests.iter().zip(&progress.tests) {
@@ -312,15 +318,20 @@ struct Worker<'a> {
     program: &'a Program,
     /// The names of all tests, in the order in which the runner indexes them.
     all_tests: Vec<String>,
-    /// The search and its finished runs.
-    results: Mutex<(Search, Vec<RunSummary>)>,
+    results: Mutex<Results>,
     bar: ProgressBar,
     deadline: Option<Instant>,
 }
 
+/// The search and its finished runs.
+struct Results {
+    search: Search,
+    runs: Vec<RunSummary>,
+}
+
 impl Worker<'_> {
     /// Locks the results, ignoring poisoning so that those of the other threads are kept.
-    fn lock(&self) -> MutexGuard<'_, (Search, Vec<RunSummary>)> {
+    fn lock(&self) -> MutexGuard<'_, Results> {
         self.results.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -328,7 +339,7 @@ impl Worker<'_> {
     fn run(&self, mut runner: Option<Runner>) -> Result<()> {
         let options = self.options;
         loop {
-            let Some(schedule) = self.lock().0.next_run() else {
+            let Some(schedule) = self.lock().search.next_run() else {
                 return Ok(());
             };
             let mut current = match runner.take() {
@@ -337,7 +348,7 @@ impl Worker<'_> {
             };
             let name = &self.program.tests[usize::from(schedule.test)];
             let test = self.all_tests.iter().position(|other| other == name);
-            let mut request = self.lock().0.request(schedule, false);
+            let mut request = self.lock().search.request(schedule, false);
             request.schedule.test = u16::try_from(test.unwrap_or(0))?;
             let is_shrinking = request.shrink;
             request.shrink &= !options.no_shrink;
@@ -351,37 +362,48 @@ impl Worker<'_> {
                 None => RunResult::hung(schedule, 0),
             };
             let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
-            let cause = result.cause.as_ref();
-            let title = cause.map(|it| options.locale().translate(&it.title()));
-            let (search, runs) = &mut *self.lock();
-            let bugs = &search.progress().bugs;
-            let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
-            let new_cause = cause.filter(|it| !is_shrinking && is_new(it));
-            if let (Some(cause), Some(title)) = (new_cause, &title) {
-                let line = cause.code().and_then(Code::known_place).unwrap_or_default();
-                // A search takes minutes, so report new bugs immediately.
-                eprintln!("{name} #{}: {title}  {line}", schedule.number);
-            }
+            let mut results = self.lock();
             if !is_shrinking {
-                self.bar.inc(1);
-                runs.push(RunSummary {
-                    test: schedule.test,
-                    schedule: schedule.number,
-                    verdict: result.verdict(),
-                    has_passed: result.has_passed,
-                    cause: title,
-                    virtual_ms: result.virtual_ms,
-                    spent_ms: elapsed_ms,
-                    hash: format!("{:016x}", result.hash),
-                });
+                self.report_run(&mut results, &result, elapsed_ms);
             }
-            search.record(result, elapsed_ms);
+            results.search.record(result, elapsed_ms);
         }
+    }
+
+    /// Adds a finished run to the summaries. A search takes minutes, so this also prints the run's
+    /// bug if it is new.
+    fn report_run(&self, results: &mut Results, result: &RunResult, elapsed_ms: u64) {
+        let Schedule { test, number } = result.schedule;
+        let title = |cause: &Cause| self.options.locale().translate(&cause.title());
+        if let Some(cause) = &result.cause
+            && !results.search.progress().bugs.iter().any(|bug| bug.cause.is_same_bug(cause))
+        {
+            let name = &self.program.tests[usize::from(test)];
+            let line = cause.code().and_then(Code::known_place).unwrap_or_default();
+            eprintln!("{name} #{number}: {}  {line}", title(cause));
+        }
+        self.bar.inc(1);
+        results.runs.push(RunSummary {
+            test,
+            schedule: number,
+            verdict: result.verdict(),
+            has_passed: result.has_passed,
+            cause: result.cause.as_ref().map(title),
+            virtual_ms: result.virtual_ms,
+            spent_ms: elapsed_ms,
+            hash: format!("{:016x}", result.hash),
+        });
     }
 }
 
 fn is_expired(deadline: Option<Instant>) -> bool {
     deadline.is_some_and(|deadline| Instant::now() >= deadline)
+}
+
+fn no_such_test(filter: &str) -> String {
+    format!(
+        "no test has `{filter}` in its name: pass part of a test's name to `--test`, such as 3B"
+    )
 }
 
 impl CheckRaft {
@@ -390,7 +412,7 @@ impl CheckRaft {
         let tests = &mut program.tests;
         if let Some(filter) = &self.test {
             tests.retain(|name| name.contains(filter));
-            ensure!(!tests.is_empty(), "no test has `{filter}` in its name");
+            ensure!(!tests.is_empty(), no_such_test(filter));
         }
         if self.generated.is_some() {
             tests.retain(|name| name.starts_with(GENERATED_TEST_PREFIX));
@@ -409,14 +431,14 @@ impl CheckRaft {
 
 /// Returns the source line to show for a bug, and its label.
 fn locate_bug(bug: &Bug, program: &Program, locale: &Locale) -> Option<(Code, String)> {
-    let fallback = bug.context.fallback_location(&bug.cause, program, bug.first);
-    let fallback = fallback.map(|(code, label)| (code, locale.translate(&label)));
-    fallback.or_else(|| bug.cause.code().map(|code| (code.clone(), code.function.clone())))
+    match bug.context.fallback_location(&bug.cause, program, bug.first) {
+        Some((code, label)) => Some((code, locale.translate(&label))),
+        None => bug.cause.code().map(|code| (code.clone(), code.function.clone())),
+    }
 }
 
 fn related_failures(bug: &Bug, all: &[Bug], locale: &Locale) -> Vec<String> {
-    let related = bug.related_failures(all);
-    related.iter().map(|it| locale.translate(it)).collect()
+    bug.related_failures(all).iter().map(|failure| locale.translate(failure)).collect()
 }
 
 /// Prints one of `all` bugs, followed by an empty line.
@@ -438,7 +460,8 @@ fn print_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) {
         println!("  {detail}");
     }
     if let Some(story) = bug.story() {
-        let (title, Schedule { test, number }) = (locale.translate(&story.title()), bug.shortest.1);
+        let title = locale.translate(&story.title());
+        let (_, Schedule { test, number }) = bug.shortest;
         let name = &program.tests[usize::from(test)];
         println!("  {name} #{number}: {title}");
         for line in story.lines() {
@@ -462,9 +485,8 @@ fn print_bug(bug: &Bug, all: &[Bug], program: &Program, locale: &Locale) {
     for test in &bug.tests {
         let name = &program.tests[usize::from(test.test)];
         let first: Vec<String> = test.schedules.iter().take(5).map(u32::to_string).collect();
-        let (runs, passed) = (test.runs, test.passed);
-        let numbers = first.join(", ");
-        println!("  {name}: {runs} runs, {passed} passed (schedules {numbers})");
+        let BugTest { runs, passed, .. } = test;
+        println!("  {name}: {runs} runs, {passed} passed (schedules {})", first.join(", "));
     }
     println!();
 }

@@ -27,20 +27,16 @@ pub enum Cause {
     /// The program crashed, or the test timed out.
     Crash(Crash),
     /// Stack overflow, with the recursive function if it is known.
-    #[serde(rename = "StackFull")]
     StackOverflow(Option<Code>),
     /// The program exceeded its memory limit.
-    #[serde(rename = "MemoryFull")]
     MemoryLimit,
     /// A goroutine never yields, so the run produced no result.
-    #[serde(rename = "Hangs")]
     Hang,
     /// No invariant was violated, but the servers stopped making progress.
     Standstill(Box<Stall>),
     /// The test failed for an unknown reason.
     Failed,
     /// The program's output overflowed the buffer.
-    #[serde(rename = "OutputFull")]
     OutputLimit,
     /// A TinyKV peer modifies `storeMeta` without holding its lock. This does no damage in
     /// WebAssembly, so it never causes another failure.
@@ -56,6 +52,12 @@ pub enum Cause {
     TesterCheck(TesterCheck),
     /// One of TinyKV's unit tests failed after a call had broken a rule of the course.
     Contract(Box<BrokenRule>),
+}
+
+impl From<TraceViolation> for Cause {
+    fn from(violation: TraceViolation) -> Self {
+        Self::Rule(Box::new(violation))
+    }
 }
 
 impl Cause {
@@ -127,11 +129,11 @@ impl Cause {
                 Message::new("failure-network-detail")
             }
             Self::Crash(Crash::Panic { message, .. }) => {
-                let explained = EXPLAINED_PANICS.iter().find(|it| message.contains(it.0));
-                let explain = |&(_, key): &(_, &'static str)| {
-                    Message::new(key).with("panic", message.as_str())
-                };
-                explained.map_or_else(|| verbatim(message), explain)
+                let explanation = EXPLAINED_PANICS.iter().find(|(text, _)| message.contains(text));
+                match explanation {
+                    Some(&(_, key)) => Message::new(key).with("panic", message.as_str()),
+                    None => verbatim(message),
+                }
             }
             Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
                 Message::new("failure-timeout-detail")
@@ -142,8 +144,8 @@ impl Cause {
                         .with("place", blocked.code.place())
                         .with("goroutine", blocked.title())
                 };
-                let all = Arg::join("text-clauses", waiting.iter().take(3).map(goroutine));
-                Message::new("failure-goroutines").with("goroutines", all)
+                let goroutines = Arg::join("text-clauses", waiting.iter().take(3).map(goroutine));
+                Message::new("failure-goroutines").with("goroutines", goroutines)
             }
             Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => {
                 Message::new("failure-out-of-memory-detail")
@@ -210,14 +212,13 @@ impl Cause {
     /// Whether both causes are the same kind of failure, or violations that have the same fix.
     /// Without a line, the same advice does not show that the fix is the same.
     pub(crate) fn is_same_kind(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Rule(one), Self::Rule(other))
-                if one.location().is_some() && one.advice() == other.advice() =>
-            {
-                true
-            }
-            _ => self.kind() == other.kind(),
+        if let (Self::Rule(one), Self::Rule(other)) = (self, other)
+            && one.location().is_some()
+            && one.advice() == other.advice()
+        {
+            return true;
         }
+        self.kind() == other.kind()
     }
 
     /// Sort key for bugs. More informative causes have lower ranks and are listed first.
@@ -253,17 +254,21 @@ impl Waiting {
     /// Describes what the goroutine is blocked on: `Snapshot waits for a lock`.
     #[must_use]
     pub fn title(&self) -> Message {
-        let key = match self.state.as_str() {
-            _ if self.waits_for_lock() => "goroutine-lock",
-            HOLDS_LOCK_STATE => "goroutine-holds-lock",
-            AWAITS_VOTES_STATE => "goroutine-votes",
-            _ if self.waits_to_send() => "goroutine-send",
-            "chan receive" => "goroutine-receive",
-            "select" => "goroutine-select",
-            "sleep" => "goroutine-sleep",
-            "sync.Cond.Wait" => "goroutine-cond",
-            "sync.WaitGroup.Wait" => "goroutine-wait-group",
-            _ => "goroutine-running",
+        let key = if self.waits_for_lock() {
+            "goroutine-lock"
+        } else if self.waits_to_send() {
+            "goroutine-send"
+        } else {
+            match self.state.as_str() {
+                HOLDS_LOCK_STATE => "goroutine-holds-lock",
+                AWAITS_VOTES_STATE => "goroutine-votes",
+                "chan receive" => "goroutine-receive",
+                "select" => "goroutine-select",
+                "sleep" => "goroutine-sleep",
+                "sync.Cond.Wait" => "goroutine-cond",
+                "sync.WaitGroup.Wait" => "goroutine-wait-group",
+                _ => "goroutine-running",
+            }
         };
         Message::new(key).with("function", self.code.function.as_str())
     }

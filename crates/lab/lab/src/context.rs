@@ -62,13 +62,17 @@ impl FailureContext {
         violations: Vec<TraceViolation>,
         others: impl Iterator<Item = Cause>,
     ) -> Self {
-        let violations = violations.into_iter().map(|it| Cause::Rule(Box::new(it)));
-        // The test's failure is shown anyway. Only a violation or a broken rule is known to come
-        // before the other failures.
-        let later =
-            violations.chain(others.filter(|it| !matches!(it, Cause::Failed | Cause::UnitTest(_))));
-        let later = later.filter(|_| matches!(cause, Cause::Rule(_) | Cause::Contract(_)));
-        Self { fallback, consequences: later.collect() }
+        // Only a violation or a broken rule is known to come before the other failures.
+        if !matches!(cause, Cause::Rule(_) | Cause::Contract(_)) {
+            return Self { fallback, consequences: Vec::new() };
+        }
+        let consequences = violations
+            .into_iter()
+            .map(Cause::from)
+            // The test's failure is shown anyway.
+            .chain(others.filter(|other| !matches!(other, Cause::Failed | Cause::UnitTest(_))))
+            .collect();
+        Self { fallback, consequences }
     }
 
     /// Returns a labeled location for a `cause` that has no source line of its own. The last resort
@@ -80,8 +84,10 @@ impl FailureContext {
         program: &Program,
         schedule: Schedule,
     ) -> Option<(Code, Message)> {
+        if cause.code().is_some_and(|code| code.line > 0) {
+            return None;
+        }
         let (key, code) = match &self.fallback {
-            _ if cause.code().is_some_and(|code| code.line > 0) => return None,
             Some(Fallback::Hint(code)) => ("location-hint", code.clone()),
             _ if program.generated_part(schedule.test).is_some() => {
                 ("location-hint", find_line(&program.files, ENTRY_POINT)?)
@@ -107,7 +113,7 @@ impl FailureContext {
 
     /// Whether `cause` is one of the consequences.
     pub(crate) fn leads_to(&self, cause: &Cause) -> bool {
-        self.consequences.iter().any(|it| it.is_same_bug(cause))
+        self.consequences.iter().any(|consequence| consequence.is_same_bug(cause))
     }
 
     /// Adds the consequences from another run of the same bug. Returns whether any was new.

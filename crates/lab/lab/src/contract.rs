@@ -55,7 +55,8 @@ impl BrokenRule {
     }
 
     pub(crate) fn detail(&self) -> Message {
-        let detail = Message::new("failure-call-detail").with("call", self.call.as_str());
-        detail.with("advice", self.topic.advice())
+        Message::new("failure-call-detail")
+            .with("call", self.call.as_str())
+            .with("advice", self.topic.advice())
     }
 }

@@ -43,40 +43,36 @@ impl Ending {
 
     /// Whether the latest frame of the panic belongs to `function`.
     pub(crate) fn is_in_function(&self, function: &str) -> bool {
-        self.panic.last().is_some_and(|it| it.function == function)
+        self.panic.last().is_some_and(|frame| frame.function == function)
     }
 
     /// The student's line that made the fatal call, or `None` if the tester made it.
     pub(crate) fn student_fatal_call(&self, program: &Program) -> Option<Code> {
-        let mut stack = call_stack(self.fatal.as_ref()?, &program.files);
-        let mut code =
-            stack.find(|it| program.is_student_file(&it.file) && !is_assertion(&it.function))?;
-        let is_own = |caller: &String| {
-            let place = caller.rsplit_once(':');
-            place.is_some_and(|(file, _)| program.is_student_file(file))
-        };
-        code.callers.retain(is_own);
+        let mut code = call_stack(self.fatal.as_ref()?, &program.files)
+            .find(|frame| program.is_student_file(&frame.file) && !is_assertion(&frame.function))?;
+        code.callers.retain(|caller| {
+            caller.rsplit_once(':').is_some_and(|(file, _)| program.is_student_file(file))
+        });
         Some(code)
     }
 
     /// The line at which the tester panicked or failed the test. Lines that can be quoted are
     /// preferred. `reason` is the failure message, which starts with a location after `t.Errorf`.
     pub(crate) fn tester_line(&self, program: &Program, reason: Option<&str>) -> Option<Code> {
-        let mut panic = self.panic.iter();
-        let quotable = panic.find(|it| program.files.contains_key(&it.file));
-        // Many tests fail in the same helper, so the test's own line says more.
-        let fatal = self.fatal.as_ref().map(|fatal| {
-            let mut stack = call_stack(fatal, &program.files);
-            let test = stack.find(|it| it.file.ends_with("_test.go"));
-            test.unwrap_or_else(|| fatal.clone())
-        });
-        let panic = quotable.or(self.panic.first()).cloned();
-        panic.or(fatal).or_else(|| {
-            let (place, _) = reason?.split_once(": ")?;
-            let (path, line) = place.rsplit_once(':')?;
-            let file = path.rsplit('/').next()?;
-            Some(locate_line(file, line.parse().ok()?, &program.files))
-        })
+        let quotable = self.panic.iter().find(|frame| program.files.contains_key(&frame.file));
+        if let Some(frame) = quotable.or(self.panic.first()) {
+            return Some(frame.clone());
+        }
+        if let Some(fatal) = &self.fatal {
+            // Many tests fail in the same helper, so the test's own line says more.
+            let test_frame =
+                call_stack(fatal, &program.files).find(|frame| frame.file.ends_with("_test.go"));
+            return Some(test_frame.unwrap_or_else(|| fatal.clone()));
+        }
+        let (place, _) = reason?.split_once(": ")?;
+        let (path, line) = place.rsplit_once(':')?;
+        let file = path.rsplit('/').next()?;
+        Some(locate_line(file, line.parse().ok()?, &program.files))
     }
 }
 
@@ -84,6 +80,5 @@ impl Ending {
 /// informative.
 pub(crate) fn is_assertion(function: &str) -> bool {
     let name = function.to_ascii_lowercase();
-    let mut words = ["assert", "fatal", "panic"].iter();
-    words.any(|word| name.contains(word))
+    ["assert", "fatal", "panic"].iter().any(|word| name.contains(word))
 }

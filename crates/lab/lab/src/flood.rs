@@ -27,8 +27,10 @@ impl FloodDetector {
         else {
             return;
         };
-        if timed.us / 1_000_000 != self.second {
-            (self.second, self.requests) = (timed.us / 1_000_000, 0);
+        let second = timed.us / 1_000_000;
+        if second != self.second {
+            self.second = second;
+            self.requests = 0;
         }
         self.requests += 1;
         if self.requests > MAX_REQUESTS_PER_SECOND && self.call.is_none() {

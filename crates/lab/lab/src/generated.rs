@@ -33,18 +33,15 @@ impl Part {
     /// The parts of the program's course in order, with the suffixes of their names. MIT renumbers
     /// its labs, so those parts are identified by their letter.
     fn all(program: &Program) -> &'static [(Self, &'static str)] {
-        match program.is_tinykv() {
-            true => &[
-                (Self::TinykvStore, "2B"),
-                (Self::TinykvSnapshots, "2C"),
-                (Self::TinykvRegions, "3B"),
-            ],
-            false => &[
+        if program.is_tinykv() {
+            &[(Self::TinykvStore, "2B"), (Self::TinykvSnapshots, "2C"), (Self::TinykvRegions, "3B")]
+        } else {
+            &[
                 (Self::Election, "A"),
                 (Self::Log, "B"),
                 (Self::Persistence, "C"),
                 (Self::Snapshots, "D"),
-            ],
+            ]
         }
     }
 
@@ -56,25 +53,44 @@ impl Part {
 impl Program {
     /// Adds a generated test for each part, up to the first part that the student has not started.
     pub(crate) fn add_generated_tests(&mut self) {
-        let test_name = |(_, suffix): &(Part, &str)| {
-            let is_missing = |part: &String| part == suffix || *suffix == "3B" && part == "3A";
-            let mut names = self.tests.iter().map(|test| part_name(test));
-            // Until 2017, the Raft lab had no snapshots, and its test names had no part.
-            let is_old = *suffix != "D" && self.tests.iter().any(|it| it == "TestInitialElection");
-            let name = names.find(|name| name.ends_with(suffix));
-            let name = name.or(is_old.then_some(suffix))?;
-            let is_started = self.can_generate && !self.skeleton.iter().any(is_missing);
-            is_started.then(|| format!("{GENERATED_TEST_PREFIX}{name}"))
-        };
-        let names: Vec<String> = Part::all(self).iter().map_while(test_name).collect();
+        if !self.can_generate {
+            return;
+        }
+        let names: Vec<String> = Part::all(self)
+            .iter()
+            .map_while(|(_, suffix)| self.generated_test_name(suffix))
+            .collect();
         self.tests.extend(names);
+    }
+
+    /// The name of the generated test for the part with this suffix, or `None` if the lab has no
+    /// such part or the student has not started it.
+    fn generated_test_name(&self, suffix: &str) -> Option<String> {
+        // TinyKV's 3B builds on 3A, which has no generated test of its own.
+        let is_unstarted =
+            self.skeleton.iter().any(|part| part == suffix || (suffix == "3B" && part == "3A"));
+        if is_unstarted {
+            return None;
+        }
+        // Until 2017, the Raft lab had no snapshots, and its test names had no part.
+        let is_old_part = suffix != "D" && self.test_index("TestInitialElection").is_some();
+        let name = self
+            .tests
+            .iter()
+            .map(|test| part_name(test))
+            .find(|name| name.ends_with(suffix))
+            .or(is_old_part.then_some(suffix))?;
+        Some(format!("{GENERATED_TEST_PREFIX}{name}"))
     }
 
     /// The part that the test with this index covers, or `None` unless it is a generated test.
     pub(crate) fn generated_part(&self, test: u16) -> Option<Part> {
+        if !self.can_generate {
+            return None;
+        }
         let name = self.test_name(test)?.strip_prefix(GENERATED_TEST_PREFIX)?;
-        let mut parts = Part::all(self).iter().filter(|_| self.can_generate);
-        parts.find_map(|(part, suffix)| name.ends_with(suffix).then_some(*part))
+        let (part, _) = Part::all(self).iter().find(|(_, suffix)| name.ends_with(suffix))?;
+        Some(*part)
     }
 }
 

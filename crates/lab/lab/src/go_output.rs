@@ -13,6 +13,8 @@ const MAX_MESSAGE_CHARS: usize = 300;
 const MAX_BLOCKED_LOCATIONS: usize = 8;
 /// Maximum number of callers kept for the line that panicked.
 const MAX_CALLERS: usize = 6;
+/// The operations that Go's `net` package names in its errors.
+const SOCKET_CALLS: [&str; 4] = ["listen tcp", "listen udp", "listen unix", "dial tcp"];
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
 pub(crate) const HOLDS_LOCK_STATE: &str = "keeps a lock";
 /// Synthetic [`Waiting`] state that raftkit reports for a loop that waits for its vote requests.
@@ -29,27 +31,36 @@ pub enum Crash {
         code: Option<Code>,
     },
     /// The test timed out. Lists the goroutines blocked in the student's code, most relevant first.
-    #[serde(rename = "NoEnd")]
     Timeout(Vec<Waiting>),
     /// Out of memory, with the allocating line of the student's code if known.
-    #[serde(rename = "NoMemory")]
     OutOfMemory(Option<Code>),
     /// The TinyKV scheduler received a new epoch with the old peers before any store persisted it.
-    #[serde(rename = "EpochRefused")]
     EpochRejected,
     /// The student's code called `log.Fatal` or `os.Exit` at this line.
     Fatal(Code),
 }
 
 impl Crash {
+    /// Classifies the message of a panic or of a fatal runtime error.
+    fn from_message(message: &str) -> Self {
+        if message.starts_with("test timed out") {
+            Self::Timeout(Vec::new())
+        } else if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) {
+            Self::OutOfMemory(None)
+        } else if message == UNMATCHED_VERSION_ERROR {
+            Self::EpochRejected
+        } else {
+            Self::Panic { message: truncate_message(message), code: None }
+        }
+    }
+
     /// Whether this is a panic caused by an error from Go's `net` package. The sandbox has no
     /// sockets.
     pub(crate) fn is_network_error(&self) -> bool {
         let Self::Panic { message, .. } = self else {
             return false;
         };
-        let mut calls = ["listen tcp", "listen udp", "listen unix", "dial tcp"].iter();
-        calls.any(|call| message.contains(call))
+        SOCKET_CALLS.iter().any(|call| message.contains(call))
     }
 }
 
@@ -88,13 +99,15 @@ impl Waiting {
             all[place].count += 1;
             return Some(place);
         }
-        let place = Some(all.len()).filter(|len| *len < MAX_BLOCKED_LOCATIONS)?;
+        if all.len() >= MAX_BLOCKED_LOCATIONS {
+            return None;
+        }
         all.push(self);
-        Some(place)
+        Some(all.len() - 1)
     }
 
     fn is_same_site(&self, other: &Self) -> bool {
-        (&self.code, &self.state) == (&other.code, &other.state)
+        self.code == other.code && self.state == other.state
     }
 
     /// Returns a key that sorts the most likely cause of a timeout first. `has_lock` indicates
@@ -105,14 +118,17 @@ impl Waiting {
     /// pile up behind the lock. If `has_lock` is false, the goroutines that block the test come
     /// first.
     fn sort_key(&self, has_lock: bool) -> (u8, bool, u32) {
-        let rank = match self.state.as_str() {
-            _ if !has_lock => 0,
-            _ if self.waits_to_send() => 0,
-            _ if self.waits_for_lock() => 1,
-            _ => 2,
+        if !has_lock {
+            return (0, !self.is_test, u32::MAX - self.count);
+        }
+        let rank = if self.waits_to_send() {
+            0
+        } else if self.waits_for_lock() {
+            1
+        } else {
+            2
         };
-        let count = if has_lock { self.count } else { u32::MAX - self.count };
-        (rank, !self.is_test, count)
+        (rank, !self.is_test, self.count)
     }
 }
 
@@ -198,18 +214,11 @@ impl GoOutput {
             return;
         }
         let text = line.trim();
-        let message = ["panic:", "fatal error:"];
-        if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
+        let panic = text.strip_prefix("panic:").or_else(|| text.strip_prefix("fatal error:"));
+        if let Some(message) = panic {
             let message = message.split(RECOVERED_MARKER).next().unwrap_or_default().trim();
             self.is_deadlocked = message == DEADLOCK_MESSAGE;
-            self.crash = Some(match message {
-                _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
-                _ if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) => {
-                    Crash::OutOfMemory(None)
-                }
-                UNMATCHED_VERSION_ERROR => Crash::EpochRejected,
-                _ => Crash::Panic { message: truncate_message(message), code: None },
-            });
+            self.crash = Some(Crash::from_message(message));
         // Use `contains`, because the student's output may precede the result on the same line.
         } else if text.contains("--- PASS: Test") {
             self.has_passed = true;
@@ -220,15 +229,18 @@ impl GoOutput {
         } else if let Some((_, rest)) = text.split_once(UNEXPORTED_FIELD_MARKER)
             && let [field, "of", owner, ..] = rest.split(' ').collect::<Vec<_>>()[..]
         {
-            let earlier = self.unexported_field.take();
-            self.unexported_field = earlier.or_else(|| find_field(&program.files, owner, field));
+            if self.unexported_field.is_none() {
+                self.unexported_field = find_field(&program.files, owner, field);
+            }
         } else if !self.has_failed && is_test_log_line(text) {
             // A unit test continues after `t.Errorf`, and its first failure causes the later ones.
             // Other tests stop at `t.Fatalf`, so their earlier lines are only logs.
-            let first = self.reason.take().filter(|_| program.has_unit_tests());
-            self.reason = first.or_else(|| Some(truncate_message(text)));
+            if self.reason.is_none() || !program.has_unit_tests() {
+                self.reason = Some(truncate_message(text));
+            }
         } else if let Some(error) = text.strip_prefix("Error:")
-            && let Some(place) = self.last.as_ref().and_then(|it| it.strip_prefix("Error Trace:"))
+            && let Some(place) =
+                self.last.as_ref().and_then(|last| last.strip_prefix("Error Trace:"))
         {
             // TinyKV's testify assertions do not abort the test. Keep only the first failure,
             // because it causes the later ones.
@@ -242,17 +254,19 @@ impl GoOutput {
 
     /// Parses the line that starts a goroutine's stack. `rest` follows the word `goroutine`.
     fn read_goroutine_header(&mut self, rest: &str) {
-        let state = rest.split_once('[').and_then(|(_, state)| state.split_once(']'));
-        // The state looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
+        let status = rest
+            .split_once('[')
+            .and_then(|(_, status)| status.split_once(']'))
+            .map_or("", |(status, _)| status);
+        // The status looks like "sync.Mutex.Lock, 2 minutes". Go omits durations under a minute,
         // and lock waits that short are normal.
-        let (state, time) =
-            state.map_or(("", ""), |(state, _)| state.split_once(", ").unwrap_or((state, "")));
-        self.is_long_wait = time.contains("minutes") || self.is_deadlocked && is_lock_state(state);
+        let (state, time) = status.split_once(", ").unwrap_or((status, ""));
+        self.is_long_wait =
+            time.contains("minutes") || (self.is_deadlocked && is_lock_state(state));
         let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
         self.state = (!is_short_lock_wait).then(|| state.to_owned());
         self.place = None;
-        let id = rest.split(' ').next().and_then(|id| id.parse().ok());
-        self.id = id.unwrap_or(0);
+        self.id = rest.split(' ').next().and_then(|id| id.parse().ok()).unwrap_or(0);
         self.goroutines += 1;
     }
 
@@ -266,32 +280,42 @@ impl GoOutput {
         if let (Some(Crash::Timeout(all)), Some(place)) = (&mut self.crash, self.place) {
             all[place].is_test |= is_test_frame(line) || is_pending_request;
         }
-        if !line.starts_with('\t') {
-            self.detect_harness_abort(line);
-            self.function = parse_function_name(line).to_owned();
-            self.package = parse_package_name(line).map(str::to_owned);
-            if !line.starts_with(CREATED_BY_PREFIX) {
-                let holders = self.holders.for_goroutine(self.id);
-                holders.for_each(|holder| holder.record_stack_frame(&self.function));
-            }
-            let is_harness_panic = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
-            if line.starts_with(TEST_RUNNER_FRAME) && is_harness_panic && self.goroutines == 1 {
-                self.harness_aborted.get_or_insert(true);
-            }
-            return;
+        if line.starts_with('\t') {
+            self.read_location_line(program, line);
+        } else {
+            self.read_function_line(line);
         }
+    }
+
+    /// Parses the first line of a stack frame, which names the function.
+    fn read_function_line(&mut self, line: &str) {
+        self.detect_harness_abort(line);
+        self.function = parse_function_name(line).to_owned();
+        self.package = parse_package_name(line).map(str::to_owned);
+        if !line.starts_with(CREATED_BY_PREFIX) {
+            for holder in self.holders.for_goroutine(self.id) {
+                holder.record_stack_frame(&self.function);
+            }
+        }
+        let is_harness_panic = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
+        if line.starts_with(TEST_RUNNER_FRAME) && is_harness_panic && self.goroutines == 1 {
+            self.harness_aborted.get_or_insert(true);
+        }
+    }
+
+    /// Parses the second line of a stack frame, which names the file and the line.
+    fn read_location_line(&mut self, program: &Program, line: &str) {
         let Some((code, is_own)) = self.parse_frame(program, line) else {
             return;
         };
         self.record_panic_frame(&code, is_own);
-        let Some(state) = self.state.clone().filter(|_| is_own) else {
-            return;
-        };
-        if is_lock_helper(&self.function) || is_assertion(&self.function) {
+        if !is_own || is_lock_helper(&self.function) || is_assertion(&self.function) {
             return;
         }
         // The first frame in the student's code is the goroutine's location.
-        self.state = None;
+        let Some(state) = self.state.take() else {
+            return;
+        };
         match &mut self.crash {
             // After a fatal error, Go dumps all goroutines. Only the first one caused it.
             Some(Crash::Panic { code: found, .. } | Crash::OutOfMemory(found))
@@ -301,8 +325,9 @@ impl GoOutput {
             }
             Some(Crash::Timeout(all)) => {
                 let waiting = Waiting::new(state, code);
-                let holders = self.holders.for_goroutine(self.id);
-                holders.for_each(|holder| holder.record_blocked_location(&waiting));
+                for holder in self.holders.for_goroutine(self.id) {
+                    holder.record_blocked_location(&waiting);
+                }
                 self.place = waiting.add_to(all);
             }
             _ => {}
@@ -311,8 +336,10 @@ impl GoOutput {
 
     /// Records `frame` if it belongs to the goroutine that crashed the program.
     fn record_panic_frame(&mut self, frame: &Code, is_own: bool) {
-        let is_panic = self.goroutines == 1 && !matches!(self.crash, Some(Crash::Timeout(_)));
-        let Some(package) = self.package.as_ref().filter(|_| is_panic) else {
+        if self.goroutines != 1 || matches!(self.crash, Some(Crash::Timeout(_))) {
+            return;
+        }
+        let Some(package) = &self.package else {
             return;
         };
         if let Some(Crash::Panic { code: Some(code), .. }) = &mut self.crash
@@ -334,9 +361,9 @@ impl GoOutput {
             return;
         }
         if line.contains(TINYKV_HARNESS_PATH) {
-            let reads = RESPONSE_READERS.iter().any(|name| line.contains(name));
+            let reads_response = RESPONSE_READERS.iter().any(|name| line.contains(name));
             let is_wrong = message.contains(WRONG_RESPONSE_MARKER)
-                || reads && message.contains("runtime error");
+                || (reads_response && message.contains("runtime error"));
             self.harness_aborted = Some(code.is_none() && !is_wrong);
         } else if line.contains(TINYKV_STORE_PATH) {
             self.harness_aborted = Some(false);
@@ -358,7 +385,8 @@ impl GoOutput {
 
     /// Handles the program's exit. It is a crash if the student's code caused it.
     pub(crate) fn on_exit(&mut self, program: &Program) {
-        let is_apply_error = self.last.as_ref().is_some_and(|it| it.contains(APPLY_ERROR_MARKER));
+        let is_apply_error =
+            self.last.as_ref().is_some_and(|last| last.contains(APPLY_ERROR_MARKER));
         if self.crash.is_none() && !self.has_failed && !is_apply_error {
             self.crash = self.ending.student_fatal_call(program).map(Crash::Fatal);
         }
@@ -406,7 +434,7 @@ impl GoOutput {
             let has_lock = all.iter().any(Waiting::waits_for_lock);
             // Ignore idle goroutines. Every server has some that wait for timers or for work.
             let has_test = all.iter().any(|entry| entry.is_test);
-            all.retain(|entry| has_lock || entry.is_test || !has_test && entry.waits_to_send());
+            all.retain(|entry| has_lock || entry.is_test || (!has_test && entry.waits_to_send()));
             all.sort_by_key(|entry| entry.sort_key(has_lock));
             if has_lock {
                 for entry in self.holders.locations(end_us).chain(std::mem::take(all)) {
@@ -436,26 +464,30 @@ fn is_lock_helper(function: &str) -> bool {
 
 /// Whether this line came from `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
 fn is_test_log_line(text: &str) -> bool {
-    let place = text.split_once(".go:").and_then(|(file, rest)| {
-        let (number, _) = rest.split_once(": ")?;
-        Some((file, number))
-    });
-    place.is_some_and(|(file, number)| {
-        let is_name = file.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-        is_name && number.bytes().all(|byte| byte.is_ascii_digit())
-    })
+    let Some((file, rest)) = text.split_once(".go:") else {
+        return false;
+    };
+    let Some((number, _)) = rest.split_once(": ") else {
+        return false;
+    };
+    file.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+        && number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Extracts the bare function name from a line such as `6.5840/raft1.(*Raft).Snapshot(0xc0, 0x9)`.
 fn parse_function_name(line: &str) -> &str {
     let line = line.strip_prefix(CREATED_BY_PREFIX).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
-    let name = line.rfind('(').filter(|_| line.ends_with(')')).map_or(line, |at| &line[..at]);
-    let name = name.rsplit('/').next().unwrap_or(name);
+    let without_arguments = match line.rsplit_once('(') {
+        Some((name, _)) if line.ends_with(')') => name,
+        _ => line,
+    };
+    let mut name = without_arguments.rsplit('/').next().unwrap_or(without_arguments);
     // Anonymous functions are named after the enclosing function.
-    let ends = [".func", ".gowrap", ".deferwrap", "-range", "-fm"];
-    let end = ends.iter().filter_map(|end| name.find(end)).min();
-    let name = end.map_or(name, |end| &name[..end]);
+    let closure_markers = [".func", ".gowrap", ".deferwrap", "-range", "-fm"];
+    if let Some(end) = closure_markers.iter().filter_map(|marker| name.find(marker)).min() {
+        name = &name[..end];
+    }
     let name = name.strip_suffix("[...]").unwrap_or(name);
     let name = name.rsplit('.').next().unwrap_or(name);
     // Strip the prefix that raftkit adds to the student's functions when it instruments them.
@@ -468,8 +500,10 @@ fn parse_package_name(line: &str) -> Option<&str> {
     if line.starts_with("raftkit/hooks/") || line.starts_with("raftkit/internal/") {
         return Some("raftkit");
     }
-    let name = line.split('(').next()?.rsplit('/').next()?;
-    name.split('.').next().filter(|_| !line.starts_with(CREATED_BY_PREFIX))
+    if line.starts_with(CREATED_BY_PREFIX) {
+        return None;
+    }
+    line.split('(').next()?.rsplit('/').next()?.split('.').next()
 }
 
 fn truncate_message(text: &str) -> String {

@@ -52,25 +52,27 @@ impl Holders {
     /// Records the lock holder that a trace event reports, if any. The first event of a new poll
     /// discards the holders from the previous poll.
     pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
-        let (us, Line::LockHeld { goroutine, causes }) = (timed.us, &timed.line) else {
+        let Line::LockHeld { goroutine, causes } = &timed.line else {
             return;
         };
-        if us > self.us.saturating_add(POLL_INTERVAL_US / 2) {
-            (self.us, self.all) = (us, Vec::new());
+        if timed.us > self.us.saturating_add(POLL_INTERVAL_US / 2) {
+            self.us = timed.us;
+            self.all.clear();
         }
-        if self.all.len() < MAX_HOLDERS {
-            self.all.extend(causes.location().map(|locked| Holder {
+        if self.all.len() < MAX_HOLDERS
+            && let Some(locked) = causes.location()
+        {
+            self.all.push(Holder {
                 goroutine: *goroutine,
                 locked,
                 blocked_at: None,
                 is_inside: false,
-            }));
+            });
         }
     }
 
     pub(crate) fn for_goroutine(&mut self, goroutine: u64) -> impl Iterator<Item = &mut Holder> {
-        let all = self.all.iter_mut();
-        all.filter(move |holder| holder.goroutine == goroutine)
+        self.all.iter_mut().filter(move |holder| holder.goroutine == goroutine)
     }
 
     /// Returns the source locations of the lock holders for a run that ended at `end_us`. Returns
@@ -80,7 +82,7 @@ impl Holders {
         // A test can end just before the next poll, so allow one interval plus a margin.
         let is_still_held =
             end_us <= self.us.saturating_add(POLL_INTERVAL_US + POLL_INTERVAL_US / 10);
-        let all = self.all.into_iter().filter(move |_| is_still_held);
-        all.flat_map(Holder::locations)
+        let held = if is_still_held { self.all } else { Vec::new() };
+        held.into_iter().flat_map(Holder::locations)
     }
 }

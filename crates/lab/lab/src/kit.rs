@@ -23,9 +23,10 @@ impl KitLink {
     #[must_use]
     pub fn parse(fragment: &str) -> Option<Self> {
         let (port, token) = fragment.strip_prefix("#kit=")?.split_once('-')?;
-        let is_token = token.len() == TOKEN_LEN && token.bytes().all(|it| it.is_ascii_hexdigit());
-        let (port, token) = (port.parse().ok()?, token.to_owned());
-        is_token.then_some(Self { port, token })
+        if token.len() != TOKEN_LEN || !token.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return None;
+        }
+        Some(Self { port: port.parse().ok()?, token: token.to_owned() })
     }
 
     /// The URL of the [`KitStatus`]. The kit delays its response while its version is `after`.
@@ -93,8 +94,7 @@ impl KitStatus {
 pub fn kit_for_page(kit: &[u8], page_url: &str) -> Option<Vec<u8>> {
     // A JSON string is also a Go string literal.
     let setting = format!("\nfunc init() {{ playgroundURL = {} }}\n", json!(page_url));
-    let is_kit = kit.starts_with(KIT_HEADER);
-    is_kit.then(|| [kit, setting.as_bytes()].concat())
+    kit.starts_with(KIT_HEADER).then(|| [kit, setting.as_bytes()].concat())
 }
 
 #[cfg(test)]
@@ -119,7 +119,7 @@ mod tests {
     #[test]
     fn status_may_lack_error_and_program() {
         let status = KitStatus::read(br#"{"version":7,"building":true}"#);
-        assert!(status.is_some_and(|it| it.is_building && it.program.is_none()));
+        assert!(status.is_some_and(|status| status.is_building && status.program.is_none()));
         assert_eq!(KitStatus::read(b"<html>"), None);
     }
 

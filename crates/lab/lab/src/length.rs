@@ -21,8 +21,8 @@ impl Length {
         let moments = cause.map_or(&[][..], Cause::moments);
         let last = moments.iter().map(|moment| moment.us).max();
         let us = last.unwrap_or(end_ms.saturating_mul(1_000));
-        let faults = actions.actions_until(us).iter();
-        let faults = faults.filter(|action| action.fault.is_injection()).count();
+        let faults =
+            actions.actions_until(us).iter().filter(|action| action.fault.is_injection()).count();
         Self { faults: u32::try_from(faults).unwrap_or(u32::MAX), ms: us / 1_000 }
     }
 }

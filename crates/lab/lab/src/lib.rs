@@ -50,11 +50,11 @@ pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;
 pub use self::search::{
-    Bug, BugStatus, BugTest, EarlierBug, Progress, Search, TestCount, round_robin,
+    Bug, BugStatus, BugTest, EarlierBug, Search, SearchProgress, TestCount, round_robin,
 };
 pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};
 pub use self::tester_check::TesterCheck;
 pub use self::topic::Topic;
 pub use self::verdict::Verdict;
-pub use trace::Outcome;
+pub use trace::OperationOutcome;
 pub use wasi_host::Machine;

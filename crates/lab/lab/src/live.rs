@@ -4,7 +4,7 @@
 //! A run is determined by its starting point and the user's timestamped control commands
 //! (orders), so rewinding is implemented by replaying from the start.
 
-use trace::{Line, OperationStep};
+use trace::{Line, OperationStep, Timed};
 use trace_check::{TraceChecker, TraceViolation};
 use types::action::{Action, Misuse};
 use wasi_host::Machine;
@@ -121,15 +121,18 @@ impl<M: Machine + ?Sized> Live<M> {
     }
 
     fn restart(&mut self) {
-        let mut driver = None;
-        let settings = match self.begin.clone() {
-            Begin::Servers { seed, servers, delay_us } => {
+        let driver = match &self.begin {
+            Begin::Test { plan: Some(plan), .. } => Some(Driver::new(plan.clone())),
+            _ => None,
+        };
+        let settings = match (&self.begin, &driver) {
+            (&Begin::Servers { seed, servers, delay_us }, _) => {
                 settings_without_test(seed, servers, delay_us)
             }
-            Begin::Test { schedule, plan, .. } => settings_for_takeover(match plan {
-                Some(plan) => driver.insert(Driver::new(plan)).settings(),
-                None => schedule.settings(&self.program),
-            }),
+            (Begin::Test { .. }, Some(driver)) => settings_for_takeover(driver.settings()),
+            (Begin::Test { schedule, .. }, None) => {
+                settings_for_takeover(schedule.settings(&self.program))
+            }
         };
         self.machine.start(&settings);
         self.executed = 0;
@@ -201,8 +204,8 @@ impl<M: Machine + ?Sized> Live<M> {
             Begin::Test { us, .. } if !self.run.is_taken_over => us.saturating_sub(now),
             _ => ORDER_INTERVAL_US - now % ORDER_INTERVAL_US,
         };
-        let driver = self.run.driver.as_mut();
-        let limit = driver.map_or(SLICE_US, |driver| driver.act(&mut *self.machine));
+        let limit =
+            self.run.driver.as_mut().map_or(SLICE_US, |driver| driver.act(&mut *self.machine));
         let slice = u32::try_from(left).map_or(limit, |left| left.min(limit));
         let end = self.machine.step(slice);
         self.read_output();
@@ -220,7 +223,8 @@ impl<M: Machine + ?Sized> Live<M> {
             return;
         };
         if !self.run.is_taken_over && self.now_us() >= us {
-            (self.run.is_taken_over, self.run.driver) = (true, None);
+            self.run.is_taken_over = true;
+            self.run.driver = None;
             if self.program.is_tinykv() {
                 self.run.checker.check_history();
             }
@@ -274,23 +278,41 @@ impl Run {
         if let (Some(driver), Some(timed)) = (&mut self.driver, &timed) {
             driver.observe(timed);
         }
-        let event = timed.map(|timed| (timed.group, timed.line));
-        if let Some((_, Line::Operation { step, .. })) = &event
-            && matches!(step, OperationStep::End { .. })
+        if let Some(Timed {
+            line: Line::Operation { step: OperationStep::End { .. }, .. }, ..
+        }) = &timed
         {
             self.checker.check_history();
         }
         self.has_violation = self.has_violation || self.checker.has_violation();
+        if let Some(timed) = &timed {
+            self.track_servers(timed);
+        }
+    }
+
+    /// Records that a server has started or stopped.
+    fn track_servers(&mut self, timed: &Timed<'_>) {
         // In TinyKV, peer events do not indicate whether the store is running.
-        let (server, is_up, size) = match event {
-            Some((0, Line::Start { server, size, .. })) => (server, true, size.min(MAX_SERVERS)),
-            Some((0, Line::Crash { server, .. })) => (server, false, 0),
-            Some((_, Line::StoreStatus { store, is_up })) if store < MAX_SERVERS => {
-                (store, is_up, store + 1)
+        let is_tinykv_peer = timed.group != 0;
+        match timed.line {
+            Line::Start { server, size, .. } if !is_tinykv_peer => {
+                self.ensure_servers(size.min(MAX_SERVERS));
+                self.set_up(server, true);
             }
-            _ => return,
-        };
-        self.is_up.resize(self.is_up.len().max(size as usize), false);
+            Line::Crash { server, .. } if !is_tinykv_peer => self.set_up(server, false),
+            Line::StoreStatus { store, is_up } if store < MAX_SERVERS => {
+                self.ensure_servers(store + 1);
+                self.set_up(store, is_up);
+            }
+            _ => {}
+        }
+    }
+
+    fn ensure_servers(&mut self, count: u32) {
+        self.is_up.resize(self.is_up.len().max(count as usize), false);
+    }
+
+    fn set_up(&mut self, server: u32, is_up: bool) {
         if let Some(known) = self.is_up.get_mut(server as usize) {
             *known = is_up;
         }

@@ -15,13 +15,9 @@ pub(crate) struct TestOrder {
 /// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
 #[must_use]
 pub fn part_suffix(test: &str) -> &str {
-    let ends = |length: usize| {
-        let at = test.len().checked_sub(length)?;
-        let mut bytes = test.as_bytes()[at..].iter();
-        let is_digit = matches!(bytes.next(), Some(b'1'..=b'9'));
-        (is_digit && bytes.all(u8::is_ascii_uppercase)).then(|| &test[at..])
-    };
-    ends(2).or_else(|| ends(3)).unwrap_or_default()
+    let letters = test.bytes().rev().take_while(u8::is_ascii_uppercase).count();
+    let has_digit = matches!(test.bytes().rev().nth(letters), Some(b'1'..=b'9'));
+    if has_digit && (1..=2).contains(&letters) { &test[test.len() - letters - 1..] } else { "" }
 }
 
 /// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if the name has no suffix.
@@ -35,30 +31,44 @@ impl Program {
     /// Whether the part with this name is still the course's skeleton.
     #[must_use]
     pub fn is_skeleton(&self, part: &str) -> bool {
-        self.skeleton.iter().any(|it| part.ends_with(it))
+        self.skeleton.iter().any(|suffix| part.ends_with(suffix))
     }
 
     /// The indexes of the tests that need a part that the student has not started.
     #[must_use]
     pub fn unstarted_tests(&self) -> BTreeSet<u16> {
-        let tests = (0..).zip(&self.tests);
-        let tests = tests.filter(|(_, name)| self.is_skeleton(part_name(name)));
-        let mut tests: BTreeSet<u16> = tests.map(|(nth, _)| nth).collect();
+        let mut tests: BTreeSet<u16> = (0..)
+            .zip(&self.tests)
+            .filter(|(_, name)| self.is_skeleton(part_name(name)))
+            .map(|(index, _)| index)
+            .collect();
         // The kit's own test needs all parts.
-        tests.extend(self.kit_test_index().filter(|_| !tests.is_empty()));
+        if !tests.is_empty() {
+            tests.extend(self.kit_test_index());
+        }
         tests
     }
 
     /// The position of each test in the lab.
     pub(crate) fn test_order(&self) -> Vec<TestOrder> {
-        let suffixes = || self.tests.iter().map(|test| part_suffix(test));
-        let order = |test: &String| TestOrder {
-            part: match part_suffix(test) {
-                "" => self.tests.len(),
-                own => suffixes().filter(|it| !it.is_empty() && *it < own).count(),
-            },
-            is_generated: test.starts_with(GENERATED_TEST_PREFIX),
-        };
-        self.tests.iter().map(order).collect()
+        self.tests
+            .iter()
+            .map(|test| TestOrder {
+                part: self.part_position(part_suffix(test)),
+                is_generated: test.starts_with(GENERATED_TEST_PREFIX),
+            })
+            .collect()
+    }
+
+    /// The number of tests that come before the part with this suffix.
+    fn part_position(&self, suffix: &str) -> usize {
+        if suffix.is_empty() {
+            return self.tests.len();
+        }
+        self.tests
+            .iter()
+            .map(|test| part_suffix(test))
+            .filter(|other| !other.is_empty() && *other < suffix)
+            .count()
     }
 }

@@ -82,8 +82,9 @@ impl Program {
     /// Whether the student wrote this file, as opposed to the course's tests and helpers.
     #[must_use]
     pub fn is_student_file(&self, file: &str) -> bool {
-        let exists = self.files.contains_key(file);
-        exists && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
+        self.files.contains_key(file)
+            && !file.ends_with("_test.go")
+            && !COURSE_FILES.contains(&file)
     }
 
     /// Whether `file` is one of the student's files and may define `function`. The file name alone
@@ -92,7 +93,8 @@ impl Program {
     pub(crate) fn may_define_function(&self, file: &str, function: &str) -> bool {
         let lines = self.files.get(file).map_or("", String::as_str).lines();
         let mut headers = lines.filter(|line| line.trim_start().starts_with("func")).peekable();
-        let declares = |header: &str| header.split([' ', '(', ')', '[']).any(|it| it == function);
+        let declares =
+            |header: &str| header.split([' ', '(', ')', '[']).any(|word| word == function);
         self.is_student_file(file) && (headers.peek().is_none() || headers.any(declares))
     }
 
@@ -109,9 +111,7 @@ impl Program {
 
     /// Finds the declaration of a function in the student's code.
     fn find_declaration(&self, function: &str) -> Option<Code> {
-        let files = self.files.iter();
-        let mut own = files.filter(|(file, _)| self.is_student_file(file));
-        own.find_map(|(file, text)| {
+        self.files.iter().filter(|(file, _)| self.is_student_file(file)).find_map(|(file, text)| {
             let (line, _) = function_declarations(text).find(|(_, name)| *name == function)?;
             Some(locate_line(file, line, &self.files))
         })

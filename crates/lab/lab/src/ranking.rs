@@ -7,9 +7,20 @@ use i18n::Message;
 use crate::part::TestOrder;
 use crate::{Bug, BugTest, Cause, Crash, TestCount, Waiting};
 
+/// Sorts after every part and every test.
+const LAST: usize = usize::MAX;
+
 impl BugTest {
     const fn failed(&self) -> u32 {
         self.runs - self.passed
+    }
+
+    /// Whether the test usually fails, often because of this bug, and even without injected delays.
+    /// `count` has the results of all its runs.
+    fn is_blocked(&self, count: &TestCount) -> bool {
+        let usually_fails = count.failed >= 2 * (count.passed + count.broken);
+        let is_frequent_cause = 4 * self.failed() >= count.failed;
+        usually_fails && is_frequent_cause && self.recorded_runs().any(|run| !run.has_delays())
     }
 }
 
@@ -18,11 +29,12 @@ impl Bug {
     /// comes earlier in `all`.
     #[must_use]
     pub fn related_failures(&self, all: &[Self]) -> Vec<Message> {
-        let mut above = all.iter().take_while(|other| other.first != self.first);
-        let cause = above.find(|other| other.precedes(self));
-        let follows = cause.map(|bug| bug.cause.follows_note());
-        let followed_by = self.context.describe_consequences();
-        follows.into_iter().chain(followed_by).collect()
+        let follows = all
+            .iter()
+            .take_while(|other| other.first != self.first)
+            .find(|other| other.precedes(self))
+            .map(|bug| bug.cause.follows_note());
+        follows.into_iter().chain(self.context.describe_consequences()).collect()
     }
 
     /// Whether `other` follows this bug in some run, and never the other way around. A bug cannot
@@ -42,7 +54,7 @@ impl Bug {
         match &self.cause {
             Cause::Rule(violation) => {
                 violation.is_minor()
-                    || violation.is_often_harmless() && self.context.consequences.is_empty()
+                    || (violation.is_often_harmless() && self.context.consequences.is_empty())
             }
             cause => matches!(cause, Cause::DataRace(_)),
         }
@@ -51,68 +63,80 @@ impl Bug {
     /// Whether most runs of the course's tests that have this bug pass anyway. Such a violation is
     /// also present in runs that fail for other reasons.
     fn is_mostly_harmless(&self, tests: &[TestOrder]) -> bool {
-        let is_course_test = |it: &&BugTest| {
-            let order = tests.get(usize::from(it.test));
-            order.is_some_and(|order| !order.is_generated)
-        };
-        let all = self.tests.iter().filter(is_course_test);
-        all.clone().map(|it| it.passed).sum::<u32>() >= all.map(BugTest::failed).sum()
+        let passed: u32 = self.course_tests(tests).map(|(test, _)| test.passed).sum();
+        let failed: u32 = self.course_tests(tests).map(|(test, _)| test.failed()).sum();
+        passed >= failed
+    }
+
+    /// The tests that expose this bug, each with its position in the lab.
+    fn ordered_tests(&self, tests: &[TestOrder]) -> impl Iterator<Item = (&BugTest, TestOrder)> {
+        self.tests.iter().filter_map(|test| Some((test, *tests.get(usize::from(test.test))?)))
+    }
+
+    /// Like [`Self::ordered_tests`], but without generated tests.
+    fn course_tests(&self, tests: &[TestOrder]) -> impl Iterator<Item = (&BugTest, TestOrder)> {
+        self.ordered_tests(tests).filter(|(_, order)| !order.is_generated)
     }
 
     /// The part and the index of the first test that usually fails, and often because of this bug.
     /// The student sees that failure with `go test` too, and is most likely working on it. Both are
-    /// `usize::MAX` if there is no such test.
+    /// [`LAST`] if there is no such test.
     fn blocked_test(
         &self,
         bugs: &[Self],
         tests: &[TestOrder],
         counts: &[TestCount],
     ) -> (usize, usize) {
-        // A frequent violation comes first in most runs, and is then recorded instead of a crash.
         let is_crash = matches!(self.cause, Cause::Crash(_));
-        let hides = |it: &&Self| {
-            is_crash && it.context.leads_to(&self.cause) && it.is_mostly_harmless(tests)
+        if !is_crash && (self.cause == Cause::Failed || self.is_mostly_harmless(tests)) {
+            return (LAST, LAST);
+        }
+        // A frequent violation comes first in most runs, and is then recorded instead of a crash.
+        let hides_crash = |other: &&Self| {
+            is_crash && other.context.leads_to(&self.cause) && other.is_mostly_harmless(tests)
         };
-        let all = bugs.iter().filter(hides).chain([self]);
-        let all = all.flat_map(|bug| &bug.tests).filter_map(|it| {
-            let nth = usize::from(it.test);
-            let order = tests.get(nth).filter(|order| !order.is_generated)?;
-            Some((it, order.part, counts.get(nth)?))
-        });
-        let is_harmful = is_crash || self.cause != Cause::Failed && !self.is_mostly_harmless(tests);
-        let blocked = all.filter(|(it, _, count)| {
-            let usually_fails = count.failed >= 2 * (count.passed + count.broken);
-            let occurs_without_delays = it.recorded_runs().any(|run| !run.has_delays());
-            is_harmful && occurs_without_delays && usually_fails && 4 * it.failed() >= count.failed
-        });
         // One failed run is too small a sample, and unit tests are ordered by topic.
-        let position = |it: &BugTest| match self.cause {
-            Cause::UnitTest(_) => usize::MAX,
-            _ if it.failed() < 2 => usize::MAX,
-            _ => it.test.into(),
+        let is_unit_test = matches!(self.cause, Cause::UnitTest(_));
+        let position = |test: &BugTest| {
+            if is_unit_test || test.failed() < 2 { LAST } else { usize::from(test.test) }
         };
-        let first = blocked.map(|(it, part, _)| (part, position(it))).min();
-        first.unwrap_or((usize::MAX, usize::MAX))
+        bugs.iter()
+            .filter(hides_crash)
+            .chain([self])
+            .flat_map(|bug| bug.course_tests(tests))
+            .filter(|(test, _)| {
+                counts.get(usize::from(test.test)).is_some_and(|count| test.is_blocked(count))
+            })
+            .map(|(test, order)| (order.part, position(test)))
+            .min()
+            .unwrap_or((LAST, LAST))
+    }
+
+    /// Whether the cause points at a particular mistake, as opposed to a lack of progress.
+    fn is_specific(&self) -> bool {
+        match &self.cause {
+            Cause::Crash(Crash::Timeout(all)) => all.iter().any(Waiting::waits_for_lock),
+            Cause::Crash(_) => self.cause.code().is_some() || self.context.has_hint(),
+            cause => cause.rank() <= Cause::Hang.rank(),
+        }
     }
 
     /// Sort key for bugs that never occur in the same run. Students solve a lab part by part, and
     /// first want to know why a test of the course fails. Bugs in later parts are often just
     /// missing code.
     fn sort_key(&self, tests: &[TestOrder]) -> impl Ord + use<> {
-        let first_part = |counts: &dyn Fn(&BugTest, &TestOrder) -> bool| {
-            let all = self.tests.iter();
-            let all = all.filter_map(|it| Some((it, tests.get(usize::from(it.test))?)));
-            let parts = all.filter(|(it, order)| counts(it, order));
-            parts.map(|(_, order)| order.part).min().unwrap_or(usize::MAX)
-        };
-        let is_specific = match &self.cause {
-            Cause::Crash(Crash::Timeout(all)) => all.iter().any(Waiting::waits_for_lock),
-            Cause::Crash(_) => self.cause.code().is_some() || self.context.has_hint(),
-            cause => cause.rank() <= Cause::Hang.rank(),
-        };
-        let explained =
-            first_part(&|it, order| is_specific && !order.is_generated && 2 * it.passed < it.runs);
-        let exposed = first_part(&|it, _| !self.is_minor() || it.passed < it.runs);
+        let explained_part = self
+            .course_tests(tests)
+            .filter(|(test, _)| self.is_specific() && 2 * test.passed < test.runs)
+            .map(|(_, order)| order.part)
+            .min()
+            .unwrap_or(LAST);
+        let exposed_part = self
+            .ordered_tests(tests)
+            .filter(|(test, _)| !self.is_minor() || test.failed() > 0)
+            .map(|(_, order)| order.part)
+            .min()
+            .unwrap_or(LAST);
         let kind = match &self.cause {
             // A violation that does no damage must not displace a crash, but it can explain a
             // stall.
@@ -122,10 +146,14 @@ impl Bug {
             cause => (cause.rank(), 0),
         };
         // A crash in a generated run probably also fails a test that has not run yet.
-        let mut failures = self.context.consequences.iter().chain([&self.cause]);
-        let crashes = failures.any(|it| matches!(it, Cause::Crash(_)) && it.code().is_some());
-        let is_likely = explained < usize::MAX || crashes;
-        (explained, !is_likely, exposed, kind, Reverse(self.tests.len()))
+        let crashes = self
+            .context
+            .consequences
+            .iter()
+            .chain([&self.cause])
+            .any(|cause| matches!(cause, Cause::Crash(_)) && cause.code().is_some());
+        let is_likely = explained_part != LAST || crashes;
+        (explained_part, !is_likely, exposed_part, kind, Reverse(self.tests.len()))
     }
 }
 
@@ -137,10 +165,11 @@ pub(crate) fn rank_bugs(bugs: &mut [Bug], tests: &[TestOrder], counts: &[TestCou
         let rest = &bugs[start..];
         let key = |nth: &usize| {
             let bug = &rest[*nth];
-            let blocked_test = |it: &Bug| it.blocked_test(bugs, tests, counts);
-            let (part, test) = blocked_test(bug);
-            let is_cause = |it: &Bug| it.precedes(bug) && blocked_test(it).0 == part;
-            (part, rest.iter().any(is_cause), test, bug.sort_key(tests))
+            let (part, test) = bug.blocked_test(bugs, tests, counts);
+            let follows_another = rest.iter().any(|other| {
+                other.precedes(bug) && other.blocked_test(bugs, tests, counts).0 == part
+            });
+            (part, follows_another, test, bug.sort_key(tests))
         };
         let next = (0..rest.len()).min_by_key(key).unwrap_or(0);
         bugs[start..=start + next].rotate_right(1);

@@ -1,9 +1,11 @@
 //! Derives the result of a run from its output.
 
+use std::mem;
+
 use serde::{Deserialize, Serialize};
 use trace::{Code, Line, Timed};
 use trace_check::{
-    Outcome, Stall, TestActions, TraceChecker, TraceViolation, blame_accessor_caller,
+    Stall, TestActions, TraceChecker, TraceOutcome, TraceViolation, blame_accessor_caller,
 };
 use types::codec;
 use wasi_host::End;
@@ -101,30 +103,36 @@ impl<'a> Observer<'a> {
     pub(crate) fn read_with(&mut self, lines: &[u8], mut on_event: impl FnMut(&Timed<'_>)) {
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
-            if let Some(timed) = self.checker.check_line(line) {
-                on_event(&timed);
-                self.flood.apply(&timed);
-                self.go.holders.apply(&timed);
-                self.go.ending.apply(&timed);
-                self.actions.record(&timed);
-                match &timed.line {
-                    Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
-                    Line::DataRace(causes) => self.race = causes.location(),
-                    Line::BrokenRule { rule, call, causes } if let Some(at) = causes.location() => {
-                        let broken = BrokenRule::new(rule, call, at, self.program);
-                        self.broken_rules.extend(broken);
-                    }
-                    Line::Blocked { state, causes } if let Some(code) = causes.location() => {
-                        Waiting::new((*state).to_owned(), code).add_to(&mut self.blocked);
-                    }
-                    _ => {}
+            match self.checker.check_line(line) {
+                Some(timed) => {
+                    on_event(&timed);
+                    self.record_event(&timed);
                 }
-            } else {
-                self.go.read(self.program, &String::from_utf8_lossy(line));
+                None => self.go.read(self.program, &String::from_utf8_lossy(line)),
             }
         }
-        if let Some(kept) = self.lines.as_mut().filter(|kept| kept.len() < MAX_TRACE_BYTES) {
+        if let Some(kept) = &mut self.lines
+            && kept.len() < MAX_TRACE_BYTES
+        {
             kept.extend_from_slice(lines);
+        }
+    }
+
+    fn record_event(&mut self, timed: &Timed<'_>) {
+        self.flood.apply(timed);
+        self.go.holders.apply(timed);
+        self.go.ending.apply(timed);
+        self.actions.record(timed);
+        match &timed.line {
+            Line::Completion(_) => self.last_response_ms = Some(timed.us / 1_000),
+            Line::DataRace(causes) => self.race = causes.location(),
+            Line::BrokenRule { rule, call, causes } if let Some(code) = causes.location() => {
+                self.broken_rules.extend(BrokenRule::new(rule, call, code, self.program));
+            }
+            Line::Blocked { state, causes } if let Some(code) = causes.location() => {
+                Waiting::new((*state).to_owned(), code).add_to(&mut self.blocked);
+            }
+            _ => {}
         }
     }
 
@@ -157,52 +165,28 @@ impl<'a> Observer<'a> {
             self.go.on_exit(self.program);
         }
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
-        let is_kit_panic = self.go.is_kit_panic();
-        let is_undecided =
-            is_kit_panic || self.is_stopped || *end == End::Exit(0) && self.go.is_skipped();
-        let (has_failed, has_delays) = (!has_passed && !is_undecided, self.has_delays());
+        let is_skipped = *end == End::Exit(0) && self.go.is_skipped();
+        let has_failed = !(has_passed || is_skipped || self.is_stopped || self.go.is_kit_panic());
         let has_exited = matches!(end, End::Exit(_)) && !self.should_abort() && !self.is_stopped;
-        let reason = self.go.reason(has_exited).filter(|_| !has_passed);
+        let reason = if has_passed { None } else { self.go.reason(has_exited) };
         let tester_line = self.go.ending.tester_line(self.program, reason.as_deref());
-        let mut verdict = self.checker.finish();
-        let by_end = cause_of_end(end, self.program);
-        // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
-        // printed, which is more informative than the trap.
-        let is_aborted = self.go.is_aborted() || is_kit_panic;
-        let unexported = self.go.unexported_field.take();
-        let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
-        let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
-        let is_only_slow = has_delays
-            && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
-        let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout_without_deadlock(cause)));
-        let flood = self.flood.flooding_rpc();
-        // A flood aborts the run, which looks like a timeout.
-        let fatal = flood.map(|call| Cause::Flood(call.to_owned())).or(fatal);
-        let topic = Topic::of_test(self.program, self.schedule.test);
-        let check = || TesterCheck::from_reason(self.program, reason.as_deref()?);
-        let has_location = fatal.as_ref().is_some_and(|it| it.code().is_some());
-        let broken = self.broken_rules.into_iter();
-        let broken = broken.filter(|it| has_failed && (!has_location || it.is_relevant(topic)));
-        let failure = Failure {
-            fatal,
-            has_failed,
-            blocked: self.blocked,
-            broken_rule: broken.min_by_key(|it| !it.is_relevant(topic)),
-            assertion: (topic.map(Cause::UnitTest)).or_else(|| check().map(Cause::TesterCheck)),
-            has_delays,
-            end_us: virtual_ms.saturating_mul(1_000),
-        };
-        let mut all = failure.rank_causes(&mut verdict, self.program).peekable();
+        let unexported_field = self.go.unexported_field.take();
+
+        let failure = self.take_failure(end, virtual_ms, has_failed, reason.as_deref());
+        let mut outcome = self.checker.finish();
+        let mut causes = failure.rank_causes(&mut outcome, self.program).peekable();
         // Lost values can break any rule, but a crash has a location of its own.
-        let is_vague = all.peek().is_some_and(|it| !matches!(it, Cause::Crash(_)));
-        let unexported = unexported.filter(|_| has_failed && is_vague);
-        let cause = unexported.map(Cause::UnexportedField).or_else(|| all.next());
-        let cause = cause.or(self.race.map(Cause::DataRace));
-        let context = cause.as_ref().map_or_else(Default::default, |cause| {
-            let sender = self.flood.locate(&self.program.files).map(Fallback::Hint);
-            let fallback = Fallback::hint(cause, self.program).or(sender);
-            let fallback = fallback.or(tester_line.map(Fallback::Tester));
-            FailureContext::new(cause, fallback, verdict.consequences, all)
+        let is_vague = causes.peek().is_some_and(|cause| !matches!(cause, Cause::Crash(_)));
+        let cause = match unexported_field {
+            Some(field) if has_failed && is_vague => Some(Cause::UnexportedField(field)),
+            _ => causes.next().or(self.race.map(Cause::DataRace)),
+        };
+
+        let context = cause.as_ref().map_or_else(FailureContext::default, |cause| {
+            let fallback = Fallback::hint(cause, self.program)
+                .or_else(|| self.flood.locate(&self.program.files).map(Fallback::Hint))
+                .or(tester_line.map(Fallback::Tester));
+            FailureContext::new(cause, fallback, outcome.consequences, causes)
         });
         RunResult {
             schedule: self.schedule,
@@ -216,6 +200,58 @@ impl<'a> Observer<'a> {
             context,
             story: None,
         }
+    }
+
+    /// Collects what is known about the end of the run, apart from the checker's findings.
+    fn take_failure(
+        &mut self,
+        end: &End,
+        virtual_ms: u64,
+        has_failed: bool,
+        reason: Option<&str>,
+    ) -> Failure {
+        let fatal = self.take_fatal_cause(end, virtual_ms);
+        let has_location = fatal.as_ref().is_some_and(|cause| cause.code().is_some());
+        let topic = Topic::of_test(self.program, self.schedule.test);
+        let broken_rule = self
+            .broken_rules
+            .drain(..)
+            .filter(|rule| has_failed && (!has_location || rule.is_relevant(topic)))
+            .min_by_key(|rule| !rule.is_relevant(topic));
+        let assertion = topic
+            .map(Cause::UnitTest)
+            .or_else(|| TesterCheck::from_reason(self.program, reason?).map(Cause::TesterCheck));
+        Failure {
+            fatal,
+            has_failed,
+            blocked: mem::take(&mut self.blocked),
+            broken_rule,
+            assertion,
+            has_delays: self.has_delays(),
+            end_us: virtual_ms.saturating_mul(1_000),
+        }
+    }
+
+    /// Returns the crash, timeout or flood that ended the run. This consumes Go's output.
+    fn take_fatal_cause(&mut self, end: &End, virtual_ms: u64) -> Option<Cause> {
+        // A flood aborts the run, which looks like a timeout.
+        if let Some(call) = self.flood.flooding_rpc() {
+            return Some(Cause::Flood(call.to_owned()));
+        }
+        if self.go.is_aborted() || self.go.is_kit_panic() {
+            return None;
+        }
+        // After a panic, Go exits with a WebAssembly trap. Prefer the panic message that Go
+        // printed, which is more informative than the trap.
+        let cause = match mem::take(&mut self.go).into_crash(virtual_ms.saturating_mul(1_000)) {
+            Some(crash) => Cause::Crash(crash),
+            None => cause_of_end(end, self.program)?,
+        };
+        let makes_progress =
+            self.last_response_ms.is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
+        let is_only_slow =
+            self.has_delays() && makes_progress && is_timeout_without_deadlock(&cause);
+        (!is_only_slow).then_some(cause)
     }
 }
 
@@ -233,31 +269,51 @@ struct Failure {
 }
 
 impl Failure {
+    /// The location and the message of a crash in the student's code.
+    fn student_crash(&self) -> Option<(&Code, &str)> {
+        match &self.fatal {
+            Some(Cause::Crash(Crash::Panic { message, code: Some(code) })) => Some((code, message)),
+            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
+            _ => None,
+        }
+    }
+
+    /// Whether a deviation from the protocol, which is harmless in itself, can explain the failure.
+    fn is_explained_by(&self, deviation: &TraceViolation, is_certain_stall: bool) -> bool {
+        match &self.fatal {
+            // A tester panics if it cannot decode a snapshot.
+            Some(Cause::Crash(Crash::Panic { code: None, .. })) => deviation.loses_state(),
+            Some(cause) => matches!(cause, Cause::Flood(_)),
+            None => self.has_failed && !is_certain_stall && !self.has_delays,
+        }
+    }
+
+    /// Returns the goroutines that explain `stall`, with the most likely cause first.
+    fn take_blocked(&mut self, stall: &Stall) -> Option<Cause> {
+        let mut blocked = mem::take(&mut self.blocked);
+        // A partitioned candidate waits for votes too, which matters only if elections stop.
+        if !stall.is_election_stuck() {
+            blocked.retain(|waiting| waiting.state != AWAITS_VOTES_STATE);
+        }
+        // Goroutines that only wait for a lock may be waiting for a slow RPC.
+        if blocked.iter().all(Waiting::waits_for_lock) {
+            return None;
+        }
+        blocked.sort_by_key(Waiting::waits_for_lock);
+        Some(Cause::Blocked(blocked))
+    }
+
     /// Returns the possible causes, starting with the root cause.
     fn rank_causes(
         mut self,
-        outcome: &mut Outcome,
+        outcome: &mut TraceOutcome,
         program: &Program,
     ) -> impl Iterator<Item = Cause> + use<> {
-        let crash = match &self.fatal {
-            Some(Cause::Crash(Crash::Panic { message, code })) => {
-                code.as_ref().zip(Some(&**message))
-            }
-            Some(Cause::Crash(Crash::Fatal(code))) => Some((code, "")),
-            _ => None,
-        };
+        let crash = self.student_crash();
         outcome.diagnose(&program.files, crash);
         let stall = outcome.standstill.take().filter(|_| self.has_failed);
-        let is_known = stall.as_ref().is_some_and(Stall::is_certain);
-        let is_stalled = match &self.fatal {
-            // A tester panics if it cannot decode a snapshot.
-            Some(Cause::Crash(Crash::Panic { code: None, .. })) => {
-                (outcome.deviation.as_ref()).is_some_and(TraceViolation::loses_state)
-            }
-            Some(cause) => matches!(cause, Cause::Flood(_)),
-            None => self.has_failed && !is_known && !self.has_delays,
-        };
-        outcome.deviation.take_if(|_| !is_stalled);
+        let is_certain_stall = stall.as_ref().is_some_and(Stall::is_certain);
+        outcome.deviation.take_if(|deviation| !self.is_explained_by(deviation, is_certain_stall));
         let is_stuck = stall.is_some() || self.fatal.is_some();
         outcome.blame_failure(crash.map(|_| self.end_us), is_stuck);
         if let Some(Cause::Crash(Crash::Panic { code: Some(code), message })) = &mut self.fatal
@@ -265,28 +321,22 @@ impl Failure {
         {
             blame_accessor_caller(code, &program.files);
         }
-        let to_cause = |it: Option<TraceViolation>| it.map(|it| Cause::Rule(Box::new(it)));
-        let minor = outcome.broken.take_if(|it| it.is_minor());
-        // A partitioned candidate waits for votes too, which matters only if elections stop.
-        let is_election = stall.as_ref().is_some_and(Stall::is_election_stuck);
-        self.blocked.retain(|it| is_election || it.state != AWAITS_VOTES_STATE);
-        // Goroutines that only wait for a lock may be waiting for a slow RPC.
-        self.blocked.sort_by_key(Waiting::waits_for_lock);
-        let is_blocked = stall.is_some() && !self.blocked.iter().all(Waiting::waits_for_lock);
-        let all = [
-            self.broken_rule.map(|it| Cause::Contract(Box::new(it))),
-            to_cause(outcome.broken.take()),
-            to_cause(outcome.deviation.take()),
+
+        let minor = outcome.broken.take_if(|violation| violation.is_minor());
+        let blocked = stall.as_ref().and_then(|stall| self.take_blocked(stall));
+        let causes = [
+            self.broken_rule.map(|rule| Cause::Contract(Box::new(rule))),
+            outcome.broken.take().map(Cause::from),
+            outcome.deviation.take().map(Cause::from),
             // The harness may panic when it aborts a test. Prefer the underlying cause.
-            self.fatal.filter(|crash| !is_known || !is_harness_failure(crash)),
-            is_blocked.then_some(Cause::Blocked(self.blocked)),
-            to_cause(minor.filter(|_| !is_known)),
-            stall.map(|it| Cause::Standstill(Box::new(it))),
+            self.fatal.filter(|crash| !is_certain_stall || !is_harness_failure(crash)),
+            blocked,
+            minor.filter(|_| !is_certain_stall).map(Cause::from),
+            stall.map(|stall| Cause::Standstill(Box::new(stall))),
             self.has_failed.then(|| self.assertion.unwrap_or(Cause::Failed)),
         ];
         // Injected delays can exceed the lab's time limits, which is not a bug.
-        let all = all.into_iter().flatten();
-        all.filter(move |cause| cause.is_certain() || !self.has_delays)
+        causes.into_iter().flatten().filter(move |cause| cause.is_certain() || !self.has_delays)
     }
 }
 
@@ -344,8 +394,7 @@ impl RunResult {
     /// microseconds.
     pub fn output(&self) -> impl Iterator<Item = (u64, &[u8])> {
         let mut us = 0;
-        let lines = trace::lines(&self.lines).filter(|line| !line.is_empty());
-        lines.filter_map(move |line| {
+        trace::lines(&self.lines).filter(|line| !line.is_empty()).filter_map(move |line| {
             let Some(timed) = Timed::parse(line) else {
                 return Some((us, line));
             };

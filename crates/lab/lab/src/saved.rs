@@ -28,10 +28,10 @@ pub struct SavedRun {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReadRunError {
     /// The file was saved by a different version of the playground.
-    #[error("this run was saved by another playground version")]
+    #[error("another version of the playground saved this run; run the test again and save it")]
     OtherVersion,
     /// The file is corrupt.
-    #[error("the file is corrupt")]
+    #[error("the saved run is corrupt; run the test again and save it")]
     Corrupt,
 }
 

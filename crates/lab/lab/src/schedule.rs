@@ -100,19 +100,17 @@ impl Schedule {
     /// The sandbox settings for this run.
     #[must_use]
     pub fn settings(self, program: &Program) -> Settings {
-        let timeout_secs = match self.has_delays() {
-            _ if program.is_tinykv() => TINYKV_TEST_TIMEOUT_SECS,
-            true => DELAYED_TEST_TIMEOUT_SECS,
-            false => TEST_TIMEOUT_SECS,
+        let (timeout_secs, profiles) = if program.is_tinykv() {
+            (TINYKV_TEST_TIMEOUT_SECS, &TINYKV_DELAY_PROFILES)
+        } else if self.has_delays() {
+            (DELAYED_TEST_TIMEOUT_SECS, &DELAY_PROFILES)
+        } else {
+            (TEST_TIMEOUT_SECS, &DELAY_PROFILES)
         };
         let mut environment = Vec::new();
         if self.has_delays() {
-            let all = match program.is_tinykv() {
-                true => &TINYKV_DELAY_PROFILES,
-                false => &DELAY_PROFILES,
-            };
-            let index = (self.number / 2).wrapping_sub(1) as usize % all.len();
-            let profile = &all[index];
+            let index = (self.number / 2).wrapping_sub(1) as usize % profiles.len();
+            let profile = &profiles[index];
             environment.extend([
                 ("RAFTKIT_DELAY", profile.delay_us),
                 ("RAFTKIT_PAUSE", profile.pause_us),
@@ -158,9 +156,10 @@ pub(crate) fn generated_settings(seed: u32, servers: u32, delay_us: u32) -> Sett
 }
 
 fn build_settings(seed: u32, test: &str, timeout_secs: u32, variables: &[(&str, u32)]) -> Settings {
-    let variable = |(name, value): &(&str, u32)| ((*name).to_owned(), value.to_string());
     let mut environment = vec![("PWD".to_owned(), "/src/raft".to_owned())];
-    environment.extend(variables.iter().map(variable));
+    environment.extend(
+        variables.iter().map(|(name, value): &(&str, u32)| ((*name).to_owned(), value.to_string())),
+    );
     Settings {
         seed: seed.into(),
         arguments: vec![

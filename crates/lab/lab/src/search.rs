@@ -45,7 +45,6 @@ pub struct TestCount {
     /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
     /// Inconclusive runs: the test was skipped, or failed only under injected delays.
-    #[serde(rename = "unclear")]
     pub inconclusive: u32,
 }
 
@@ -54,6 +53,15 @@ impl TestCount {
     #[must_use]
     pub const fn runs(self) -> u32 {
         self.passed + self.failed + self.broken + self.inconclusive
+    }
+
+    const fn record(&mut self, result: &RunResult) {
+        match (&result.cause, result.has_passed) {
+            (None, true) => self.passed += 1,
+            (None, false) => self.inconclusive += 1,
+            (Some(_), true) => self.broken += 1,
+            (Some(_), false) => self.failed += 1,
+        }
     }
 }
 
@@ -96,12 +104,21 @@ impl Bug {
     pub fn runs(&self) -> impl Iterator<Item = Schedule> {
         self.tests.iter().flat_map(BugTest::recorded_runs)
     }
+
+    /// The record of this bug in `test`, which is created if the test has not exposed the bug yet.
+    fn test_mut(&mut self, test: u16) -> &mut BugTest {
+        let known = self.tests.iter().position(|known| known.test == test);
+        let index = known.unwrap_or_else(|| {
+            self.tests.push(BugTest { test, runs: 0, passed: 0, schedules: Vec::new() });
+            self.tests.len() - 1
+        });
+        &mut self.tests[index]
+    }
 }
 
 impl BugTest {
     pub(crate) fn recorded_runs(&self) -> impl Iterator<Item = Schedule> {
-        let (test, numbers) = (self.test, self.schedules.iter());
-        numbers.map(move |&number| Schedule { test, number })
+        self.schedules.iter().map(|&number| Schedule { test: self.test, number })
     }
 }
 
@@ -115,7 +132,7 @@ pub fn round_robin(lists: impl Iterator<Item = impl Iterator<Item = Schedule>>) 
 
 /// The progress and results of a search.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub struct Progress {
+pub struct SearchProgress {
     /// Finished runs.
     pub runs: u32,
     /// Planned runs, including finished ones.
@@ -175,7 +192,7 @@ pub struct Search {
     plans: BTreeMap<Schedule, Plan>,
     /// Parallel to `tests`.
     order: Vec<TestOrder>,
-    progress: Progress,
+    progress: SearchProgress,
 }
 
 /// Priority of a test's first run (lowest first). One pass over the tests can take minutes, and
@@ -185,11 +202,13 @@ fn initial_priority(program: &Program, nth: usize) -> usize {
     const SLOW_MIT_TESTS: &[&str] = &["Backup", "Figure8", "Churn"];
     const SHORT_TINYKV_TESTS: &[&str] =
         &["TestOne", "TestTransferLeader", "TestBasicConfChange", GENERATED_TEST_PREFIX];
-    let is_among = |names: &[&str]| names.iter().any(|it| program.tests[nth].contains(it));
-    match program.is_tinykv() {
-        false => usize::from(is_among(SLOW_MIT_TESTS)),
-        true if is_among(SHORT_TINYKV_TESTS) => 0,
-        true => 1 + nth.min(program.tests.len() - 1 - nth),
+    let name = &program.tests[nth];
+    if !program.is_tinykv() {
+        usize::from(SLOW_MIT_TESTS.iter().any(|slow| name.contains(slow)))
+    } else if SHORT_TINYKV_TESTS.iter().any(|short| name.contains(short)) {
+        0
+    } else {
+        1 + nth.min(program.tests.len() - 1 - nth)
     }
 }
 
@@ -198,25 +217,28 @@ impl Search {
     /// are scheduled first.
     #[must_use]
     pub fn new(program: &Program, earlier: Option<(&Program, &Self)>) -> Self {
-        let count = program.tests.len();
-        let tests: Vec<Test> = (0..count)
+        let tests: Vec<Test> = (0..program.tests.len())
             .map(|nth| Test { priority: initial_priority(program, nth), ..Test::default() })
             .collect();
-        let progress = Progress {
+        let progress = SearchProgress {
             planned: INITIAL_RUNS,
-            earlier: earlier.and_then(|(before, it)| it.progress.bugs_to_retest(before, program)),
+            earlier: earlier
+                .and_then(|(before, search)| search.progress.bugs_to_retest(before, program)),
             tests: vec![TestCount::default(); tests.len()],
             added: program.kit_test_index(),
-            ..Progress::default()
+            ..SearchProgress::default()
         };
         let mut reruns = BTreeSet::new();
-        let bugs = progress.earlier.iter().flatten();
-        let order = round_robin(bugs.map(EarlierBug::pending_runs)).into_iter();
-        let queue: VecDeque<Schedule> = order.filter(|run| reruns.insert(*run)).collect();
+        let earlier_bugs = progress.earlier.iter().flatten();
+        let queue: VecDeque<Schedule> = round_robin(earlier_bugs.map(EarlierBug::pending_runs))
+            .into_iter()
+            .filter(|run| reruns.insert(*run))
+            .collect();
         Self {
             tests,
             reruns,
-            plans: earlier.map_or_else(BTreeMap::new, |(before, it)| it.plans_for(before, program)),
+            plans: earlier
+                .map_or_else(BTreeMap::new, |(before, search)| search.plans_for(before, program)),
             order: program.test_order(),
             queue,
             progress,
@@ -228,8 +250,8 @@ impl Search {
     pub fn skip_tests(&mut self, skipped: BTreeSet<u16>) {
         let progress = &mut self.progress;
         if progress.skipped != skipped {
-            let planned = progress.runs.saturating_add(INITIAL_RUNS);
-            (progress.planned, progress.is_shortening) = (progress.planned.max(planned), false);
+            progress.planned = progress.planned.max(progress.runs.saturating_add(INITIAL_RUNS));
+            progress.is_shortening = false;
             progress.skipped = skipped;
         }
     }
@@ -252,7 +274,7 @@ impl Search {
 
     /// The results so far.
     #[must_use]
-    pub const fn progress(&self) -> &Progress {
+    pub const fn progress(&self) -> &SearchProgress {
         &self.progress
     }
 
@@ -264,7 +286,9 @@ impl Search {
     /// Adds `runs` to the number of planned runs.
     pub fn extend(&mut self, runs: u32) {
         self.progress.planned = self.progress.planned.saturating_add(runs);
-        self.progress.is_shortening &= runs == 0;
+        if runs > 0 {
+            self.progress.is_shortening = false;
+        }
     }
 
     /// Once all planned runs are done, plans extra runs to find a shorter reproduction of each bug.
@@ -274,12 +298,16 @@ impl Search {
         if self.progress.runs < self.progress.planned {
             return false;
         }
-        let bugs = self.progress.bugs.iter();
-        let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
         // Do not try to shorten hangs, because each such run blocks a worker for 30 seconds and
         // yields no trace.
-        let new = new.filter(|bug| bug.cause != Cause::Hang && bug.shrunk.is_none());
-        let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
+        let new: Vec<_> = self
+            .progress
+            .bugs
+            .iter()
+            .filter(|bug| !self.shortened.contains(&bug.first))
+            .filter(|bug| bug.cause != Cause::Hang && bug.shrunk.is_none())
+            .map(|bug| (bug.first, bug.shortest.1.test))
+            .collect();
         for (first, test) in &new {
             self.shortened.insert(*first);
             for _ in 0..SHORTENING_RUNS_PER_BUG {
@@ -306,48 +334,61 @@ impl Search {
             return None;
         }
         let is_ready = |run: &Schedule| is_selected(&run) && !self.has_slow_run(run.test.into());
-        let queued = self.queue.iter().position(is_ready);
-        let queued = queued.and_then(|nth| self.queue.remove(nth));
-        let schedule = queued.or_else(|| self.next_run_by_least_time_spent())?;
+        let schedule = match self.queue.iter().position(is_ready) {
+            Some(position) => self.queue.remove(position)?,
+            None => self.next_run_by_least_time_spent()?,
+        };
         self.tests[usize::from(schedule.test)].running += 1;
         Some(schedule)
     }
 
     /// The next schedule of the test with the least run time so far.
     fn next_run_by_least_time_spent(&mut self) -> Option<Schedule> {
-        let counts = &self.progress.tests;
-        // Generated runs are short and find the most bugs per second, so they do not wait for the
-        // first pass over the course's tests.
-        let all = self.tests.iter().zip(&self.order);
-        let mut generated = all.filter_map(|(test, order)| order.is_generated.then_some(test));
-        let generated_ms: u64 = generated.clone().map(|test| test.spent_ms).sum();
-        let prefers_generated = generated.all(|test| test.running == 0)
-            && generated_ms * GENERATED_TIME_DIVISOR < self.progress.spent_ms;
-        let cost = |(nth, test): &(usize, &Test)| {
-            let runs = u64::from(counts[*nth].runs());
-            let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
-            // If the first run did not pass, prioritize the second run, because one of the two has
-            // no injected delays and so shows what the student sees.
-            let is_undecided =
-                test.count == 1 && counts[*nth].failed + counts[*nth].inconclusive > 0;
-            let has_failed = counts[*nth].failed > 0 && !self.order[*nth].is_generated;
-            let weight = match has_failed && runs < CONFIRMATION_RUNS {
-                true => CONFIRMATION_WEIGHT,
-                false => 1,
-            };
-            (
-                self.has_slow_run(*nth),
-                prefers_generated && !self.order[*nth].is_generated,
-                !is_undecided,
-                test.count > 0,
-                (test.spent_ms + u64::from(test.running) * average_ms) / weight,
-                test.priority,
-            )
-        };
-        let tests = self.tests.iter().enumerate();
-        let eligible = tests.filter(|(nth, _)| self.progress.can_run_test(*nth));
-        let (nth, _) = eligible.min_by_key(cost)?;
-        Some(self.next_schedule(u16::try_from(nth).ok()?))
+        let prefers_generated = self.prefers_generated();
+        let test = (0..self.tests.len())
+            .filter(|test| self.progress.can_run_test(*test))
+            .min_by_key(|test| self.scheduling_key(*test, prefers_generated))?;
+        Some(self.next_schedule(u16::try_from(test).ok()?))
+    }
+
+    /// Whether the generated tests are idle and have had less than their share of the time. Their
+    /// runs are short and find the most bugs per second, so they do not wait for the first pass
+    /// over the course's tests.
+    fn prefers_generated(&self) -> bool {
+        let mut generated_ms = 0;
+        for (test, order) in self.tests.iter().zip(&self.order) {
+            if order.is_generated {
+                if test.running > 0 {
+                    return false;
+                }
+                generated_ms += test.spent_ms;
+            }
+        }
+        generated_ms * GENERATED_TIME_DIVISOR < self.progress.spent_ms
+    }
+
+    /// The test with the lowest key runs next.
+    fn scheduling_key(&self, index: usize, prefers_generated: bool) -> impl Ord + use<> {
+        let test = &self.tests[index];
+        let results = self.progress.tests[index];
+        let is_course_test = !self.order[index].is_generated;
+        let runs = u64::from(results.runs());
+
+        // If the first run did not pass, prioritize the second run, because one of the two has no
+        // injected delays and so shows what the student sees.
+        let is_undecided = test.count == 1 && results.failed + results.inconclusive > 0;
+        let needs_confirmation = is_course_test && results.failed > 0 && runs < CONFIRMATION_RUNS;
+        let weight = if needs_confirmation { CONFIRMATION_WEIGHT } else { 1 };
+        let average_ms = test.spent_ms.checked_div(runs).unwrap_or(FIRST_RUN_MS);
+        let expected_ms = test.spent_ms + u64::from(test.running) * average_ms;
+        (
+            self.has_slow_run(index),
+            prefers_generated && is_course_test,
+            !is_undecided,
+            test.count > 0,
+            expected_ms / weight,
+            test.priority,
+        )
     }
 
     /// Generates the next unused schedule for `test`.
@@ -374,8 +415,8 @@ impl Search {
 
     /// Records a result. `real_ms` is the wall-clock duration of the run.
     pub fn record(&mut self, result: RunResult, real_ms: u64) {
-        let Schedule { test: index, .. } = result.schedule;
-        let Some(test) = self.tests.get_mut(usize::from(index)) else {
+        let index = usize::from(result.schedule.test);
+        let Some(test) = self.tests.get_mut(index) else {
             return;
         };
         test.running = test.running.saturating_sub(1);
@@ -392,13 +433,8 @@ impl Search {
         }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
-        let count = &mut progress.tests[usize::from(index)];
-        match (&result.cause, result.has_passed) {
-            (None, true) => count.passed += 1,
-            (None, false) => count.inconclusive += 1,
-            (Some(_), true) => count.broken += 1,
-            (Some(_), false) => count.failed += 1,
-        }
+        let count = &mut progress.tests[index];
+        count.record(&result);
         // The ranking depends on the counts, but the cards should settle as those grow.
         let has_doubled = count.runs().is_power_of_two();
         if progress.record_failure(result) || has_doubled {
@@ -412,20 +448,19 @@ impl Search {
 /// Only even-numbered schedules inject delays. Half of the tests start with one, so that runs with
 /// and without delays both happen early, even if some tests are slow.
 const fn schedule_number(test: usize, count: u32) -> u32 {
-    match test.is_multiple_of(2) {
-        true => count + 1,
-        false => (count ^ 1) + 1,
-    }
+    if test.is_multiple_of(2) { count + 1 } else { (count ^ 1) + 1 }
 }
 
-impl Progress {
+impl SearchProgress {
     /// Whether a test may run. The extra test that raftkit adds runs only after all other
     /// selected tests have passed.
     fn can_run_test(&self, test: usize) -> bool {
         let added = self.added.map(usize::from);
-        let mut others = self.selected_tests().filter(|(nth, _)| Some(*nth) != added);
-        let has_passed = |(_, count): (usize, TestCount)| count.verdict() == Verdict::Passed;
-        !self.is_skipped(test) && (added != Some(test) || others.all(has_passed))
+        let others_have_passed = || {
+            self.selected_tests()
+                .all(|(other, count)| Some(other) == added || count.verdict() == Verdict::Passed)
+        };
+        !self.is_skipped(test) && (added != Some(test) || others_have_passed())
     }
 
     /// Whether the test with this index does not run.
@@ -436,14 +471,14 @@ impl Progress {
 
     /// The index and the results of each test that is not skipped.
     pub fn selected_tests(&self) -> impl Iterator<Item = (usize, TestCount)> {
-        let tests = self.tests.iter().copied().enumerate();
-        tests.filter(|(nth, _)| !self.is_skipped(*nth))
+        self.tests.iter().copied().enumerate().filter(|(nth, _)| !self.is_skipped(*nth))
     }
 
     /// Adds a failed run to the bug with the same cause, creating the bug if it is new. Returns
     /// whether the bug has changed enough to affect the ranking.
     fn record_failure(&mut self, result: RunResult) -> bool {
-        let (Some(cause), schedule) = (result.cause, result.schedule) else {
+        let schedule = result.schedule;
+        let Some(cause) = result.cause else {
             return false;
         };
         let known = self.bugs.iter().position(|bug| bug.cause.is_same_bug(&cause));
@@ -468,18 +503,7 @@ impl Progress {
         if result.length < bug.shortest.0 && bug.shrunk.is_none() {
             bug.shortest = (result.length, schedule);
         }
-        let test = match bug.tests.iter().position(|test| test.test == schedule.test) {
-            Some(nth) => &mut bug.tests[nth],
-            None => {
-                bug.tests.push(BugTest {
-                    test: schedule.test,
-                    runs: 0,
-                    passed: 0,
-                    schedules: Vec::new(),
-                });
-                bug.tests.last_mut().expect("just pushed")
-            }
-        };
+        let test = bug.test_mut(schedule.test);
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
         if test.schedules.len() < MAX_SCHEDULES {

@@ -5,7 +5,7 @@ pub(crate) mod operation;
 
 use std::collections::BTreeSet;
 
-use trace::{Line, OperationStep, Outcome, Timed, from_hex};
+use trace::{Line, OperationOutcome, OperationStep, Timed, from_hex};
 use types::action::Action;
 
 pub use self::disks::{DiskHistory, DiskRow};
@@ -40,7 +40,7 @@ pub struct OperationEnd {
     /// The time of the event in virtual microseconds.
     pub us: u64,
     /// How the operation ended.
-    pub outcome: Outcome,
+    pub outcome: OperationOutcome,
     /// The error in the store's last response; empty if there was none.
     pub error: String,
     /// The key-value pairs that were read.
@@ -99,15 +99,17 @@ impl StoreHistory {
     /// Whether a store is running at time `us`, or `None` until its first start has completed.
     #[must_use]
     pub fn is_up(&self, store: u32, us: u64) -> Option<bool> {
-        let mut past = self.status_changes.iter().rev();
-        let last = past.find(|change| change.store == store && change.us <= us);
-        last.map(|change| change.is_up)
+        self.status_changes
+            .iter()
+            .rev()
+            .find(|change| change.store == store && change.us <= us)
+            .map(|change| change.is_up)
     }
 
     /// IDs of the stores that have started in this run, in ascending order.
     #[must_use]
     pub fn stores(&self) -> Vec<u32> {
-        let stores: BTreeSet<u32> = self.status_changes.iter().map(|it| it.store).collect();
+        let stores: BTreeSet<u32> = self.status_changes.iter().map(|change| change.store).collect();
         stores.into_iter().collect()
     }
 }
@@ -133,7 +135,7 @@ mod tests {
         };
         let end = get.end.as_ref().expect("operation should have ended");
         assert_eq!((get.started_us, &get.attempts[..]), (5, &[(6, 2)][..]));
-        assert_eq!((end.outcome, &*end.rows[0].value), (Outcome::Done, &b"v"[..]));
+        assert_eq!((end.outcome, &*end.rows[0].value), (OperationOutcome::Done, &b"v"[..]));
         assert_eq!(transfer.end, None);
         let status_changes = [0, 8, 9].map(|us| history.is_up(2, us));
         assert_eq!(status_changes, [None, Some(true), Some(false)]);

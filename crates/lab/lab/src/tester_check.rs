@@ -55,8 +55,7 @@ impl TesterCheck {
     /// The check that the tester's failure message `reason` is about, if any.
     pub(crate) fn from_reason(program: &Program, reason: &str) -> Option<Self> {
         let messages = if program.is_tinykv() { TINYKV_MESSAGES } else { MIT_MESSAGES };
-        let found = messages.iter().find(|(_, text)| reason.contains(text));
-        found.map(|(check, _)| *check)
+        messages.iter().find(|(_, text)| reason.contains(text)).map(|(check, _)| *check)
     }
 
     /// The key of the title, and patterns for [`find_line`] that match the code to read first.

@@ -62,10 +62,17 @@ const KEYWORDS: [(Topic, &str); 11] = [
 impl Topic {
     /// The topic of the test with this index, or `None` if it is not a TinyKV unit test.
     pub(crate) fn of_test(program: &Program, test: u16) -> Option<Self> {
-        let name = program.test_name(test).filter(|_| program.has_unit_tests())?;
+        if !program.has_unit_tests() {
+            return None;
+        }
+        let name = program.test_name(test)?;
         let matches = |words: &str| words.split(' ').any(|word| name.contains(word));
-        let found = KEYWORDS.iter().find(|(_, words)| matches(words));
-        Some(found.map_or(Self::Replication, |(topic, _)| *topic))
+        Some(
+            KEYWORDS
+                .iter()
+                .find(|(_, words)| matches(words))
+                .map_or(Self::Replication, |(topic, _)| *topic),
+        )
     }
 
     /// The key of the topic's name, and a pattern for [`find_line`] that matches its code.

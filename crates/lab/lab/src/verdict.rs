@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::{Progress, RunResult, TestCount};
+use crate::{RunResult, SearchProgress, TestCount};
 
 /// The outcome of a run, a test or a group of tests. Variants are ordered by severity, and a group
 /// takes the most severe verdict of its members.
@@ -44,16 +44,19 @@ impl TestCount {
     /// The verdict over all finished runs of the test.
     #[must_use]
     pub const fn verdict(self) -> Verdict {
-        match (self.failed + self.broken, self.passed, self.inconclusive) {
-            (1.., _, _) => Verdict::Failed,
-            (0, 1.., _) => Verdict::Passed,
-            (0, 0, 1..) => Verdict::Inconclusive,
-            (0, 0, 0) => Verdict::NotRun,
+        if self.failed + self.broken > 0 {
+            Verdict::Failed
+        } else if self.passed > 0 {
+            Verdict::Passed
+        } else if self.inconclusive > 0 {
+            Verdict::Inconclusive
+        } else {
+            Verdict::NotRun
         }
     }
 }
 
-impl Progress {
+impl SearchProgress {
     /// The verdict over all selected tests.
     #[must_use]
     pub fn verdict(&self) -> Verdict {
@@ -63,8 +66,7 @@ impl Progress {
     /// The number of selected tests with this verdict.
     #[must_use]
     pub fn count(&self, verdict: Verdict) -> usize {
-        let tests = self.selected_tests();
-        tests.filter(|(_, test)| test.verdict() == verdict).count()
+        self.selected_tests().filter(|(_, test)| test.verdict() == verdict).count()
     }
 }
 

@@ -36,10 +36,8 @@ pub(crate) enum Anomaly {
     /// A leader committed an entry from an earlier term by counting replicas.
     OldTermCommitted { term: u64, index: u64, of: u64 },
     /// The term decreased without a restart.
-    #[serde(rename = "TermFell")]
     TermDecreased { from: u64, to: u64 },
     /// The commit index decreased without a restart.
-    #[serde(rename = "CommitFell")]
     CommitDecreased { from: u64, to: u64 },
     /// The commit index is beyond the end of the log.
     CommitBeyondLog { commit: u64, last: u64 },

@@ -11,7 +11,7 @@ use trace::Call;
 use crate::text::message;
 
 use crate::outcome::{Event, Moment, TraceViolation, ViolationKind};
-use crate::request::{ClientRequest, Outcome};
+use crate::request::{ClientRequest, Instant, RequestOutcome};
 
 /// A response that violates linearizability.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,34 +70,17 @@ pub(crate) fn explain_invalid_response<'a>(
     others: &[&'a ClientRequest],
 ) -> TraceViolation {
     let all: Vec<&ClientRequest> = others.iter().copied().chain([wrong]).collect();
-    let rejected = all.iter().copied();
-    let rejected = rejected.filter_map(|read| Some((read, find_rejected_put(read, &all)?)));
-    let rejected = rejected.min_by_key(|(read, _)| read.invoked);
-    let wrong = rejected.map_or(wrong, |(read, _)| read);
-    let found = match (wrong.call, wrong.version) {
-        _ if rejected.is_some() => rejected.map(|(_, put)| (Flaw::RefusedPut, put)),
-        (Call::Get, Some(version)) => explain_versioned_read(wrong, version, others),
-        (Call::Get | Call::Scan, None) => explain_unversioned_read(wrong, others),
-        (_, Some(version)) => explain_versioned_put(wrong, version, others),
-        _ => None,
+    let read_of_rejected_put = all
+        .iter()
+        .filter_map(|&read| Some((read, find_rejected_put(read, &all)?)))
+        .min_by_key(|(read, _)| read.invoked);
+    let (wrong, found) = match read_of_rejected_put {
+        Some((read, put)) => (read, Some((Flaw::RefusedPut, put))),
+        None => (wrong, find_flaw(wrong, others)),
     };
-    let (flaw, proof) = found.map_or((Flaw::NoOrder, None), |(flaw, proof)| (flaw, Some(proof)));
-    let mut moments: Vec<(u64, Moment)> = Vec::new();
-    let mut add = |request: &ClientRequest, is_response: bool| {
-        let at = if is_response { request.completed } else { None };
-        let at = at.unwrap_or(request.invoked);
-        moments.push((at.line, build_client_moment(request, at.us, is_response)));
-    };
-    if let Some(proof) = proof {
-        add(proof, proof.completed.is_some());
-    }
-    // The trace does not record when a scan started.
-    if wrong.call != Call::Scan {
-        add(wrong, false);
-    }
-    add(wrong, true);
-    moments.sort_by_key(|(line, _)| *line);
-    let moments = moments.into_iter().map(|(_, moment)| moment).collect();
+    let flaw = found.map_or(Flaw::NoOrder, |(flaw, _)| flaw);
+    let proof = found.map(|(_, proof)| proof);
+    let moments = build_moments(wrong, proof);
     let response = InvalidResponse {
         flaw,
         call: wrong.call,
@@ -109,103 +92,147 @@ pub(crate) fn explain_invalid_response<'a>(
     TraceViolation::new(ViolationKind::Answer(response), moments)
 }
 
+/// A flaw, and the other request that proves it.
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
+fn find_flaw<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
+    match (wrong.call, wrong.version) {
+        (Call::Get, Some(version)) => explain_versioned_read(wrong, version, others),
+        (Call::Get | Call::Scan, None) => explain_unversioned_read(wrong, others),
+        (_, Some(version)) => explain_versioned_put(wrong, version, others),
+        _ => None,
+    }
+}
+
+/// Returns the events of both requests in trace order.
+fn build_moments(wrong: &ClientRequest, proof: Option<&ClientRequest>) -> Vec<Moment> {
+    let mut events: Vec<(Instant, &ClientRequest, bool)> = Vec::new();
+    if let Some(proof) = proof {
+        events.push((proof.latest_instant(), proof, proof.completed.is_some()));
+    }
+    // The trace does not record when a scan started.
+    if wrong.call != Call::Scan {
+        events.push((wrong.invoked, wrong, false));
+    }
+    events.push((wrong.latest_instant(), wrong, true));
+    events.sort_by_key(|(at, ..)| at.line);
+    events
+        .into_iter()
+        .map(|(at, request, is_response)| build_client_moment(request, at.us, is_response))
+        .collect()
+}
+
 /// Returns the most recent of the given requests, because it is the clearest evidence to show.
-fn most_recent_request<'a>(
-    requests: impl Iterator<Item = &'a &'a ClientRequest>,
-) -> Option<&'a ClientRequest> {
-    let found = requests.max_by_key(|request| request.completed.unwrap_or(request.invoked));
-    found.copied()
+fn most_recent<'a>(requests: impl Iterator<Item = &'a ClientRequest>) -> Option<&'a ClientRequest> {
+    requests.max_by_key(|request| request.latest_instant())
+}
+
+/// The requests that completed before `later` was invoked.
+fn before<'a>(
+    later: &ClientRequest,
+    requests: &[&'a ClientRequest],
+) -> impl Iterator<Item = &'a ClientRequest> {
+    requests.iter().copied().filter(|request| request.is_before(later))
+}
+
+/// The requests that may have modified the key.
+fn writes<'a>(requests: &[&'a ClientRequest]) -> impl Iterator<Item = &'a ClientRequest> {
+    requests.iter().copied().filter(|request| request.can_write())
+}
+
+/// Whether all other puts and deletes completed before `request` started, so that only appends can
+/// have changed the key afterward.
+fn follows_all_puts(request: &ClientRequest, all: &[&ClientRequest]) -> bool {
+    writes(all)
+        .filter(|write| write.call != Call::Append && write.id != request.id)
+        .all(|put| put.is_before(request))
 }
 
 /// Explains a non-linearizable read of a key without versions, as in the labs before 2025.
-fn explain_unversioned_read<'a>(
-    wrong: &ClientRequest,
-    others: &'a [&'a ClientRequest],
-) -> Proof<'a> {
-    let writes = || others.iter().filter(|req| req.can_write());
-    let appends = || writes().filter(|req| req.call == Call::Append);
-    // Whether all other puts and deletes completed before the request `since` started, so that only
-    // appends can have changed the key afterward.
-    let is_last_put = |since: &ClientRequest| {
-        let mut puts = writes().filter(|req| req.call != Call::Append && req.id != since.id);
-        puts.all(|put| put.is_before(since))
-    };
-    let earlier = || others.iter().filter(|req| req.is_before(wrong));
-    let is_missed = |req: &&&ClientRequest| {
-        req.can_write() && req.call != Call::Delete && !contains_bytes(&wrong.text, &req.text)
-    };
-    if let Some(missed) =
-        most_recent_request(earlier().filter(|req| is_missed(req) && is_last_put(req)))
-    {
-        let flaw = match missed.call {
-            Call::Append => Flaw::MissesAppend,
-            _ => Flaw::MissesPut,
-        };
+fn explain_unversioned_read<'a>(wrong: &ClientRequest, others: &[&'a ClientRequest]) -> Proof<'a> {
+    let missed_writes = before(wrong, others)
+        .filter(|request| request.can_write() && request.call != Call::Delete)
+        .filter(|write| {
+            !contains_bytes(&wrong.text, &write.text) && follows_all_puts(write, others)
+        });
+    if let Some(missed) = most_recent(missed_writes) {
+        let flaw = if missed.call == Call::Append { Flaw::MissesAppend } else { Flaw::MissesPut };
         return Some((flaw, missed));
     }
-    let is_twice = |req: &&&ClientRequest| {
-        let others = || writes().filter(|other| other.id != req.id);
-        !req.text.is_empty()
-            && memmem::find_iter(&wrong.text, &req.text).count() > 1
-            && !others().any(|other| contains_bytes(&other.text, &req.text))
-    };
-    if let Some(twice) = most_recent_request(appends().filter(is_twice)) {
-        return Some((Flaw::AppendedTwice, twice));
+    let repeated_appends = writes(others)
+        .filter(|write| write.call == Call::Append && is_repeated_in(wrong, write, others));
+    if let Some(append) = most_recent(repeated_appends) {
+        return Some((Flaw::AppendedTwice, append));
     }
-    let has_read = |req: &&&ClientRequest| req.call == Call::Get && is_last_put(req);
-    let lacks = |req: &&&ClientRequest| has_read(req) && !wrong.text.starts_with(&req.text);
-    if let Some(read) = most_recent_request(earlier().filter(lacks)) {
+    let longer_reads = before(wrong, others)
+        .filter(|request| request.call == Call::Get && follows_all_puts(request, others))
+        .filter(|read| !wrong.text.starts_with(&read.text));
+    if let Some(read) = most_recent(longer_reads) {
         return Some((Flaw::MissesRead, read));
     }
-    if appends().next().is_some() {
+    if writes(others).any(|write| write.call == Call::Append) {
         return None;
     }
-    // Returns the requests that may have written a value. The initial empty value has no writer.
-    let writers = |text: &Vec<u8>| {
-        let text = text.clone();
-        writes().filter(move |req| req.text == text)
+    explain_read_without_appends(wrong, others)
+}
+
+/// Whether `read` returned the text of `append` twice, although no other request wrote that text.
+fn is_repeated_in(read: &ClientRequest, append: &ClientRequest, all: &[&ClientRequest]) -> bool {
+    !append.text.is_empty()
+        && memmem::find_iter(&read.text, &append.text).count() > 1
+        && !writes(all)
+            .any(|other| other.id != append.id && contains_bytes(&other.text, &append.text))
+}
+
+/// Explains a non-linearizable read of a key whose value is always that of a single write.
+fn explain_read_without_appends<'a>(
+    wrong: &ClientRequest,
+    others: &[&'a ClientRequest],
+) -> Proof<'a> {
+    // The initial empty value has no writer.
+    let writers_of = |read: &ClientRequest| -> Vec<&ClientRequest> {
+        writes(others).filter(|write| write.text == read.text).collect()
     };
-    let is_older = |than: &ClientRequest| writers(&wrong.text).all(|req| req.is_before(than));
-    if !wrong.text.is_empty() && writers(&wrong.text).next().is_none() {
-        return Some((Flaw::Unwritten, most_recent_request(earlier())?));
+    let sources = writers_of(wrong);
+    if !wrong.text.is_empty() && sources.is_empty() {
+        return Some((Flaw::Unwritten, most_recent(before(wrong, others))?));
     }
-    let missed = |req: &&&ClientRequest| req.can_write() && req.text != wrong.text && is_older(req);
-    if let Some(missed) = most_recent_request(earlier().filter(missed)) {
+    let is_newer = |write: &ClientRequest| sources.iter().all(|source| source.is_before(write));
+    let other_values = || before(wrong, others).filter(|request| request.text != wrong.text);
+    let newer_writes = other_values().filter(|request| request.can_write() && is_newer(request));
+    if let Some(missed) = most_recent(newer_writes) {
         return Some((Flaw::MissesPut, missed));
     }
-    let is_newer = |req: &&&ClientRequest| {
-        let mut writers = writers(&req.text).peekable();
-        req.call == Call::Get
-            && req.text != wrong.text
-            && writers.peek().is_some()
-            && writers.all(|writer| is_older(writer))
-    };
-    most_recent_request(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
+    let newer_reads = other_values().filter(|request| request.call == Call::Get).filter(|read| {
+        let writers = writers_of(read);
+        !writers.is_empty() && writers.into_iter().all(is_newer)
+    });
+    most_recent(newer_reads).map(|read| (Flaw::MissesRead, read))
 }
 
 /// Explains a non-linearizable read that returned `version`.
 fn explain_versioned_read<'a>(
     wrong: &ClientRequest,
     version: u64,
-    others: &'a [&'a ClientRequest],
+    others: &[&'a ClientRequest],
 ) -> Proof<'a> {
-    let is_done = |req: &&&ClientRequest| req.outcome == Outcome::Done;
-    let earlier = || others.iter().filter(|req| req.is_before(wrong)).filter(is_done);
-    let missed = earlier().filter(|req| req.call == Call::Put && req.version >= Some(version));
-    if let Some(missed) = most_recent_request(missed) {
+    let earlier =
+        || before(wrong, others).filter(|request| request.outcome == RequestOutcome::Done);
+    let missed_puts =
+        earlier().filter(|request| request.call == Call::Put && request.version >= Some(version));
+    if let Some(missed) = most_recent(missed_puts) {
         return Some((Flaw::MissesPut, missed));
     }
-    let newer = earlier().filter(|req| req.call == Call::Get && req.version > Some(version));
-    if let Some(read) = most_recent_request(newer) {
+    let newer_reads =
+        earlier().filter(|request| request.call == Call::Get && request.version > Some(version));
+    if let Some(read) = most_recent(newer_reads) {
         return Some((Flaw::MissesRead, read));
     }
-    let is_writer = |req: &&ClientRequest| req.call == Call::Put && req.text == wrong.text;
-    if version == 0 || others.iter().any(is_writer) {
+    let is_written = others.iter().any(|other| other.call == Call::Put && other.text == wrong.text);
+    if version == 0 || is_written {
         return None;
     }
-    Some((Flaw::Unwritten, most_recent_request(earlier())?))
+    Some((Flaw::Unwritten, most_recent(earlier())?))
 }
 
 /// Returns the put that wrote the value returned by `read`, but only if the server reported that
@@ -214,39 +241,36 @@ fn find_rejected_put<'a>(
     read: &ClientRequest,
     all: &[&'a ClientRequest],
 ) -> Option<&'a ClientRequest> {
-    let before = read.version.filter(|_| read.call == Call::Get)?.checked_sub(1)?;
-    let is_writer = |req: &&&ClientRequest| {
-        req.call == Call::Put && req.version == Some(before) && req.text == read.text
-    };
-    let writers = || all.iter().filter(is_writer);
-    match writers().any(|req| req.can_write()) {
-        true => None,
-        false => writers().next().copied(),
-    }
+    let previous_version = read.version.filter(|_| read.call == Call::Get)?.checked_sub(1)?;
+    let mut writers = all
+        .iter()
+        .copied()
+        .filter(|request| request.call == Call::Put)
+        .filter(|put| put.version == Some(previous_version) && put.text == read.text);
+    if writers.clone().any(ClientRequest::can_write) { None } else { writers.next() }
 }
 
 /// Explains the non-linearizable result of a put that expected `version`.
 fn explain_versioned_put<'a>(
     wrong: &ClientRequest,
     version: u64,
-    others: &'a [&'a ClientRequest],
+    others: &[&'a ClientRequest],
 ) -> Proof<'a> {
-    let puts = || others.iter().filter(|req| req.call == Call::Put && req.can_write());
-    let at = |version| puts().filter(move |req| req.version == Some(version));
-    if wrong.outcome == Outcome::Done {
-        let done = at(version).filter(|req| req.outcome == Outcome::Done);
-        return most_recent_request(done).map(|other| (Flaw::TwoPuts, other));
+    let mut rivals =
+        writes(others).filter(|write| write.call == Call::Put && write.version == Some(version));
+    if wrong.outcome == RequestOutcome::Done {
+        let done = rivals.filter(|put| put.outcome == RequestOutcome::Done);
+        return most_recent(done).map(|other| (Flaw::TwoPuts, other));
     }
     // Look for proof that the key had this version and that no other put can have changed it.
-    let proves_version = |req: &&&ClientRequest| match req.call {
-        Call::Get => req.version == Some(version),
-        _ => req.version.map(|before| before.saturating_add(1)) == Some(version),
-    };
-    let earlier = others.iter().filter(|req| req.is_before(wrong));
-    let known = most_recent_request(
-        earlier.filter(|req| req.outcome == Outcome::Done).filter(proves_version),
-    )?;
-    at(version).next().is_none().then_some((Flaw::PutFits, known))
+    let proofs = before(wrong, others)
+        .filter(|request| request.outcome == RequestOutcome::Done)
+        .filter(|request| match request.call {
+            Call::Get => request.version == Some(version),
+            _ => request.version.map(|expected| expected.saturating_add(1)) == Some(version),
+        });
+    let proof = most_recent(proofs)?;
+    rivals.next().is_none().then_some((Flaw::PutFits, proof))
 }
 
 fn contains_bytes(text: &[u8], part: &[u8]) -> bool {
@@ -255,7 +279,7 @@ fn contains_bytes(text: &[u8], part: &[u8]) -> bool {
 
 fn build_client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment {
     let state = match request.outcome {
-        Outcome::Rejected if is_response => Phase::Refused,
+        RequestOutcome::Rejected if is_response => Phase::Refused,
         _ if is_response => Phase::Done,
         _ => Phase::Asks,
     };
@@ -282,9 +306,11 @@ fn format_value(text: &[u8]) -> String {
     let mut bytes = Vec::new();
     let mut remaining = text;
     while let Some((first, rest)) = remaining.split_first() {
-        let code = rest.get(..2).filter(|_| *first == b'%');
-        let code = code.and_then(|code| std::str::from_utf8(code).ok());
-        let byte = code.and_then(|code| u8::from_str_radix(code, 16).ok());
+        let byte = rest
+            .get(..2)
+            .filter(|_| *first == b'%')
+            .and_then(|code| std::str::from_utf8(code).ok())
+            .and_then(|code| u8::from_str_radix(code, 16).ok());
         bytes.push(byte.unwrap_or(*first));
         remaining = if byte.is_some() { &rest[2..] } else { rest };
     }
@@ -311,10 +337,14 @@ impl InvalidResponse {
             Flaw::PutFits => "rule-client-valid-put-rejected",
             Flaw::NoOrder => "rule-client-not-linearizable",
         };
-        let request = format!("{:?}({})", self.call, self.key);
-        let (client, other) = (self.client.to_string(), self.other.to_string());
-        let (version, key) = (self.version.to_string(), self.key.as_str());
-        message!(text, request, client, other, version, key)
+        message!(
+            text,
+            request = format!("{:?}({})", self.call, self.key),
+            client = self.client.to_string(),
+            other = self.other.to_string(),
+            version = self.version.to_string(),
+            key = self.key.as_str(),
+        )
     }
 
     /// Returns the message keys for a generic summary of this kind of violation and for advice on
@@ -352,7 +382,11 @@ impl Exchange {
             (Call::Append, Phase::Asks) => "event-client-appends",
             (Call::Append, _) => "event-client-has-appended",
         };
-        let (key, value) = (self.key.as_str(), self.text.as_str());
-        message!(text, client = u64::from(client), key, value)
+        message!(
+            text,
+            client = u64::from(client),
+            key = self.key.as_str(),
+            value = self.text.as_str()
+        )
     }
 }

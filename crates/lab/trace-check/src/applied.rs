@@ -4,7 +4,9 @@ use trace::Applied;
 
 use crate::anomaly::Anomaly;
 
-use crate::cluster::Cluster;
+use crate::cluster::{AppliedCommand, Cluster};
+
+use crate::server::Reordering;
 
 /// Maximum number of applied commands kept for comparison.
 const MAX_COMMANDS: usize = 200_000;
@@ -15,46 +17,19 @@ impl Cluster {
         match message {
             Applied::Command { index, hash } if index > 0 => {
                 self.check_apply_order(id, index, step);
-                self.check_same_command(id, (index, hash), step);
+                self.check_same_command(id, index, hash, step);
                 self.check_rollback_on_apply(id, index);
                 self.defer_commit_check(id, index, step);
                 self.progress.on_applied(id, index, self.now);
             }
             Applied::Snapshot { index } => {
                 self.progress.on_applied(id, index.unwrap_or(0), self.now);
-                let service = &mut self.servers[id].service;
-                service.reordered = None;
-                if let Some((snapshot, last)) =
-                    index.zip(service.last.max(service.delivered_snapshot))
-                    && last > snapshot
-                    && service.step > 0
-                {
-                    // The snapshot is stale rather than reordered if the service already had it, or
-                    // if the server received it after applying the entry.
-                    let is_known = service.newest_snapshot >= snapshot;
-                    let (anomaly, second) = if is_known || service.snapshot_at_apply < snapshot {
-                        let (index, commit) = (snapshot, last);
-                        (Anomaly::OldSnapshot { index, commit }, step)
-                    } else {
-                        let index = last;
-                        (Anomaly::AppliedBeforeSnapshot { index, snapshot }, service.step)
-                    };
-                    let steps = (service.step, second);
-                    service.reordered = Some((anomaly, steps));
-                }
-                service.delivered_snapshot = index;
-                service.step = step;
-                service.snapshot = service.snapshot.max(index.unwrap_or(0));
-                service.newest_snapshot = service.newest_snapshot.max(index.unwrap_or(0));
-                if index.is_none() {
-                    service.last = None;
-                }
+                self.servers[id].service.on_snapshot(index, step);
             }
             Applied::Other => self.servers[id].service.has_unknown = true,
             Applied::Command { .. } => {}
         }
     }
-
     fn check_apply_order(&mut self, id: usize, index: u64, step: u32) {
         let starts_at_one = self.servers[id]
             .current()
@@ -63,18 +38,20 @@ impl Cluster {
         let service = &mut self.servers[id].service;
         let old = *service;
         service.snapshot_at_apply = snapshot;
-        (service.last, service.step) = (Some(index), step);
+        service.last = Some(index);
+        service.step = step;
         service.delivered_snapshot.take_if(|delivered_snapshot| index > *delivered_snapshot);
         if std::mem::take(&mut service.has_unknown) && !starts_at_one {
             return;
         }
         let steps = (if old.step > 0 { old.step } else { step }, step);
         if let Some(snapshot) = old.delivered_snapshot {
-            let anomaly = match index <= snapshot {
-                true => Anomaly::AppliedAfterSnapshot { index, snapshot },
-                false => self.classify_gap(id, snapshot.saturating_add(1), index),
+            let anomaly = if index <= snapshot {
+                Anomaly::AppliedAfterSnapshot { index, snapshot }
+            } else {
+                self.classify_gap(id, snapshot.saturating_add(1), index)
             };
-            if let Some((stale, steps)) = old.reordered
+            if let Some(Reordering { anomaly: stale, steps }) = old.reordered
                 && old.last > Some(snapshot)
                 && index > snapshot.saturating_add(1)
             {
@@ -85,7 +62,7 @@ impl Cluster {
             if index == snapshot.saturating_add(1) {
                 *reordered = None;
             } else {
-                reordered.get_or_insert((anomaly, steps));
+                reordered.get_or_insert(Reordering { anomaly, steps });
             }
             return;
         }
@@ -107,9 +84,10 @@ impl Cluster {
     /// delivered to the service first.
     fn classify_gap(&self, id: usize, next: u64, index: u64) -> Anomaly {
         let snapshot = self.servers[id].snapshot_index();
-        match snapshot >= next && snapshot < index {
-            true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
-            false => Anomaly::AppliedGap { index: next, next: index },
+        if snapshot >= next && snapshot < index {
+            Anomaly::AppliedBeforeSnapshot { index, snapshot }
+        } else {
+            Anomaly::AppliedGap { index: next, next: index }
         }
     }
 
@@ -122,15 +100,16 @@ impl Cluster {
             digits.parse::<u64>().ok()
         };
         let server = after("server ");
-        let is_named = |id: usize| server.is_none_or(|server| server == id as u64);
-        let named = (0..self.servers.len()).filter(|id| is_named(*id));
-        let reordered = named.filter_map(|id| Some((id, self.servers[id].service.reordered?)));
-        if let Some((id, (anomaly, steps))) = reordered.max_by_key(|(_, (_, steps))| *steps) {
+        let latest_reordering = (0..self.servers.len())
+            .filter(|id| server.is_none_or(|server| server == *id as u64))
+            .filter_map(|id| Some((id, self.servers[id].service.reordered?)))
+            .max_by_key(|(_, reordering)| reordering.steps);
+        if let Some((id, Reordering { anomaly, steps })) = latest_reordering {
             self.report_violation(anomaly, steps, (id, id));
             return;
         }
-        let numbers = (server, after("expected index "), after("got "));
-        let (Some(id), Some(next), Some(index)) = numbers else {
+        let (Some(id), Some(next), Some(index)) = (server, after("expected index "), after("got "))
+        else {
             return;
         };
         let id = usize::try_from(id).unwrap_or(usize::MAX);
@@ -144,27 +123,22 @@ impl Cluster {
         if index < next && next > snapshot.saturating_add(1) {
             return;
         }
-        let anomaly = match index > next {
-            true => self.classify_gap(id, next, index),
-            false => Anomaly::AppliedAgain { index, last: next.saturating_sub(1) },
+        let anomaly = if index > next {
+            self.classify_gap(id, next, index)
+        } else {
+            Anomaly::AppliedAgain { index, last: next.saturating_sub(1) }
         };
         self.report_violation(anomaly, (service.step, service.step), (id, id));
     }
 
-    fn check_same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
-        match self.commands.get(&index).copied() {
-            Some((other, server, first)) if other != hash => {
-                self.report_violation(
-                    Anomaly::CommandsDiffer { index },
-                    (first, step),
-                    (server, id),
-                );
+    fn check_same_command(&mut self, id: usize, index: u64, hash: u64, step: u32) {
+        if let Some(&first) = self.commands.get(&index) {
+            if first.hash != hash {
+                let anomaly = Anomaly::CommandsDiffer { index };
+                self.report_violation(anomaly, (first.step, step), (first.server, id));
             }
-            Some(_) => {}
-            None if self.commands.len() < MAX_COMMANDS => {
-                self.commands.insert(index, (hash, id, step));
-            }
-            None => {}
+        } else if self.commands.len() < MAX_COMMANDS {
+            self.commands.insert(index, AppliedCommand { hash, server: id, step });
         }
     }
 
@@ -184,7 +158,8 @@ impl Cluster {
     pub(crate) fn check_early_apply(
         &mut self,
         id: usize,
-        (applied, commit): (u64, u64),
+        applied: u64,
+        commit: u64,
         steps: (u32, u32),
     ) {
         let term = self.servers[id].current().and_then(|now| now.log.term(applied));

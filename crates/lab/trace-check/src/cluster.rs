@@ -12,7 +12,7 @@ use crate::anomaly::Anomaly;
 
 use crate::conformance::Conformance;
 use crate::messages::Message;
-use crate::server::{Observation, Server, StaleResponse};
+use crate::server::{AcceptedEntry, Observation, Server, StaleResponse};
 use crate::state_checker::{Claim, Finding, StateChecker};
 use crate::steps::{HandledRpc, Steps};
 
@@ -29,6 +29,14 @@ pub(crate) struct Violation {
     pub(crate) servers: (usize, usize),
     /// Whether any server had compacted its log when the violation was detected.
     pub(crate) has_snapshot: bool,
+}
+
+/// A command that a server delivered to its service.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AppliedCommand {
+    pub(crate) hash: u64,
+    pub(crate) server: usize,
+    pub(crate) step: u32,
 }
 
 /// The checker state for one Raft group.
@@ -78,9 +86,9 @@ pub(crate) struct Cluster {
     /// Whether a leader has been seen to send its current term in a request, which shows that the
     /// term field of requests is parsed correctly.
     pub(crate) knows_terms: bool,
-    /// The first command applied at each index, as `(hash, server, step)`.
-    pub(crate) commands: BTreeMap<u64, (u64, usize, u32)>,
-    pub(crate) progress: super::standstill::Progress,
+    /// The first command applied at each index.
+    pub(crate) commands: BTreeMap<u64, AppliedCommand>,
+    pub(crate) progress: crate::standstill::GroupProgress,
     pub(crate) conformance: Conformance,
     /// The time at which each disconnected link was cut, keyed by sender and receiver.
     pub(crate) cut: BTreeMap<(usize, usize), u64>,
@@ -131,11 +139,9 @@ impl Cluster {
                 self.on_state(id, state, text);
             }
             Line::Request(ref request) => {
-                let ends = (
-                    self.get_or_insert_server(request.from)?,
-                    self.get_or_insert_server(request.to)?,
-                );
-                self.on_request(ends, request, text);
+                let from = self.get_or_insert_server(request.from)?;
+                let to = self.get_or_insert_server(request.to)?;
+                self.on_request(from, to, request, text);
             }
             Line::Progress { rpc, ref step } => self.on_rpc_progress(rpc, step, text),
             Line::Start { server, incarnation, size, .. } => {
@@ -155,7 +161,7 @@ impl Cluster {
             }
             Line::Command { server, index, term, .. } => {
                 let id = self.get_or_insert_server(server)?;
-                self.on_proposal(id, (index, term));
+                self.on_proposal(id, index, term);
             }
             Line::Applied { server, incarnation, message } => {
                 let id = self.running_server_index(server, incarnation)?;
@@ -181,20 +187,20 @@ impl Cluster {
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
             Line::UnsavedSnapshot { server, index, saved, function } => {
-                self.on_unsaved_snapshot(server, (index, saved), function);
+                self.on_unsaved_snapshot(server, index, saved, function);
             }
             Line::StaleMatch {
                 server, incarnation, term, follower, request_term, index, ..
             } => {
-                let (id, follower) =
-                    (self.get_or_insert_server(server)?, self.get_or_insert_server(follower)?);
+                let id = self.get_or_insert_server(server)?;
+                let follower = self.get_or_insert_server(follower)?;
                 // Entries in a snapshot are already committed, so a stale match index within the
                 // snapshot is harmless.
                 let snapshot = self.servers[id].snapshot_index();
                 if self.servers[id].observe_incarnation(incarnation)
                     && !(1..=snapshot).contains(&index)
                 {
-                    self.on_stale_match((id, follower), (term, request_term), text);
+                    self.on_stale_match(id, follower, term, request_term, text);
                 }
             }
             Line::Timer { server, incarnation, causes } => {
@@ -223,8 +229,9 @@ impl Cluster {
 
     fn on_store_write(&mut self, id: usize, saved: &Saved<'_>) {
         match *saved {
-            Saved::Region { is_removed, .. } if is_removed => {
-                (self.servers[id].is_removed, self.servers[id].saved_applied) = (true, 0);
+            Saved::Region { is_removed: true, .. } => {
+                self.servers[id].is_removed = true;
+                self.servers[id].saved_applied = 0;
                 self.progress.on_stop(id, self.now);
             }
             Saved::Applied { index: Some(index), .. } => self.on_applied_persisted(id, index),
@@ -241,7 +248,7 @@ impl Cluster {
             self.servers[id].start(incarnation);
             self.progress.on_start(id, self.now);
             // Store the start line so that explanations can show the restart.
-            self.steps.push((self.now, id), 0, None, text);
+            self.steps.push(self.now, id, 0, None, text);
         }
     }
 
@@ -276,7 +283,7 @@ impl Cluster {
     /// Stores the line `text` as a step of server `id`, and returns the step number.
     pub(crate) fn record_step(&mut self, id: usize, by: Option<HandledRpc>, text: &[u8]) -> u32 {
         let before = self.servers[id].current().map_or(0, |now| now.step);
-        self.steps.push((self.now, id), before, by, text)
+        self.steps.push(self.now, id, before, by, text)
     }
 
     fn on_state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
@@ -299,29 +306,28 @@ impl Cluster {
         let voted = self.decode_vote(now.vote);
         let server = &mut self.servers[id];
         server.unverified.clear_verified(&now, voted);
-        server.promises.entry.take_if(|(index, term, _)| !now.has_entry(*index, *term));
+        server.promises.entry.take_if(|entry| !now.has_entry(entry.index, entry.term));
+        let is_new_term = old.as_ref().is_none_or(|old| old.term != now.term);
+        let is_new_vote = old.as_ref().is_some_and(|old| old.vote != now.vote);
         // If the running server cleared its vote, stop tracking that vote, so that a later restart
         // is not blamed for losing it.
-        let changes = |old: &Observation| (old.term, old.vote) != (now.term, now.vote);
-        if old.as_ref().is_some_and(changes) {
-            let promised = &mut server.promises.vote;
-            promised.take_if(|(term, to, _)| now.term == *term && voted != Some(*to));
+        if old.is_some() && (is_new_term || is_new_vote) {
+            server.promises.vote.take_if(|vote| now.term == vote.term && voted != Some(vote.to));
         }
         server.service.is_restored |= !server.has_reported && state.applied > Some(0);
         server.has_reported = true;
-        let is_new_term = old.as_ref().is_none_or(|old| old.term != now.term);
         server.state = Some(now);
         self.record_members(id, is_new_term);
         let old = old.as_ref();
-        if old.is_none_or(|old| (old.term, old.vote) != (state.term, state.vote)) {
+        if is_new_term || is_new_vote {
             let server = &mut self.servers[id];
             server.vote_step = step;
-            if old.is_some_and(|old| old.vote != state.vote) {
+            if is_new_vote {
                 server.chose_vote = handled.is_none();
             }
             self.on_vote_change(id, voted, old);
-            if let Some(old) = old.filter(|_| is_new_term && voted == Some(id) && handled.is_none())
-            {
+            let starts_election = is_new_term && voted == Some(id) && handled.is_none();
+            if starts_election && let Some(old) = old {
                 self.check_campaign(id, old);
             }
         }
@@ -378,7 +384,8 @@ impl Cluster {
         server.never_led &= now.leads == Some(false);
         server.log_end = server.log_end.max(now.log_end());
         if !now.is_leader() {
-            (server.leads, server.led_before) = (None, None);
+            server.leads = None;
+            server.led_before = None;
         }
     }
 
@@ -390,24 +397,29 @@ impl Cluster {
         if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_known() {
             return;
         }
-        let messages = &mut self.messages;
-        let open = self.servers[id].open.iter().copied();
-        let mut open = open.filter(|rpc| messages.get(rpc).is_some_and(|it| it.kind != Kind::Vote));
-        match (open.next(), open.next()) {
-            (None, _) => self.has_late_logs = true,
-            (Some(rpc), others) => {
-                self.servers[id].is_prompt = true;
-                let term = now.last.and_then(|last| now.log.term(last));
-                if let Some(message) = messages.get_mut(&rpc).filter(|_| others.is_none()) {
-                    let accepted = now.last.zip(term);
-                    message.accepted = accepted.map(|(last, term)| (last, term, now.step));
-                    let disk = self.servers[id].disk.filter(|_| now.members.is_none());
-                    let disk = disk.and_then(|disk| disk.last);
-                    // A request that only truncates the log adds no entries that must be persisted.
-                    let is_new = accepted.is_some_and(|(last, term)| !old.has_entry(last, term));
-                    message.is_unsaved = is_new && disk.is_some_and(|disk| Some(disk) != accepted);
-                }
-            }
+        let mut requests =
+            self.servers[id].open.iter().copied().filter(|rpc| {
+                self.messages.get(rpc).is_some_and(|message| message.kind != Kind::Vote)
+            });
+        let Some(rpc) = requests.next() else {
+            self.has_late_logs = true;
+            return;
+        };
+        let is_ambiguous = requests.next().is_some();
+        self.servers[id].is_prompt = true;
+        if !is_ambiguous && let Some(message) = self.messages.get_mut(&rpc) {
+            message.accepted = now.last.and_then(|index| {
+                Some(AcceptedEntry { index, term: now.log.term(index)?, step: now.step })
+            });
+            // TinyKV reports its persisted state only when a store stops.
+            let saved = self.servers[id].disk.filter(|_| now.members.is_none());
+            let saved_last = saved.and_then(|disk| disk.last);
+            // A request that only truncates the log adds no entries that must be persisted.
+            message.is_unsaved =
+                message.accepted.is_some_and(|AcceptedEntry { index, term, .. }| {
+                    !old.has_entry(index, term)
+                        && saved_last.is_some_and(|last| last != (index, term))
+                });
         }
     }
 
@@ -444,7 +456,6 @@ impl Cluster {
     /// for known false positives.
     fn report_new_findings(&mut self) {
         for Finding { anomaly, first, second } in self.state_checker.take_findings() {
-            let steps = (first.step, second.step);
             let anomaly = match anomaly {
                 Anomaly::CommitDecreased { .. } | Anomaly::OldTermCommitted { .. }
                     if !self.has_commit_field =>
@@ -452,10 +463,9 @@ impl Cluster {
                     continue;
                 }
                 Anomaly::CommitDecreased { from, to }
-                    if self.is_snapshot_rollback(second.server, steps, to) =>
+                    if self.is_snapshot_rollback(second.server, first.step, second.step, to) =>
                 {
-                    let (index, commit) = (to, from);
-                    Anomaly::OldSnapshot { index, commit }
+                    Anomaly::OldSnapshot { index: to, commit: from }
                 }
                 Anomaly::OldTermCommitted { index, of, .. }
                     if self.is_on_all_members(second.server, index, of) =>
@@ -464,22 +474,25 @@ impl Cluster {
                 }
                 anomaly => anomaly,
             };
-            self.report_violation(anomaly, steps, (first.server, second.server));
+            self.report_violation(
+                anomaly,
+                (first.step, second.step),
+                (first.server, second.server),
+            );
         }
     }
 
     /// Whether installing a snapshot decreased the applied index or last log index of server `id`
     /// between the states `before` and `step`. A decrease of the commit index alone does not count.
-    fn is_snapshot_rollback(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
+    fn is_snapshot_rollback(&self, id: usize, before: u32, step: u32, commit: u64) -> bool {
         let has_snapshot = match self.steps.handled(step) {
             Some(handled) => handled.kind == Kind::Snapshot,
             None => self.servers[id].service.delivered_snapshot == Some(commit),
         };
-        let state = |number| self.steps.state(number);
-        let rolls_back = |(old, new): (StateLine<'_>, StateLine<'_>)| {
-            new.applied < old.applied || new.last < old.last
+        let (Some(old), Some(new)) = (self.steps.state(before), self.steps.state(step)) else {
+            return false;
         };
-        has_snapshot && state(before).zip(state(step)).is_some_and(rolls_back)
+        has_snapshot && (new.applied < old.applied || new.last < old.last)
     }
 
     /// Records a violation, keeping at most four of each kind.
@@ -499,10 +512,8 @@ impl Cluster {
         if self.violations.iter().filter(is_known).count() >= 4 {
             return;
         }
-        let is_term_saved = |term| {
-            let disk = self.servers[servers.0].disk;
-            disk.is_some_and(|disk| disk.term >= term)
-        };
+        let is_term_saved =
+            |term| self.servers[servers.0].disk.is_some_and(|disk| disk.term >= term);
         match anomaly {
             Anomaly::VoteUnsaved { term, .. }
             | Anomaly::VoteNotSaved { term, .. }
@@ -522,13 +533,17 @@ impl Cluster {
         steps: (u32, u32),
         servers: (usize, usize),
     ) -> Violation {
-        let mut logs = self.servers.iter().filter_map(|it| it.state.as_ref());
-        Violation { anomaly, steps, servers, has_snapshot: logs.any(|now| now.log.first() > 0) }
+        let has_snapshot = self
+            .servers
+            .iter()
+            .filter_map(|server| server.state.as_ref())
+            .any(|state| state.log.first() > 0);
+        Violation { anomaly, steps, servers, has_snapshot }
     }
 
     /// Handles a command proposed to server `id`. Uses the index and term that the student's
     /// `Start` method returned to validate the traced log indexes.
-    fn on_proposal(&mut self, id: usize, (index, term): (u64, u64)) {
+    fn on_proposal(&mut self, id: usize, index: u64, term: u64) {
         self.check_proposal(id, index, term);
         self.confirm_last_index(id, Some(index));
         let Some(now) = self.servers[id].current() else {
@@ -554,10 +569,12 @@ impl Cluster {
     /// wrong.
     fn discard_index_state(&mut self) {
         self.state_checker.reset_indexes();
-        (self.is_confirmed, self.conformance) = ([false; 2], Conformance::default());
+        self.is_confirmed = [false; 2];
+        self.conformance = Conformance::default();
         self.violations.retain(|violation| !violation.anomaly.depends_on_indexes());
         for server in &mut self.servers {
-            (server.log_end, server.rollback) = (None, None);
+            server.log_end = None;
+            server.rollback = None;
             server.promises.entry = None;
             server.unverified.entry = None;
             if let Some(now) = &mut server.state {
@@ -629,22 +646,33 @@ impl Cluster {
     /// Finds a stale response that may have led the leader to wrongly assume that a follower has
     /// the entry at `index`.
     fn find_stale_response(&self, leader: usize, index: u64, term: u64) -> Option<StaleResponse> {
-        let late = self.servers[leader].stale_responses.iter();
-        let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));
-        let lacks = |answer: &&StaleResponse| {
-            let state = self.servers[answer.from].state.as_ref();
-            state.is_some_and(|now| !now.has_entry(index, term))
+        let lacks_entry = |follower: usize| {
+            self.servers[follower].state.as_ref().is_some_and(|now| !now.has_entry(index, term))
         };
-        late.find(lacks).copied()
+        self.servers[leader]
+            .stale_responses
+            .iter()
+            .filter(|response| response.last.is_none_or(|last| last >= index))
+            .find(|response| lacks_entry(response.from))
+            .copied()
     }
 
     /// Whether every member known to server `id` has the entry with this `index` and `term`. If so,
     /// every future leader also has that entry (section 5.4.2 of the Raft paper).
     fn is_on_all_members(&self, id: usize, index: u64, term: u64) -> bool {
-        let members = self.servers.iter().enumerate();
-        let members = members.filter(|(member, _)| self.is_member(*member, id));
-        let states = members.filter_map(|(_, server)| server.state.as_ref());
-        states.filter(|now| now.has_entry(index, term)).count() >= self.group_size(id)
+        let holders = self
+            .members_known_to(id)
+            .filter_map(|server| server.state.as_ref())
+            .filter(|state| state.has_entry(index, term));
+        holders.count() >= self.group_size(id)
+    }
+
+    fn members_known_to(&self, id: usize) -> impl Iterator<Item = &Server> {
+        self.servers
+            .iter()
+            .enumerate()
+            .filter(move |(member, _)| self.is_member(*member, id))
+            .map(|(_, server)| server)
     }
 
     /// Returns the number of servers that have the entry with this `index` and `term`. Returns
@@ -656,17 +684,15 @@ impl Cluster {
         term: u64,
     ) -> Option<u64> {
         let size = self.group_size(id);
-        let lacks = |server: &&Server| {
-            let state = server.state.as_ref();
-            state.is_some_and(|now| now.log.is_known() && !now.has_entry(index, term))
-        };
-        let members = self.servers.iter().enumerate();
-        let members = members.filter(|(member, _)| self.is_member(*member, id));
-        let lacking = members.map(|(_, server)| server).filter(lacks);
-        let (count, is_prompt) = lacking.fold((0, true), |(count, is_prompt), server| {
-            (count + 1, is_prompt && server.is_prompt)
-        });
-        let holders = size.checked_sub(count)?;
+        let lacking: Vec<&Server> = self
+            .members_known_to(id)
+            .filter(|server| {
+                let state = server.state.as_ref();
+                state.is_some_and(|now| now.log.is_known() && !now.has_entry(index, term))
+            })
+            .collect();
+        let is_prompt = lacking.iter().all(|server| server.is_prompt);
+        let holders = size.checked_sub(lacking.len())?;
         let is_certain = is_prompt && !self.has_late_logs && size > 0;
         (is_certain && holders * 2 <= size).then_some(holders as u64)
     }

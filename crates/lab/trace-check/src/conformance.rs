@@ -72,19 +72,26 @@ impl Rejections {
             return None;
         }
         if self.count == 0 || self.previous != message.previous {
-            let steps_back = self.previous.and_then(|it| it.checked_sub(message.previous?));
+            let steps_back = self.previous.and_then(|index| index.checked_sub(message.previous?));
             self.backoff_steps = match steps_back {
                 // Skipping a whole term also moves back by one entry if that term has only one.
                 Some(1) => self.backoff_steps + u64::from(self.previous_term == term),
                 _ => 0,
             };
-            (self.previous, self.count, self.since_us) = (message.previous, 0, us);
+            self.previous = message.previous;
+            self.count = 0;
+            self.since_us = us;
         }
-        (self.previous_term, self.count, self.last_us) = (term, self.count + 1, us);
-        (self.call, self.code) = (message.call.clone(), message.code.clone());
-        let (index, count) = (self.previous?.try_into().ok()?, self.backoff_steps);
-        let is_slow = (count >= SLOW_BACKOFF_STEPS).then_some(Deviation::SlowBackoff { count });
-        is_slow.or((self.count > MIN_STREAK).then_some(Deviation::RepeatsRejected { index }))
+        self.previous_term = term;
+        self.count += 1;
+        self.last_us = us;
+        self.call.clone_from(&message.call);
+        self.code.clone_from(&message.code);
+        let index = u64::try_from(self.previous?).ok()?;
+        if self.backoff_steps >= SLOW_BACKOFF_STEPS {
+            return Some(Deviation::SlowBackoff { count: self.backoff_steps });
+        }
+        (self.count > MIN_STREAK).then_some(Deviation::RepeatsRejected { index })
     }
 }
 
@@ -105,6 +112,16 @@ struct Replication {
 }
 
 impl Replication {
+    /// Handles an append or a snapshot that the leader sends at time `us`.
+    fn on_sent(&mut self, message: &Message, us: u64) {
+        self.sent_us = us;
+        if !message.is_empty || message.kind == Kind::Snapshot {
+            self.stale_last = None;
+        }
+        if !message.is_empty && message.kind == Kind::Append {
+            self.snapshot_us = None;
+        }
+    }
     /// Handles a success reply. `stale_last` is the new value of that field.
     fn on_accepted(&mut self, is_heartbeat: bool, stale_last: Option<u64>) -> Option<Deviation> {
         // Some solutions accept heartbeats without comparing logs.
@@ -128,6 +145,35 @@ struct Streak {
     last_us: u64,
 }
 
+impl Streak {
+    fn is_recent(&self, now_us: u64) -> bool {
+        now_us.saturating_sub(self.last_us) <= STREAK_GAP_US
+    }
+
+    /// Whether this deviation can have caused `damage`, or else a failure at `now_us`.
+    fn explains(&self, damage: Option<&TraceViolation>, now_us: u64) -> bool {
+        if self.deviation.corrupts_logs() {
+            damage.is_none_or(|damage| self.first.explains(damage))
+        } else {
+            damage.is_none() && self.is_recent(now_us) && self.count >= MIN_STREAK
+        }
+    }
+
+    /// When the deviation first damaged a log, or `u64::MAX` if it only delays progress.
+    fn damage_us(&self) -> u64 {
+        if self.deviation.corrupts_logs() { self.first.end_us() } else { u64::MAX }
+    }
+}
+
+/// An election that a server started without need.
+#[derive(Debug)]
+struct NeedlessCampaign {
+    term: u64,
+    deviation: Deviation,
+    leader: usize,
+    start: Moment,
+}
+
 /// The deviations in one Raft group.
 #[derive(Debug, Default)]
 pub(crate) struct Conformance {
@@ -138,9 +184,9 @@ pub(crate) struct Conformance {
     proposal: Option<(usize, u64, u64)>,
     /// Keyed by follower.
     replication: BTreeMap<usize, Replication>,
-    /// For each server, a needless election: its term, the deviation, the leader and the start. It
-    /// counts only once votes are requested, because a server may just have kept its old vote.
-    campaigns: BTreeMap<usize, (u64, Deviation, usize, Moment)>,
+    /// Keyed by candidate. A campaign counts only once votes are requested, because a server may
+    /// just have kept its old vote.
+    campaigns: BTreeMap<usize, NeedlessCampaign>,
 }
 
 impl Conformance {
@@ -149,8 +195,10 @@ impl Conformance {
         &self,
         term: u64,
     ) -> impl Iterator<Item = (usize, &Rejections)> + Clone {
-        let current = self.replication.iter().filter(move |(_, it)| it.term == term);
-        current.map(|(follower, it)| (*follower, &it.rejections))
+        self.replication
+            .iter()
+            .filter(move |(_, replication)| replication.term == term)
+            .map(|(follower, replication)| (*follower, &replication.rejections))
     }
 }
 
@@ -173,8 +221,8 @@ impl Message {
 impl Cluster {
     /// Records a deviation in the request `message`, which is blamed on the code that built it.
     fn blame_sender(&mut self, deviation: Deviation, message: &Message, event: Event) {
-        let (us, code) = (message.sent_us, message.code.clone());
-        let moment = Moment::proof(us, message.from as u32, code, event);
+        let moment =
+            Moment::proof(message.sent_us, message.from as u32, message.code.clone(), event);
         self.record_deviation(deviation, message.to, moment, &message.call);
     }
 
@@ -185,16 +233,21 @@ impl Cluster {
         // Unrelated races on different servers must not add up. For damage to a log, only the first
         // occurrence matters.
         let is_shared = deviation.is_needless_election() || deviation.corrupts_logs();
-        let (kind, server) = (discriminant(&deviation), (!is_shared).then_some(moment.server));
-        let is_same = |it: &Streak| discriminant(&it.deviation) == kind && it.server == server;
-        let is_over = |it: &Streak| self.now.saturating_sub(it.last_us) > STREAK_GAP_US;
-        streaks.retain(|it| it.deviation.corrupts_logs() || !is_over(it));
-        if let Some(streak) = streaks.iter_mut().find(|it| is_same(it)) {
-            (streak.count, streak.last_us) = (streak.count.saturating_add(1), self.now);
+        let server = (!is_shared).then_some(moment.server);
+        streaks.retain(|streak| streak.deviation.corrupts_logs() || streak.is_recent(self.now));
+        let known = streaks.iter_mut().find(|streak| {
+            discriminant(&streak.deviation) == discriminant(&deviation) && streak.server == server
+        });
+        if let Some(streak) = known {
+            streak.count = streak.count.saturating_add(1);
+            streak.last_us = self.now;
         } else if self.shard_group.is_none() {
             let kind = ViolationKind::Deviation(deviation, (moment.server, other as u32));
-            let mut first = TraceViolation::new(kind, vec![moment]);
-            (first.blamed, first.call) = (Some(0), call.to_owned());
+            let first = TraceViolation {
+                blamed: Some(0),
+                call: call.to_owned(),
+                ..TraceViolation::new(kind, vec![moment])
+            };
             streaks.push(Streak { deviation, server, first, count: 1, last_us: self.now });
         }
     }
@@ -204,18 +257,16 @@ impl Cluster {
         &self,
         damage: Option<&TraceViolation>,
     ) -> Option<&TraceViolation> {
-        let explains = |it: &&Streak| {
-            let is_recent = self.now.saturating_sub(it.last_us) <= STREAK_GAP_US;
-            match it.deviation.corrupts_logs() {
-                true => damage.is_none_or(|damage| it.first.explains(damage)),
-                false => damage.is_none() && is_recent && it.count >= MIN_STREAK,
-            }
-        };
-        let streaks = self.conformance.streaks.iter().filter(explains);
-        // The earliest damage to a log causes the later ones.
-        let damage_us = |it: &Streak| it.deviation.corrupts_logs().then(|| it.first.end_us());
-        let first = streaks.min_by_key(|it| (damage_us(it).unwrap_or(u64::MAX), it.deviation));
-        first.filter(|_| !self.has_late_logs).map(|it| &it.first)
+        if self.has_late_logs {
+            return None;
+        }
+        self.conformance
+            .streaks
+            .iter()
+            .filter(|streak| streak.explains(damage, self.now))
+            // The earliest damage to a log causes the later ones.
+            .min_by_key(|streak| (streak.damage_us(), streak.deviation))
+            .map(|streak| &streak.first)
     }
 
     /// Whether `state` has an entry that a request names, or `None` if that cannot be determined.
@@ -230,56 +281,62 @@ impl Cluster {
     }
 
     pub(crate) fn check_sent_request(&mut self, message: &Message) {
-        let (from, to, us) = (message.from, message.to, self.now);
-        self.check_newer_term(from);
-        let now = self.servers[from].current();
-        let Some(now) = now.filter(|now| Some(now.term) == message.term) else {
+        self.check_newer_term(message.from);
+        let sender = self.servers[message.from].current();
+        let Some(term) = message.term.filter(|term| sender.is_some_and(|now| now.term == *term))
+        else {
             return;
         };
-        let (term, last, end) = (now.term, now.last, now.log_end());
-        let all = &mut self.conformance.replication;
-        if message.kind != Kind::Vote {
-            let replication = all.entry(to).or_default();
-            if replication.term < term {
-                *replication = Replication::default();
-                (replication.term, replication.leader) = (term, from);
-            }
-            if replication.term == term {
-                replication.sent_us = us;
-                replication
-                    .stale_last
-                    .take_if(|_| !message.is_empty || message.kind == Kind::Snapshot);
-                replication
-                    .snapshot_us
-                    .take_if(|_| !message.is_empty && message.kind == Kind::Append);
-            }
-            if let Some(previous) = message.previous.filter(|_| !message.is_empty) {
-                self.conformance.has_paper_indexes.get_or_insert(previous == 0);
-            }
-            return;
+        if message.kind == Kind::Vote {
+            self.check_vote_request(message, term);
+        } else {
+            self.track_replication(message, term);
         }
+    }
+
+    /// Records a request that the leader of `term` sends to a follower.
+    fn track_replication(&mut self, message: &Message, term: u64) {
+        let replication = self.conformance.replication.entry(message.to).or_default();
+        if replication.term < term {
+            *replication = Replication { term, leader: message.from, ..Replication::default() };
+        }
+        if replication.term == term {
+            replication.on_sent(message, self.now);
+        }
+        if let Some(previous) = message.previous.filter(|_| !message.is_empty) {
+            self.conformance.has_paper_indexes.get_or_insert(previous == 0);
+        }
+    }
+
+    /// Checks a vote request from a candidate in `term`.
+    fn check_vote_request(&mut self, message: &Message, term: u64) -> Option<()> {
+        let campaign = self.conformance.campaigns.remove(&message.from);
+        if let Some(campaign) = campaign.filter(|campaign| campaign.term == term) {
+            self.record_deviation(campaign.deviation, campaign.leader, campaign.start, "");
+        }
+        let candidate = self.servers[message.from].current()?;
+        let last = candidate.last.filter(|last| *last > 0)?;
+        let sent = message.log_term?;
+        let is_wrong = candidate.log_end().map_or(sent == 0, |(actual, _)| sent != actual);
         // The log can change once the election is over, while the request is still waiting.
-        let is_over = now.is_leader() || all.get(&from).is_some_and(|it| it.term >= term);
-        let campaign = self.conformance.campaigns.remove(&from);
-        if let Some((_, deviation, leader, start)) = campaign.filter(|it| it.0 == term) {
-            self.record_deviation(deviation, leader, start, "");
+        let replication = self.conformance.replication.get(&message.from);
+        let has_leader = replication.is_some_and(|replication| replication.term >= term);
+        let is_over = candidate.is_leader() || has_leader;
+        if is_wrong && !is_over && self.is_confirmed[0] {
+            let deviation = Deviation::WrongLastTerm { term: sent };
+            self.blame_sender(deviation, message, Event::LogEndsAt { last });
         }
-        if let (Some(sent), Some(index @ 1..), false) = (message.log_term, last, is_over)
-            && end.map_or(sent == 0, |(actual, _)| sent != actual)
-            && self.is_confirmed[0]
-        {
-            let event = Event::LogEndsAt { last: index };
-            self.blame_sender(Deviation::WrongLastTerm { term: sent }, message, event);
-        }
+        Some(())
     }
 
     /// Records the receiver's state when request `rpc` arrives, or when it is answered.
     pub(crate) fn observe_receiver(&mut self, rpc: u64, is_response: bool) -> Option<()> {
         let message = self.messages.get(&rpc)?;
-        let (to, now) = (message.to, self.servers[message.to].current()?);
-        let replication = self.conformance.replication.get(&to);
-        let delivered_us = replication.and_then(|it| it.delivered_us);
-        let previous = message.previous.and_then(|it| it.try_into().ok());
+        let to = message.to;
+        let now = self.servers[to].current()?;
+        let delivered_us =
+            self.conformance.replication.get(&to).and_then(|replication| replication.delivered_us);
+        let previous = message.previous.and_then(|index| index.try_into().ok());
         let state = Receiver {
             us: self.now,
             step: now.step,
@@ -298,14 +355,17 @@ impl Cluster {
         };
         let is_from_leader = matches!(message.kind, Kind::Append | Kind::Snapshot);
         let is_vote = message.kind == Kind::Vote && !message.has_boolean_field;
-        let replication = self.conformance.replication.get_mut(&to);
-        if let Some(replication) = replication.filter(|it| Some(it.term) == message.term) {
-            replication.delivered_us = is_from_leader.then_some(self.now).or(delivered_us);
+        if let Some(replication) = self.conformance.replication.get_mut(&to)
+            && is_from_leader
+            && Some(replication.term) == message.term
+        {
+            replication.delivered_us = Some(self.now);
         }
         let message = self.messages.get_mut(&rpc)?;
-        match is_response {
-            true => message.at_response = Some(state),
-            false => message.at_arrival = Some(state),
+        if is_response {
+            message.at_response = Some(state);
+        } else {
+            message.at_arrival = Some(state);
         }
         let must_adopt = is_response && (is_from_leader || is_vote && !state.has_leader);
         let term = message.term.filter(|term| must_adopt && *term > state.term)?;
@@ -320,61 +380,79 @@ impl Cluster {
     fn check_newer_term(&mut self, id: usize) {
         let server = &mut self.servers[id];
         let own = server.current().map_or(u64::MAX, |now| now.term);
-        let is_due = |it: &mut NewerTerm| self.now - it.arrival.us > MIN_TIMEOUT_US;
+        let is_due = |newer: &mut NewerTerm| self.now - newer.arrival.us > MIN_TIMEOUT_US;
         let newer = server.newer_term.take_if(is_due);
-        if let Some(NewerTerm { term, from, arrival }) = newer.filter(|it| it.term > own) {
+        if let Some(NewerTerm { term, from, arrival }) = newer.filter(|newer| newer.term > own) {
             self.record_deviation(Deviation::IgnoresTerm { term, own }, from, arrival, "");
         }
     }
 
     /// Checks a request and its `reply`, which has just arrived.
     pub(crate) fn check_exchange(&mut self, message: &Message, reply: &Fields<'_>) -> Option<()> {
-        let (from, to, term) = (message.from, message.to, message.term?);
-        let (before, after) = message.at_arrival.zip(message.at_response)?;
-        let is_current = self.servers[from].current()?.term == term;
-        if let Some(newer) = reply.term().filter(|it| *it > term && is_current) {
-            let event = Event::HasAnswer { from: to as u32, term: Some(term) };
-            let code = message.code.clone().map(Code::into_caller);
-            let arrival = Moment::proof(self.now, from as u32, code, event);
-            let newer = NewerTerm { term: newer, from: to, arrival };
-            self.servers[from].newer_term.get_or_insert(newer);
+        let term = message.term?;
+        let before = message.at_arrival?;
+        let after = message.at_response?;
+        let is_current = self.servers[message.from].current()?.term == term;
+        if is_current && let Some(newer) = reply.term().filter(|replied| *replied > term) {
+            self.on_newer_term_in_reply(message, newer);
         }
-        if message.kind == Kind::Snapshot && is_current && after.term == term {
+        let is_same_term = is_current && after.term == term;
+        if message.kind == Kind::Snapshot && is_same_term {
             return self.check_snapshot(message, after);
         }
         let is_success = reply.is_success(message.kind)?;
+        let from = message.from as u32;
         let (deviation, event) = match message.kind {
-            Kind::Vote if !is_success && !message.has_boolean_field => {
-                // Another candidate's request, or its own campaign, may have come in between.
-                let is_contested =
-                    after.voted.is_some_and(|it| it != from) && after.voted != before.voted;
-                // A server that ignores a request because it has a leader also keeps its term.
-                let has_lease = before.has_leader && after.term < term;
-                let is_free = before.term < term && after.term <= term && !is_contested;
-                let sent = message.log_term.zip(message.last_log_index);
-                let is_up_to_date = match message.candidate.0.zip(after.log_end) {
-                    Some((end, own)) => (end.1 == 0 || sent == Some(end)) && end >= own,
-                    // A solution to the first part of the lab has no log yet.
-                    None => self.conformance.proposal.is_none() && after.last.is_none(),
-                };
-                (is_free && !has_lease && is_up_to_date).then_some(())?;
-                (Deviation::RejectsVote { term }, Event::RefusesVote { to: from as u32 })
+            Kind::Vote if !is_success && self.deserves_vote(message, term, before, after) => {
+                (Deviation::RejectsVote { term }, Event::RefusesVote { to: from })
             }
             Kind::Append => {
-                if is_current && after.term == term {
+                if is_same_term {
                     self.check_leader(message, is_success, after);
                 }
-                let (from, previous) = (from as u32, message.previous);
-                let event = match is_success {
-                    true => Event::Accepts { to: from },
-                    false => Event::Refuses { from, previous },
+                let event = if is_success {
+                    Event::Accepts { to: from }
+                } else {
+                    Event::Refuses { from, previous: message.previous }
                 };
-                (self.check_follower(message, is_success, (before, after))?, event)
+                (self.check_follower(message, is_success, before, after)?, event)
             }
             _ => return None,
         };
-        self.record_deviation(deviation, from, message.handler_moment(event), "");
+        self.record_deviation(deviation, message.from, message.handler_moment(event), "");
         Some(())
+    }
+
+    /// Records that the sender of `message` has received the higher `term` in the reply.
+    fn on_newer_term_in_reply(&mut self, message: &Message, term: u64) {
+        let event = Event::HasAnswer { from: message.to as u32, term: message.term };
+        let code = message.code.clone().map(Code::into_caller);
+        let arrival = Moment::proof(self.now, message.from as u32, code, event);
+        let newer = NewerTerm { term, from: message.to, arrival };
+        self.servers[message.from].newer_term.get_or_insert(newer);
+    }
+
+    /// Whether the receiver of a vote request for `term` had no reason to reject it.
+    fn deserves_vote(
+        &self,
+        request: &Message,
+        term: u64,
+        before: Receiver,
+        after: Receiver,
+    ) -> bool {
+        // Another candidate's request, or its own campaign, may have come in between.
+        let is_contested =
+            after.voted.is_some_and(|voted| voted != request.from) && after.voted != before.voted;
+        // A server that ignores a request because it has a leader also keeps its term.
+        let has_lease = before.has_leader && after.term < term;
+        let is_free = before.term < term && after.term <= term && !is_contested;
+        let sent = request.log_term.zip(request.last_log_index);
+        let is_up_to_date = match request.candidate_log_end.zip(after.log_end) {
+            Some((end @ (_, index), own)) => (index == 0 || sent == Some(end)) && end >= own,
+            // A solution to the first part of the lab has no log yet.
+            None => self.conformance.proposal.is_none() && after.last.is_none(),
+        };
+        is_free && is_up_to_date && !has_lease && !request.has_boolean_field
     }
 
     /// Checks that leader `id` has given its latest command an index of its own. TinyKV's traces
@@ -394,7 +472,8 @@ impl Cluster {
     pub(crate) fn on_unsaved_snapshot(
         &mut self,
         server: u32,
-        (index, saved): (u64, u64),
+        index: u64,
+        saved: u64,
         function: &str,
     ) {
         let code = Code::from_function(function);
@@ -408,7 +487,8 @@ impl Cluster {
     /// Checks that a leader does not resend a snapshot that the follower has acknowledged.
     fn check_snapshot(&mut self, message: &Message, after: Receiver) -> Option<()> {
         let leader = self.servers[message.from].current()?;
-        let (index, term) = (leader.snapshot_index(), leader.term);
+        let index = leader.snapshot_index();
+        let term = leader.term;
         let replication = self.conformance.replication.get_mut(&message.to)?;
         let acknowledged_us = replication.snapshot_us.unwrap_or(self.now);
         replication.snapshot_us = (index > 0 && after.snapshot == index).then_some(acknowledged_us);
@@ -423,7 +503,8 @@ impl Cluster {
         &mut self,
         message: &Message,
         is_success: bool,
-        (before, after): (Receiver, Receiver),
+        before: Receiver,
+        after: Receiver,
     ) -> Option<Deviation> {
         let term = message.term?;
         // If the state changed more than once, another request may have been handled in between.
@@ -433,14 +514,15 @@ impl Cluster {
         if has_stored && term < before.term {
             return Some(Deviation::AcceptsStaleTerm { term, own: before.term });
         }
-        let (index, last) = (u64::try_from(message.previous?).ok()?, message.last?);
+        let index = u64::try_from(message.previous?).ok()?;
+        let last = message.last?;
         // etcd answers an append below the commit index without looking at its entries.
         if after.term != term || Some(index) < before.commit {
             return None;
         }
         let is_new = !message.is_empty && after.has_last == Some(false);
         if !is_success {
-            let is_match = [before, after].iter().all(|it| it.has_previous == Some(true));
+            let is_match = before.has_previous == Some(true) && after.has_previous == Some(true);
             return (is_new && is_match && before.term == term)
                 .then_some(Deviation::RejectsMatch { index });
         }
@@ -468,19 +550,24 @@ impl Cluster {
 
     /// Checks the sender of an append.
     fn check_leader(&mut self, message: &Message, is_success: bool, after: Receiver) -> Option<()> {
-        let index = message.previous.and_then(|it| u64::try_from(it).ok());
+        let index = message.previous.and_then(|index| u64::try_from(index).ok());
         let leader = self.servers[message.from].current().filter(|now| now.is_leader())?;
-        // The state line can lag behind the request, and the log can change before the reply.
-        let earlier =
-            || self.steps.state(message.sender_step).map(|it| Observation::new(&it, 0, 0));
-        let lacks = |index, term: Option<u64>| {
-            let lacks = |state: &Observation| self.holds(state, index, term) == Some(false);
-            term.filter(|_| lacks(leader) && earlier().is_some_and(|it| lacks(&it)))
+        // The state line can lag behind the request, and the log can change before the reply, so
+        // the leader's state must show a fault at both times.
+        let at_both_times = |shows_fault: &dyn Fn(&Observation) -> bool| {
+            shows_fault(leader)
+                && self
+                    .steps
+                    .state(message.sender_step)
+                    .is_some_and(|state| shows_fault(&Observation::new(&state, 0, 0)))
         };
-        let wrong_previous = lacks(index, message.log_term).filter(|_| !is_success);
-        let wrong_entry = lacks(message.last, message.entry_term);
-        let missing = after.last.filter(|_| message.is_empty && after.last < leader.last);
-        let missing = missing.filter(|_| earlier().is_some_and(|it| after.last < it.last));
+        let lacks =
+            |index, term| at_both_times(&|state| self.holds(state, index, term) == Some(false));
+        let wrong_previous =
+            message.log_term.filter(|_| !is_success && lacks(index, message.log_term));
+        let wrong_entry = message.entry_term.filter(|_| lacks(message.last, message.entry_term));
+        let is_withholding = message.is_empty && at_both_times(&|state| after.last < state.last);
+        let missing = after.last.filter(|_| is_withholding);
         let event = Event::Sends { term: leader.term };
         let replication = self.conformance.replication.get_mut(&message.to)?;
         let is_match = index == Some(0) || after.has_previous == Some(true);
@@ -491,9 +578,11 @@ impl Cluster {
         } else if is_plain_heartbeat {
             None
         } else {
-            let rejections = &mut replication.rejections;
             // The leader is not at fault if the follower rejects a matching append.
-            (rejections.record(message, after.previous_term, self.now)).filter(|_| !is_match)
+            replication
+                .rejections
+                .record(message, after.previous_term, self.now)
+                .filter(|_| !is_match)
         };
         let deviation = match (index?, wrong_previous, message.last.zip(wrong_entry)) {
             (index, Some(term), _) => Deviation::WrongPrevious { index, term },
@@ -508,23 +597,24 @@ impl Cluster {
     /// TinyKV's traces omit heartbeats, and its tests cover the timers directly.
     pub(crate) fn check_campaign(&mut self, id: usize, old: &Observation) -> Option<()> {
         let now = self.servers[id].current().filter(|now| now.members.is_none())?;
-        let (deviation, leader) = match old.is_leader() {
-            true => (Deviation::LeaderCampaigns { term: old.term }, id),
-            false => self.find_needless_timeout(id, old.term)?,
+        let (deviation, leader) = if old.is_leader() {
+            (Deviation::LeaderCampaigns { term: old.term }, id)
+        } else {
+            self.find_needless_timeout(id, old.term)?
         };
         let term = now.term;
         let event = Event::EntersTerm { term, by: None };
-        let moment = self.build_moment(now.step, event, Field::Term);
-        let campaign = (term, deviation, leader, moment);
-        self.conformance.campaigns.insert(id, campaign);
+        let start = self.build_moment(now.step, event, Field::Term);
+        self.conformance.campaigns.insert(id, NeedlessCampaign { term, deviation, leader, start });
         Some(())
     }
 
     /// Returns the reason why follower `id` should not have timed out in `term`, and its leader.
     fn find_needless_timeout(&self, id: usize, term: u64) -> Option<(Deviation, usize)> {
-        let replication = self.conformance.replication.get(&id);
-        let replication = replication.filter(|it| it.term == term)?;
-        let (leader, silence_us) = (replication.leader, self.now - replication.sent_us);
+        let replication =
+            self.conformance.replication.get(&id).filter(|replication| replication.term == term)?;
+        let leader = replication.leader;
+        let silence_us = self.now - replication.sent_us;
         if let Some(us @ ..MIN_TIMEOUT_US) = replication.delivered_us.map(|us| self.now - us) {
             return Some((Deviation::EarlyElection { ms: us / 1_000 }, leader));
         }

@@ -163,10 +163,13 @@ impl Stall {
             StallKind::NoResponses { leader } => {
                 message!("stall-no-responses", leader = server_name(leader))
             }
-            StallKind::NothingCommitted { ref by, commit, .. } => match by.is_empty() {
-                true => message!("stall-commit-stays", commit),
-                false => with_servers("stall-accepted-only", by).with("commit", commit),
-            },
+            StallKind::NothingCommitted { ref by, commit, .. } => {
+                if by.is_empty() {
+                    message!("stall-commit-stays", commit)
+                } else {
+                    with_servers("stall-accepted-only", by).with("commit", commit)
+                }
+            }
             StallKind::NotApplied { applied, commit, .. } => {
                 message!("stall-not-applied-detail", commit, applied)
             }
@@ -177,8 +180,11 @@ impl Stall {
                 message!("stall-sends-nothing", candidate = server_name(candidate), term)
             }
             StallKind::NeedsRemoved { candidate, removed } => {
-                let (candidate, removed) = (server_name(candidate), server_name(removed));
-                message!("stall-needs-removed", candidate, removed)
+                message!(
+                    "stall-needs-removed",
+                    candidate = server_name(candidate),
+                    removed = server_name(removed)
+                )
             }
             StallKind::Unserved(ref outage) => outage.detail(),
             StallKind::Lagging(ref lagging) => lagging.detail(),

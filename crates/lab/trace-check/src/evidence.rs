@@ -85,6 +85,14 @@ pub struct TracedMessage {
     pub entries: Option<TermRuns>,
 }
 
+impl TracedMessage {
+    fn is_same_message(&self, other: &Self) -> bool {
+        self.is_response == other.is_response
+            && self.other == other.other
+            && self.requested_us == other.requested_us
+    }
+}
+
 /// A change to a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
@@ -144,13 +152,15 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
     }
     let lines = Lines::new(trace);
     let names = lines.field_names();
-    let compares_logs = moments.iter().any(|it| matches!(it.event, Event::LogEnds { .. }));
+    let compares_logs = moments.iter().any(|moment| matches!(moment.event, Event::LogEnds { .. }));
     let mut shown_arrivals: Vec<Position> = Vec::new();
     let for_moment = |moment: &Moment| {
         let mut reader = Reader::for_moment(&lines, &names, moment)?;
         let mut evidence = reader.read_evidence(&moment.event);
         // If two events were triggered by the same message, show that message only once.
-        evidence.received.take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
+        if reader.arrival.is_some_and(|arrival| shown_arrivals.contains(&arrival)) {
+            evidence.received = None;
+        }
         shown_arrivals.extend(reader.arrival);
         match moment.event {
             Event::LogEnds { .. } => evidence.subject = Subject::Log,
@@ -163,16 +173,21 @@ pub fn extract_evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence
         Some(evidence)
     };
     let mut all: Vec<Option<Evidence>> = moments.iter().map(for_moment).collect();
+    hide_repeated_sends(&mut all, moments);
+    all
+}
+
+/// Removes a sent message from an event if sending it is the same server's next event.
+fn hide_repeated_sends(all: &mut [Option<Evidence>], moments: &[Moment]) {
     for nth in 1..all.len() {
-        if let [.., Some(one), Some(next)] = &mut all[..=nth]
+        if let [.., Some(previous), Some(next)] = &mut all[..=nth]
             && next.subject == Subject::Sent
             && moments[nth - 1].server == moments[nth].server
+            && let Some(next_sent) = &next.sent
         {
-            let request = |it: &TracedMessage| (it.is_response, it.other, it.requested_us);
-            one.sent.take_if(|sent| Some(request(sent)) == next.sent.as_ref().map(request));
+            previous.sent.take_if(|sent| sent.is_same_message(next_sent));
         }
     }
-    all
 }
 
 /// The kind of trace line that records an event.
@@ -249,23 +264,25 @@ impl<'a> Reader<'a> {
     /// to find it, because several lines from one server can share a timestamp.
     fn for_moment(lines: &'a Lines<'a>, names: &'a FieldNames, moment: &Moment) -> Option<Self> {
         moment.store()?;
-        let reader = |(place, source)| Self {
-            lines,
-            names,
-            server: moment.server,
-            place,
-            source,
-            arrival: None,
+        let server = moment.server;
+        let candidates = |source| {
+            lines.range_at_time(moment.us).map(move |place| Self {
+                lines,
+                names,
+                server,
+                place,
+                source,
+                arrival: None,
+            })
         };
-        let all = |source| lines.range_at_time(moment.us).map(move |place| reader((place, source)));
         let wanted = event_source(&moment.event);
-        let mut matching = all(wanted).filter(Reader::matches_source);
-        // If no line shows the change, fall back to any state line of the server at that time, and
-        // then to a response that it sent.
-        let any_state = || all(wanted).rfind(|it| it.current_state_line().is_some());
-        let found = matching.clone().find(|it| it.matches_event(&moment.event));
-        let found = found.or_else(|| matching.next()).or_else(any_state);
-        found.or_else(|| all(Source::SentResponse).find(Reader::matches_source))
+        candidates(wanted)
+            .find(|reader| reader.matches_source() && reader.matches_event(&moment.event))
+            .or_else(|| candidates(wanted).find(Reader::matches_source))
+            // If no line shows the change, fall back to any state line of the server at that time,
+            // and then to a response that it sent.
+            .or_else(|| candidates(wanted).rfind(|reader| reader.current_state_line().is_some()))
+            .or_else(|| candidates(Source::SentResponse).find(Reader::matches_source))
     }
 
     fn current_state_line(&self) -> Option<StateLine<'a>> {
@@ -277,7 +294,7 @@ impl<'a> Reader<'a> {
 
     /// Whether the current line belongs to this server and is of the kind given by `self.source`.
     fn matches_source(&self) -> bool {
-        let (lines, place) = (self.lines, self.place);
+        let Self { lines, place, .. } = *self;
         match (self.source, lines.line(place)) {
             (Source::State(field), _) => self.current_state_line().is_some_and(|state| {
                 let before = lines.state_before(place, self.server);
@@ -339,29 +356,38 @@ impl<'a> Reader<'a> {
         match lines.line(self.place) {
             Some(Line::Request(request)) => {
                 let sent = build_traced_request(lines.time_us(self.place), &request, request.to);
-                let runs = sent.entries.iter().flat_map(|entries| &entries.runs);
-                let newest = runs.rev().max_by_key(|(.., term)| *term);
+                let newest = sent
+                    .entries
+                    .iter()
+                    .flat_map(|entries| &entries.runs)
+                    .rev()
+                    .max_by_key(|(.., term)| *term);
                 evidence.entry = newest.map(|(first, ..)| *first);
-                (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
+                evidence.sent = Some(sent);
+                evidence.subject = Subject::Sent;
             }
             Some(Line::Progress { rpc, .. })
                 if self.source == Source::SentResponse
                     && let Some(rpc) = lines.find_rpc(self.place, rpc) =>
             {
                 // Use the state that the server had when it sent the response.
-                (self.place, self.arrival) = (rpc.responded.unwrap_or(self.place), rpc.arrived);
+                self.place = rpc.responded.unwrap_or(self.place);
+                self.arrival = rpc.arrived;
                 let mut sent = self.response_to(&rpc, rpc.request.from);
                 sent.responded_us = Some(lines.time_us(self.place));
-                (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
+                evidence.sent = Some(sent);
+                evidence.subject = Subject::Sent;
                 evidence.effect = rpc.is_unsaved.then_some(Effect::HasNotSaved);
             }
             Some(Line::Progress { .. }) => {
-                (self.arrival, evidence.subject) = (Some(self.place), Subject::Received);
+                self.arrival = Some(self.place);
+                evidence.subject = Subject::Received;
             }
             Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
             _ => {
                 let responded = lines.rpc_answered_after(self.place, self.server);
-                evidence.sent = responded.as_ref().map(|it| self.response_to(it, it.request.from));
+                evidence.sent =
+                    responded.as_ref().map(|rpc| self.response_to(rpc, rpc.request.from));
                 let arrival = responded.and_then(|rpc| rpc.arrived.filter(|at| *at <= self.place));
                 self.arrival = arrival.or_else(|| lines.arrival_before(self.place, self.server));
             }
@@ -391,18 +417,21 @@ impl<'a> Reader<'a> {
         let (Some(before), Some(now), Source::State(subject)) = (&before, &own, self.source) else {
             return;
         };
-        let leads = before.leads.zip(now.leads);
-        evidence.leads =
-            leads.filter(|(led, leads)| led != leads || *leads && before.term != now.term);
+        evidence.leads = before
+            .leads
+            .zip(now.leads)
+            .filter(|(led, leads)| led != leads || *leads && before.term != now.term);
         evidence.old_log = log_to_term_runs(before)
-            .filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
-        let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
-        let change = |field: Field| {
-            let (from, to) = (before.format_field(field)?, format_new_value(field, now)?);
-            let name = self.names.display_name(field).to_owned();
-            (from != to).then_some(Change { name, from, to, is_subject: field == subject })
-        };
-        evidence.changes = fields.into_iter().filter_map(change).collect();
+            .filter(|old| evidence.log.as_ref().is_some_and(|log| log != old));
+        evidence.changes = [Field::Term, Field::Vote, Field::Commit, Field::Applied]
+            .into_iter()
+            .filter_map(|field| {
+                let from = before.format_field(field)?;
+                let to = format_new_value(field, now)?;
+                let name = self.names.display_name(field).to_owned();
+                (from != to).then_some(Change { name, from, to, is_subject: field == subject })
+            })
+            .collect();
         evidence.subject = match subject {
             Field::Leads => Subject::Role,
             Field::Log => Subject::Log,
@@ -416,9 +445,11 @@ impl<'a> Reader<'a> {
             Line::Timer { .. } => Effect::RestartsTimer,
             Line::StaleMatch { follower, index, .. } => Effect::Counts(store_of(follower), index),
             Line::Applied { incarnation, .. } => {
-                let (lines, place) = (self.lines, self.place);
-                let earlier = lines.applied_messages((0..place).rev(), self.server, incarnation);
-                let mut all: Vec<Applied> = earlier.take(APPLY_CONTEXT_BEFORE).collect();
+                let Self { lines, place, .. } = *self;
+                let mut all: Vec<Applied> = lines
+                    .applied_messages((0..place).rev(), self.server, incarnation)
+                    .take(APPLY_CONTEXT_BEFORE)
+                    .collect();
                 all.reverse();
                 let nth = all.len();
                 let later = lines.applied_messages(place..lines.end(), self.server, incarnation);
@@ -484,7 +515,7 @@ fn log_to_term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
 fn build_traced_request(us: u64, request: &Request<'_>, other: u32) -> TracedMessage {
     let fields = &request.fields;
     let has_entries = fields.iter().any(|(_, value)| matches!(value, Value::Entries(_)));
-    let previous = fields.prev_log_index().and_then(|it| u64::try_from(it).ok());
+    let previous = fields.prev_log_index().and_then(|index| u64::try_from(index).ok());
     let entries = previous.filter(|_| has_entries).map(|mut last| {
         let run = |(count, term): (u64, u64)| {
             let first = last.saturating_add(1);

@@ -55,7 +55,7 @@ impl Cluster {
             blamed: violation.steps.1,
         };
         builder.explain_violation(violation);
-        let (mut moments, blamed) = (builder.moments, builder.blamed);
+        let ExplanationBuilder { mut moments, blamed, .. } = builder;
         moments.sort_by_key(|(number, _)| *number);
         let (numbers, moments): (Vec<u32>, _) = moments.into_iter().unzip();
         let servers = (violation.servers.0 as u32, violation.servers.1 as u32);
@@ -66,8 +66,11 @@ impl Cluster {
             Some(Line::Request(request)) => request.call.to_owned(),
             _ => String::new(),
         };
-        let mut states = self.servers.iter().filter_map(|it| it.state.as_ref());
-        let is_tinykv = states.any(|now| now.members.is_some());
+        let is_tinykv = self
+            .servers
+            .iter()
+            .filter_map(|server| server.state.as_ref())
+            .any(|now| now.members.is_some());
         let is_peers = is_tinykv || matches!(violation.anomaly, Anomaly::Store(_));
         let kind = match self.shard_group {
             Some(group) => ViolationKind::Group(violation.anomaly, servers, group),
@@ -113,15 +116,16 @@ impl ExplanationBuilder<'_> {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VotedTwice { term, to, then } => {
-                self.explain_double_vote(violation, (term, to, then));
+                self.explain_double_vote(violation, term, to, then);
             }
             Anomaly::LeadsOnOthersVotes { term, to } => {
                 // A candidate that does not record its own vote can vote for another server after
                 // it becomes leader, so the two steps can be in either order.
                 let state = self.steps.state(first);
-                let (voted, led) = match state.is_some_and(|state| state.is_leader()) {
-                    true => (second, first),
-                    false => (first, second),
+                let (voted, led) = if state.is_some_and(|state| state.is_leader()) {
+                    (second, first)
+                } else {
+                    (first, second)
                 };
                 self.add_proof(voted, Event::Votes { to: to as u32 }, Field::Vote);
                 self.add_leader_moment(led, term);
@@ -234,8 +238,7 @@ impl ExplanationBuilder<'_> {
                 let ends = |state: &StateLine<'_>| state.last == Some(last);
                 let ended = self.steps.first_step_where(second, ends);
                 self.add_proof(ended, Event::LogEndsAt { last }, Field::Log);
-                let index = commit;
-                self.add_proof(second, Event::Commits { index }, Field::Commit);
+                self.add_proof(second, Event::Commits { index: commit }, Field::Commit);
             }
             _ => self.explain_decrease(violation),
         }
@@ -248,16 +251,16 @@ impl ExplanationBuilder<'_> {
         match violation.anomaly {
             Anomaly::TermDecreased { from, to } => {
                 self.add_proof(first, Event::HasOwnTerm { term: from }, Field::Term);
-                let decreased = self.steps.first_step_where(second, |it| it.term == to);
+                let decreased = self.steps.first_step_where(second, |state| state.term == to);
                 let by = self.triggering_message(decreased);
                 self.add_proof(decreased, Event::EntersTerm { term: to, by }, Field::Term);
                 self.blamed = decreased;
             }
             Anomaly::OldSnapshot { index, commit }
-                if steps.state(second).is_none_or(|it| it.commit != Some(index)) =>
+                if steps.state(second).is_none_or(|state| state.commit != Some(index)) =>
             {
                 self.add_apply_moment(first, Event::Applies { index: commit });
-                self.explain_stale_snapshot((first, second), index);
+                self.explain_stale_snapshot(first, second, index);
             }
             Anomaly::CommitDecreased { from, to }
             | Anomaly::OldSnapshot { commit: from, index: to } => {
@@ -375,13 +378,13 @@ impl ExplanationBuilder<'_> {
                 self.add_apply_moment(first, Event::Applies { index });
                 self.add_apply_moment(second, Event::Applies { index });
             }
-            Anomaly::Store(store) => self.explain_store_violation(store, (first, second)),
+            Anomaly::Store(store) => self.explain_store_violation(store, first, second),
             _ => {}
         }
     }
 
     /// Adds the events that prove a violation of a TinyKV store invariant.
-    fn explain_store_violation(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
+    fn explain_store_violation(&mut self, violation: StoreViolation, first: u32, second: u32) {
         let saves = |is_first| Event::Saves { violation, is_first };
         if first != second {
             self.add_proof(first, saves(true), Field::Log);
@@ -406,12 +409,11 @@ impl ExplanationBuilder<'_> {
     fn explain_entry_after_snapshot(&mut self, second: u32, index: u64, snapshot: u64) {
         let taken = self.find_snapshot_install(second, snapshot);
         let event = Event::TakesSnapshot { index: snapshot };
-        let state = self.steps.state(taken);
-        let sets = |field| state?.causes.assignment(field);
-        let field = match sets(Field::Applied) {
-            Some(_) => Field::Applied,
-            None => Field::Log,
-        };
+        let sets_applied = self
+            .steps
+            .state(taken)
+            .is_some_and(|state| state.causes.assignment(Field::Applied).is_some());
+        let field = if sets_applied { Field::Applied } else { Field::Log };
         self.add_proof(taken, event, field);
         self.add_apply_moment(second, Event::Applies { index });
         self.blamed = taken;
@@ -422,7 +424,7 @@ impl ExplanationBuilder<'_> {
     ///
     /// Blames the code that installed the snapshot. Its state line comes after the delivery if the
     /// server held its lock throughout.
-    fn explain_stale_snapshot(&mut self, (entry, number): (u32, u32), snapshot: u64) {
+    fn explain_stale_snapshot(&mut self, entry: u32, number: u32, snapshot: u64) {
         let steps = self.steps;
         let event = Event::TakesSnapshot { index: snapshot };
         if let Some(state) = steps.state(number) {
@@ -432,20 +434,20 @@ impl ExplanationBuilder<'_> {
             return;
         }
         let has = |step: &Step| {
-            let state = step.state();
-            state.is_some_and(|state| Observation::new(&state, 0, 0).snapshot_index() >= snapshot)
+            step.state()
+                .is_some_and(|state| Observation::new(&state, 0, 0).snapshot_index() >= snapshot)
         };
-        let taken = match steps.get(self.prev_state_step(number)).is_some_and(has) {
-            true => Some(self.find_snapshot_install(number, snapshot)),
-            false => {
-                steps.state_after(number).filter(|(_, step)| has(step)).map(|(after, _)| after)
-            }
+        let taken = if steps.get(self.prev_state_step(number)).is_some_and(has) {
+            Some(self.find_snapshot_install(number, snapshot))
+        } else {
+            steps.state_after(number).filter(|(_, step)| has(step)).map(|(after, _)| after)
         };
         if let Some(taken) = taken.filter(|taken| *taken > entry) {
             self.add_context(taken, event, Field::Log);
             self.blamed = taken;
         }
-        let (cluster, is_blamed) = (self.cluster, self.blamed == number);
+        let cluster = self.cluster;
+        let is_blamed = self.blamed == number;
         let event = Event::AppliesSnapshot { index: snapshot };
         let moment = self.add_proof(number, event, Field::Applied);
         // If no state line shows the snapshot being installed, blame the snapshot handler, which
@@ -496,22 +498,21 @@ impl ExplanationBuilder<'_> {
         self.steps.first_step_where(self.prev_state_step(number), has)
     }
 
-    fn explain_double_vote(
-        &mut self,
-        violation: &Violation,
-        (term, to, then): (u64, usize, usize),
-    ) {
+    fn explain_double_vote(&mut self, violation: &Violation, term: u64, to: usize, then: usize) {
         let (first, second) = violation.steps;
         self.add_proof(first, Event::Votes { to: to as u32 }, Field::Vote);
         // Look for a state between the two votes in which the vote was cleared or overwritten.
-        let voted = self.steps.state(first);
-        let vote = voted.and_then(|state| state.vote);
-        let is_kept = |state: &StateLine<'_>| state.vote != vote && state.term == term;
-        let between = self.steps.states_before(second);
-        let cleared = between.take_while(|(number, _)| *number > first);
-        let cleared =
-            cleared.take_while(|(_, step)| step.state().is_some_and(|state| is_kept(&state)));
-        if let Some((number, _)) = cleared.last().filter(|(_, step)| self.is_vote_cleared(step)) {
+        let vote = self.steps.state(first).and_then(|state| state.vote);
+        let has_other_vote = |state: StateLine<'_>| state.vote != vote && state.term == term;
+        let cleared = self
+            .steps
+            .states_before(second)
+            .take_while(|(number, step)| {
+                *number > first && step.state().is_some_and(has_other_vote)
+            })
+            .last()
+            .filter(|(_, step)| self.is_vote_cleared(step));
+        if let Some((number, _)) = cleared {
             let by = self.triggering_message(number);
             self.add_context(number, Event::ClearsVote { by }, Field::Vote);
             self.blamed = number;
@@ -589,9 +590,9 @@ impl ExplanationBuilder<'_> {
     /// Adds an event for each follower that had the entry at `index` but lost it before the leader
     /// committed it.
     fn add_entry_loss_moments(&mut self, violation: &Violation, index: u64) {
-        let (commit, leader) = (violation.steps.1, violation.servers.0);
-        let leads = self.steps.state(commit);
-        let term = leads.map_or(0, |state| state.term);
+        let (_, commit) = violation.steps;
+        let (leader, _) = violation.servers;
+        let term = self.steps.state(commit).map_or(0, |state| state.term);
         let has = |state: &StateLine<'_>| Observation::new(state, 0, 0).has_entry(index, term);
         for server in (0..self.cluster.servers.len()).filter(|id| *id != leader) {
             let newest = self.steps.latest_state_step(server, commit);
@@ -612,8 +613,7 @@ impl ExplanationBuilder<'_> {
     fn explain_repeated_apply(&mut self, violation: &Violation) {
         let number = violation.steps.1;
         let first = self.moments.first().map_or(number, |(first, _)| *first);
-        let states = self.steps.states_before(number);
-        let decreased = states.into_iter().find_map(|(state, step)| {
+        let decreased = self.steps.states_before(number).find_map(|(state, step)| {
             let before = self.steps.get(step.before)?.state()?.applied?;
             let to = step.state()?.applied.filter(|to| *to < before)?;
             // The decrease can precede the first delivery if the entry was still in flight to the
@@ -647,7 +647,7 @@ impl ExplanationBuilder<'_> {
             self.blamed = state.min(number.saturating_sub(1));
             self.push(self.blamed, moment.into_context());
         } else if let Anomaly::AppliedAgain { last, .. } = violation.anomaly
-            && let Some(code) = self.find_apply_under_lock(violation.steps, last)
+            && let Some(code) = self.find_apply_under_lock(violation.steps.0, number, last)
             && let Some((_, moment)) = self.moments.last_mut()
         {
             moment.code = Some(code);
@@ -658,27 +658,28 @@ impl ExplanationBuilder<'_> {
     /// again within one critical section.
     fn find_applied_index_rewind(&self, number: u32) -> Option<u32> {
         let steps = self.steps;
-        let before = steps.states_before(number).take(MAX_NEARBY_STATES);
-        let mut near = before.chain(steps.state_after(number));
-        let decreased = |step: &Step| step.state()?.causes.assignment(Field::Rewind);
-        near.find_map(|(state, step)| decreased(step).map(|_| state))
+        steps
+            .states_before(number)
+            .take(MAX_NEARBY_STATES)
+            .chain(steps.state_after(number))
+            .find_map(|(state, step)| step.state()?.causes.assignment(Field::Rewind).map(|_| state))
     }
 
     /// Finds the code that applied the entry at step `second`, if the server held its lock at the
     /// time. That location is only reported in the next state line. `last` is the index applied at
     /// step `first`.
-    fn find_apply_under_lock(&self, (first, second): (u32, u32), last: u64) -> Option<Code> {
+    fn find_apply_under_lock(&self, first: u32, second: u32, last: u64) -> Option<Code> {
         let steps = self.steps;
         let sets = |step: &Step| step.state()?.causes.assignment(Field::Applied);
-        let state = steps.state(self.prev_state_step(first));
-        let is_reported = state.is_some_and(|state| state.applied >= Some(last));
-        let reported = match is_reported {
-            true => first,
-            false => steps.state_after(first)?.0,
-        };
-        let between = steps.states_before(second);
-        let mut between = between.take_while(|(number, _)| *number > reported);
-        if between.any(|(_, step)| sets(step).is_some()) {
+        let is_reported = steps
+            .state(self.prev_state_step(first))
+            .is_some_and(|state| state.applied >= Some(last));
+        let reported = if is_reported { first } else { steps.state_after(first)?.0 };
+        let is_set_between = steps
+            .states_before(second)
+            .take_while(|(number, _)| *number > reported)
+            .any(|(_, step)| sets(step).is_some());
+        if is_set_between {
             return None;
         }
         sets(steps.state_after(second)?.1)
@@ -693,8 +694,11 @@ impl ExplanationBuilder<'_> {
             }
             _ => event,
         };
-        let mut states = self.steps.states_before(number).take(MAX_NEARBY_STATES);
-        let code = states.find_map(|(_, step)| step.state()?.causes.assignment(Field::Applied));
+        let code = self
+            .steps
+            .states_before(number)
+            .take(MAX_NEARBY_STATES)
+            .find_map(|(_, step)| step.state()?.causes.assignment(Field::Applied));
         self.add_proof(number, event, Field::Applied).code = code;
     }
 }

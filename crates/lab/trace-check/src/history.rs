@@ -81,8 +81,10 @@ impl FieldHistory {
     pub fn record(&mut self, timed: &Timed<'_>) {
         match timed.line {
             Line::Command { index, term, command, .. } => {
-                let known = self.commands.entry((index, term));
-                let known = known.or_insert_with(|| command.map(str::to_owned));
+                let known = self
+                    .commands
+                    .entry((index, term))
+                    .or_insert_with(|| command.map(str::to_owned));
                 known.take_if(|known| Some(known.as_str()) != command);
             }
             Line::Kit(ref names) if self.names.0.is_empty() => self.names = names.clone(),
@@ -172,9 +174,10 @@ impl FieldHistory {
             if changes.last().is_some_and(|last| last.value == value) {
                 continue;
             }
-            let code = state.causes.assignment(field);
-            let cut = || state.causes.assignment(Field::Truncate);
-            let code = code.or_else(|| cut().filter(|_| field == Field::Log));
+            let mut code = state.causes.assignment(field);
+            if field == Field::Log {
+                code = code.or_else(|| state.causes.assignment(Field::Truncate));
+            }
             changes.push(FieldChange { us, value, code });
         }
     }
@@ -198,38 +201,37 @@ pub(crate) fn diff_saved_state(
     let term = (disk.term != state.term).then(|| disk.term.to_string());
     let vote = disk.vote.filter(|_| state.vote.is_some() && state.vote != disk.vote);
     let log = disk.last.zip(state.known_log()).and_then(|((index, term), log)| {
-        let newest = log.terms.last().map(|(_, term)| *term);
-        let is_other = index != log.last || term > 0 && newest.is_some_and(|it| it != term);
-        is_other.then(|| match (index, term) {
-            (0, _) => "[]".to_owned(),
-            (_, 0) => format!("… {index}"),
-            _ => format!("… {index}: T{term}"),
-        })
+        let has_other_term = term > 0 && log.terms.last().is_some_and(|(_, last)| *last != term);
+        (index != log.last || has_other_term).then(|| format_last_entry(index, term))
     });
-    let vote = vote.map(|vote| vote.to_string());
-    let all = [(Field::Term, term), (Field::Vote, vote), (Field::Log, log)];
-    let difference = |(field, value): (Field, Option<String>)| {
-        let (value, name) = (value?, names.display_name(field).to_owned());
-        Some(SavedDifference { name, value })
-    };
-    all.into_iter().filter_map(difference).collect()
+    [(Field::Term, term), (Field::Vote, vote.map(|vote| vote.to_string())), (Field::Log, log)]
+        .into_iter()
+        .filter_map(|(field, value)| {
+            Some(SavedDifference { value: value?, name: names.display_name(field).to_owned() })
+        })
+        .collect()
+}
+
+/// Formats a log of which only the last entry is known. `term` is 0 if it is unknown.
+fn format_last_entry(index: u64, term: u64) -> String {
+    match (index, term) {
+        (0, _) => "[]".to_owned(),
+        (_, 0) => format!("… {index}"),
+        _ => format!("… {index}: T{term}"),
+    }
 }
 
 /// Formats a log as index ranges with their terms, such as `1–4: T1, 5: T3`.
 fn format_log(log: &Log) -> String {
     /// Number of recent terms shown.
     const MAX_DISPLAYED_TERMS: usize = 3;
-    let run = |(first, end, term)| match first == end {
-        true => format!("{end}: T{term}"),
-        false => format!("{first}–{end}: T{term}"),
+    let run = |(first, end, term)| {
+        if first == end { format!("{end}: T{term}") } else { format!("{first}–{end}: T{term}") }
     };
     let older = log.terms.len().saturating_sub(MAX_DISPLAYED_TERMS);
     let runs: Vec<String> = log.reported_spans().skip(older).map(run).collect();
     let prefix = if older > 0 { "… " } else { "" };
-    match runs.is_empty() {
-        true => "[]".to_owned(),
-        false => format!("{prefix}{}", runs.join(", ")),
-    }
+    if runs.is_empty() { "[]".to_owned() } else { format!("{prefix}{}", runs.join(", ")) }
 }
 
 #[cfg(test)]
@@ -272,8 +274,11 @@ mod tests {
 {"us":63,"command":3,"to":2,"in":1,"is":999}"#;
         let history =
             FieldHistory::from_trace((SAMPLE_TRACE.replace(",\n", ",") + commands).as_bytes());
-        let entries = history.entries_at(3, 70, 3).into_iter();
-        let entries: Vec<_> = entries.map(|it| (it.index, it.term, it.command)).collect();
+        let entries: Vec<_> = history
+            .entries_at(3, 70, 3)
+            .into_iter()
+            .map(|entry| (entry.index, entry.term, entry.command))
+            .collect();
         let known = Some("104".to_owned());
         assert_eq!(entries, [(3, 1, None), (4, 1, known), (5, 3, None)]);
         assert_eq!(history.entries_at(3, 60, 3), []);

@@ -31,17 +31,18 @@ impl Cluster {
     /// majority may already have that entry.
     pub(crate) fn lagging_followers(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
-        let (members, index) = (state.members?, state.commit?.checked_add(1)?);
-        let lag = |id: u32| match self.servers.get(id as usize).filter(|it| it.incarnation > 0) {
+        let members = state.members?;
+        let index = state.commit?.checked_add(1)?;
+        let lag = |id: u32| match self.servers.get(id as usize).filter(|peer| peer.incarnation > 0)
+        {
             None => Some(Lag::NoPeer),
-            Some(server) if server.is_removed => Some(Lag::Removed),
-            Some(server) => {
-                let last = server.state.as_ref()?.last;
-                last.filter(|last| *last < index).map(Lag::LogEnds)
-            }
+            Some(peer) if peer.is_removed => Some(Lag::Removed),
+            Some(peer) => peer.state.as_ref()?.last.filter(|last| *last < index).map(Lag::LogEnds),
         };
-        let ids = (0..u64::BITS).filter(|id| members.contains(*id as usize));
-        let followers: Vec<_> = ids.filter_map(|id| Some((id, lag(id)?))).collect();
+        let followers: Vec<_> = (0..u64::BITS)
+            .filter(|id| members.contains(*id as usize))
+            .filter_map(|id| Some((id, lag(id)?)))
+            .collect();
         let is_needed = followers.len() * 2 >= members.count.max(1) && !self.has_unchecked;
         is_needed.then_some(Lagging { leader: u32::try_from(leader).ok()?, index, followers })
     }
@@ -64,9 +65,10 @@ impl Lagging {
             };
             message.with("store", server_name(id))
         };
-        let advice = match self.followers.iter().any(|(_, lag)| *lag == Lag::NoPeer) {
-            true => message!("advice-create-peer"),
-            false => message!("advice-catch-up"),
+        let advice = if self.followers.iter().any(|(_, lag)| *lag == Lag::NoPeer) {
+            message!("advice-create-peer")
+        } else {
+            message!("advice-catch-up")
         };
         let sentences = self.followers.iter().map(follower).chain([advice]);
         message!("text-verbatim", text = Arg::join("text-sentences", sentences))

@@ -40,9 +40,10 @@ impl Part {
 /// Whether `line` contains the words of `pattern` in order. `pattern` must be in lowercase.
 fn matches_pattern(line: &str, pattern: &str) -> bool {
     let line = line.to_lowercase();
-    let mut words = pattern.split(' ');
-    let rest = words.try_fold(line.as_str(), |rest, word| Some(rest.split_once(word)?.1));
-    rest.is_some()
+    pattern
+        .split(' ')
+        .try_fold(line.as_str(), |rest, word| Some(rest.split_once(word)?.1))
+        .is_some()
 }
 
 fn is_logging(line: &str) -> bool {
@@ -65,8 +66,10 @@ pub fn find_line(files: &SourceFiles, patterns: &[&str]) -> Option<Code> {
 pub fn find_field(files: &SourceFiles, owner: &str, field: &str) -> Option<Code> {
     let header = format!("type {owner} struct");
     let owner = sources::find_student_lines(files, |text| text.starts_with(&header)).next()?;
-    let mut lines = (1..).zip(files[&owner.file].lines()).skip(owner.line as usize);
-    let (line, _) = lines.find(|(_, text)| text.split([' ', '\t', ',']).any(|it| it == field))?;
+    let (line, _) = (1..)
+        .zip(files[&owner.file].lines())
+        .skip(owner.line as usize)
+        .find(|(_, text)| text.split([' ', '\t', ',']).any(|word| word == field))?;
     Some(Code::new(&owner.file, line))
 }
 
@@ -115,37 +118,52 @@ pub(crate) fn locate_lost_state(
 
 /// Whether the function `persist` saves nothing, or names other parts of the state but not `part`.
 fn omits_part(persist: &Code, part: Part, files: &SourceFiles) -> bool {
-    let body = |code: &Code| sources::enclosing_function_lines(code, files).into_iter().skip(1);
-    let mut lines: Vec<&str> = body(persist).map(|(_, text)| text).collect();
-    let calls = lines.iter().flat_map(|text| text.split('(').rev().skip(1));
-    let names = calls.filter_map(|before| before.rsplit([' ', '.']).next());
-    let helpers: Vec<_> = names.filter_map(|it| find_function(it, files)).collect();
-    let helpers = helpers.iter().filter(|it| it.file == persist.file);
-    lines.extend(helpers.flat_map(body).map(|(_, text)| text));
-    let saves = |text: &&str| contains_any(&text.to_lowercase(), &["save", "encode", "persist"]);
-    let uses = |part: Part| lines.iter().any(|it| part.is_used_in(it) && !is_logging(it));
+    let body = |code: &Code| {
+        sources::enclosing_function_lines(code, files).into_iter().skip(1).map(|(_, text)| text)
+    };
+    let mut lines: Vec<&str> = body(persist).collect();
+    let helpers: Vec<Code> = lines
+        .iter()
+        .flat_map(|line| called_functions(line))
+        .filter_map(|name| find_function(name, files))
+        .filter(|helper| helper.file == persist.file)
+        .collect();
+    lines.extend(helpers.iter().flat_map(body));
+    let uses = |part: Part| lines.iter().any(|line| part.is_used_in(line) && !is_logging(line));
     let uses_any = [Part::Term, Part::Vote, Part::Log].into_iter().any(uses);
-    part != Part::Applied && !uses(part) && (uses_any || !lines.iter().any(saves))
+    let saves_nothing = !lines
+        .iter()
+        .any(|line| contains_any(&line.to_lowercase(), &["save", "encode", "persist"]));
+    part != Part::Applied && !uses(part) && (uses_any || saves_nothing)
+}
+
+/// The names of the functions that a line of Go calls.
+fn called_functions(line: &str) -> impl Iterator<Item = &str> {
+    line.split('(').rev().skip(1).filter_map(|before| before.rsplit([' ', '.']).next())
 }
 
 /// Finds an assignment in the function `make` that overwrites `part` after it was restored.
 fn find_overwrite(make: Code, part: Part, files: &SourceFiles) -> Option<Code> {
-    let body = sources::enclosing_function_lines(&make, files).into_iter();
-    let mut after = body.skip_while(|(_, text)| !text.contains("readPersist("));
-    let assigns = |text: &str| text.split_once(" = ").is_some_and(|it| part.is_used_in(it.0));
-    let (line, _) = after.find(|(_, text)| assigns(text))?;
+    let (line, _) = sources::enclosing_function_lines(&make, files)
+        .into_iter()
+        .skip_while(|(_, text)| !text.contains("readPersist("))
+        .find(|(_, text)| {
+            text.split_once(" = ").is_some_and(|(target, _)| part.is_used_in(target))
+        })?;
     Some(Code { line, ..make })
 }
 
 /// Whether the stack `code` reads the entries that follow the applied index, without first moving
 /// that index past the snapshot. `message` is the message of the panic.
-pub(crate) fn is_applying_entries((code, message): (&Code, &str), files: &SourceFiles) -> bool {
+pub(crate) fn is_applying_entries(code: &Code, message: &str, files: &SourceFiles) -> bool {
     // An index far below the log shows that the index was not moved, whatever the code can do.
     let is_below_log = message.contains("[-") && !contains_any(message, &["[-1]", "[-1:"]);
-    let (mut applies, mut skips_snapshot) = (false, false);
+    let mut applies = false;
+    let mut skips_snapshot = false;
     for frame in sources::call_stack(code, files) {
-        let body = sources::enclosing_function_lines(&frame, files).into_iter();
-        let before = body.filter(|(line, text)| *line <= frame.line && !is_logging(text));
+        let before = sources::enclosing_function_lines(&frame, files)
+            .into_iter()
+            .filter(|(line, text)| *line <= frame.line && !is_logging(text));
         for (distance, (_, text)) in before.rev().enumerate() {
             let text = text.to_lowercase();
             let is_near = distance < APPLY_CONTEXT_LINES;

@@ -2,7 +2,7 @@
 //! that prove it, and the responsible source lines.
 //!
 //! A trace consists of JSON lines interleaved with test output. [`TraceChecker`] takes them one
-//! at a time, and produces an [`Outcome`].
+//! at a time, and produces an [`TraceOutcome`].
 
 #![deny(clippy::float_arithmetic)]
 
@@ -55,7 +55,7 @@ pub use self::evidence::{
 };
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
 pub use self::landmarks::{find_field, find_line};
-pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
+pub use self::outcome::{Moment, Stall, TraceOutcome, TraceViolation};
 pub use self::shards::group_name;
 pub use self::sources::{
     SourceFiles, blame_accessor_caller, call_stack, complete_location, function_declarations,
@@ -172,8 +172,8 @@ impl TraceChecker {
             return;
         };
         match &timed.line {
-            Line::Store(saved) => self.stores.on_write((number, timed.us), saved, line, group),
-            Line::State(state) => self.stores.on_state((number, timed.us), state, line, group),
+            Line::Store(saved) => self.stores.on_write(number, timed.us, saved, line, group),
+            Line::State(state) => self.stores.on_state(number, timed.us, state, line, group),
             Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
             &Line::Skipped { server, index } => {
                 let raw = RawLine::new(timed.us, server, line);
@@ -182,7 +182,7 @@ impl TraceChecker {
             // This line is also passed to the group below, because an idle region has no other
             // lines that advance its clock.
             Line::Unserved(failure) => self.outages.record(number, timed.us, failure),
-            Line::Start { server, .. } => self.stores.on_start((number, *server), group),
+            Line::Start { server, .. } => self.stores.on_start(number, *server, group),
             // A store can only shut down once its worker is no longer blocked.
             Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
@@ -219,18 +219,22 @@ impl TraceChecker {
     /// enough to call after every line.
     #[must_use]
     pub fn has_violation(&self) -> bool {
-        let mut roots = self.groups.values().filter_map(Cluster::root_violation);
         self.violation.is_some()
             || self.shards.violation.is_some()
-            || roots.any(|root| root.anomaly.severity_rank() == 0)
+            || self
+                .groups
+                .values()
+                .filter_map(Cluster::root_violation)
+                .any(|root| root.anomaly.severity_rank() == 0)
     }
 
     fn first_violation(&self) -> Option<TraceViolation> {
         self.violation.clone().or_else(|| {
-            let groups = self.groups.values();
-            let broken = groups.filter_map(|group| Some(group.explain(group.root_violation()?)));
-            let broken = broken.chain(self.shards.violation.clone());
-            broken.min_by_key(|broken| (broken.is_often_harmless(), broken.end_us()))
+            self.groups
+                .values()
+                .filter_map(|group| Some(group.explain(group.root_violation()?)))
+                .chain(self.shards.violation.clone())
+                .min_by_key(|violation| (violation.is_often_harmless(), violation.end_us()))
         })
     }
 
@@ -240,25 +244,25 @@ impl TraceChecker {
             return None;
         }
         let waiting = self.waiting.values().min_by_key(|stall| stall.since_us);
-        let groups = || self.groups.values().find_map(Cluster::find_stall);
-        let outage = || self.outages.find_stall(&self.groups);
-        waiting.cloned().or_else(outage).or_else(groups)
+        waiting
+            .cloned()
+            .or_else(|| self.outages.find_stall(&self.groups))
+            .or_else(|| self.groups.values().find_map(Cluster::find_stall))
     }
 
     /// Returns the outcome of the run so far.
     #[must_use]
-    pub fn outcome(&self) -> Outcome {
-        let standstill = self.stall.clone();
-        Outcome {
+    pub fn outcome(&self) -> TraceOutcome {
+        TraceOutcome {
             broken: self.first_violation(),
-            standstill: standstill.or_else(|| self.current_stall()),
-            ..Outcome::default()
+            standstill: self.stall.clone().or_else(|| self.current_stall()),
+            ..TraceOutcome::default()
         }
     }
 
     /// Ends the run and returns the final outcome.
     #[must_use]
-    pub fn finish(mut self) -> Outcome {
+    pub fn finish(mut self) -> TraceOutcome {
         self.run_final_checks();
         let mut outcome = self.outcome();
         self.add_related_violations(&mut outcome);

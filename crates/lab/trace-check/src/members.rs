@@ -12,8 +12,7 @@ impl Cluster {
     /// Returns the smallest group size that a server has seen in its current term. Returns 0 if the
     /// size is unknown, which disables quorum checks.
     pub(crate) fn min_group_size(&self, id: usize) -> usize {
-        let fewest = self.servers[id].min_members;
-        fewest.unwrap_or(self.size)
+        self.servers[id].min_members.unwrap_or(self.size)
     }
 
     /// Whether server `id` is a member in the configuration of server `of`. Returns `true` if that

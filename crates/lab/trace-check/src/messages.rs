@@ -6,7 +6,9 @@ use crate::anomaly::Anomaly;
 
 use crate::cluster::Cluster;
 use crate::conformance::Receiver;
-use crate::server::{Observation, StaleResponse};
+use crate::server::{
+    AcceptedEntry, GrantedVote, Observation, Promises, ReachedTerm, StaleResponse,
+};
 use crate::steps::HandledRpc;
 
 /// Maximum number of in-flight requests tracked. Most complete within milliseconds.
@@ -42,8 +44,10 @@ pub(crate) struct Message {
     pub(crate) code: Option<Code>,
     /// Whether the request has a Boolean field. A vote request with such a field may be a pre-vote.
     pub(crate) has_boolean_field: bool,
-    /// The candidate's last `(term, index)`, and the step at which it entered its term.
-    pub(crate) candidate: (Option<(u64, u64)>, u32),
+    /// The `(term, index)` of the candidate's last entry.
+    pub(crate) candidate_log_end: Option<(u64, u64)>,
+    /// The step at which the candidate entered its term.
+    candidate_step: u32,
     /// The step at which the receiver voted for the sender.
     vote: u32,
     /// The receiver's term when it voted. The term may change before the response is sent.
@@ -52,8 +56,8 @@ pub(crate) struct Message {
     restart: u32,
     /// The violation to report if the receiver voted for a candidate with a less up-to-date log.
     older: Option<Anomaly>,
-    /// The last entry that the receiver accepted, as `(index, term, step)`.
-    pub(crate) accepted: Option<(u64, u64, u32)>,
+    /// The last entry that the receiver accepted.
+    pub(crate) accepted: Option<AcceptedEntry>,
     /// Whether the receiver has not yet persisted the vote or entry that it accepted from this
     /// request.
     pub(crate) is_unsaved: bool,
@@ -65,6 +69,40 @@ pub(crate) struct Message {
 }
 
 impl Message {
+    /// Describes `request`, which `sender` sends at time `us`. The caller sets `from` and `to`.
+    fn new(request: &Request<'_>, sender: &crate::server::Server, us: u64) -> Self {
+        let fields = &request.fields;
+        let term = fields.term();
+        let entries = fields.entries();
+        let count = entries.iter().map(|(count, _)| *count).fold(0, u64::saturating_add);
+        let previous = fields.prev_log_index();
+        // A request can be sent after its sender has entered a newer term and changed its log.
+        let is_current = term.is_none() || term == sender.current().map(|now| now.term);
+        Self {
+            kind: match Kind::from_method(request.call) {
+                Kind::Vote if fields.is_pre_vote() => Kind::Other,
+                kind => kind,
+            },
+            call: request.call.into(),
+            term,
+            is_empty: entries.is_empty(),
+            previous,
+            last: previous
+                .and_then(|previous| u64::try_from(previous).ok())
+                .map(|previous| previous.saturating_add(count)),
+            log_term: fields.log_term(),
+            entry_term: entries.last().map(|(_, term)| *term),
+            leader_commit: fields.leader_commit(),
+            last_log_index: fields.last_log_index(),
+            sent_us: us,
+            sender_step: sender.current().map_or(0, |now| now.step),
+            code: request.causes.location(),
+            has_boolean_field: fields.has_boolean_field(),
+            candidate_log_end: sender.log_end.filter(|_| is_current),
+            candidate_step: sender.term_step,
+            ..Self::default()
+        }
+    }
     const fn to_handled_rpc(&self) -> HandledRpc {
         HandledRpc { from: self.from, kind: self.kind, is_empty: self.is_empty, term: self.term }
     }
@@ -73,67 +111,40 @@ impl Message {
 impl Cluster {
     pub(crate) fn on_request(
         &mut self,
-        (from, to): (usize, usize),
+        from: usize,
+        to: usize,
         request: &Request<'_>,
         text: &[u8],
     ) {
-        let fields = &request.fields;
-        let kind = match Kind::from_method(request.call) {
-            Kind::Vote if fields.is_pre_vote() => Kind::Other,
-            kind => kind,
-        };
-        let (term, entries) = (fields.term(), fields.entries());
+        let message = Message { from, to, ..Message::new(request, &self.servers[from], self.now) };
+        let Message { kind, term, .. } = message;
         if kind == Kind::Vote {
-            self.confirm_last_index(from, fields.last_log_index());
+            self.confirm_last_index(from, message.last_log_index);
         }
-        let server = &self.servers[from];
-        let count: u64 = entries.iter().map(|(count, _)| *count).fold(0, u64::saturating_add);
-        let previous = fields.prev_log_index();
-        let before = previous.and_then(|previous| u64::try_from(previous).ok());
-        // A request can be sent after its sender has entered a newer term and changed its log.
-        let is_current = term.is_none() || term == server.current().map(|now| now.term);
-        let message = Message {
-            from,
-            to,
-            kind,
-            call: request.call.into(),
-            term,
-            is_empty: entries.is_empty(),
-            previous,
-            last: before.map(|before| before.saturating_add(count)),
-            log_term: fields.log_term(),
-            entry_term: entries.last().map(|(_, term)| *term),
-            leader_commit: fields.leader_commit(),
-            last_log_index: fields.last_log_index(),
-            sent_us: self.now,
-            sender_step: server.current().map_or(0, |now| now.step),
-            code: request.causes.location(),
-            has_boolean_field: fields.has_boolean_field(),
-            candidate: (server.log_end.filter(|_| is_current), server.term_step),
-            ..Message::default()
-        };
         self.check_sent_request(&message);
         if self.messages.len() >= MAX_IN_FLIGHT_REQUESTS {
             self.messages.pop_first();
         }
         self.messages.insert(request.rpc, message);
-        let now = self.servers[from].current();
-        let now = now.map(|now| (now.term, now.leads, now.step));
-        let Some((own, leads, state)) = now else {
+        let Some(sender) = self.servers[from].current() else {
             return;
         };
+        let own_term = sender.term;
+        let state_step = sender.step;
         if kind == Kind::Vote {
-            self.progress.on_campaign(from, own, self.now);
-            if term.is_none_or(|term| term == own) && leads == Some(false) {
-                self.on_campaign(from, own);
+            let is_candidate =
+                term.is_none_or(|term| term == own_term) && sender.leads == Some(false);
+            self.progress.on_campaign(from, own_term, self.now);
+            if is_candidate {
+                self.on_campaign(from, own_term);
             }
         } else if let Some(term) = term {
             self.on_leader_request(from, kind, term, text);
-            let newest = entries.iter().map(|(_, term)| *term).max();
+            let newest = request.fields.entries().iter().map(|(_, term)| *term).max();
             if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
                 let step = self.record_step(from, None, text);
                 let anomaly = Anomaly::SentNewerEntry { term, of };
-                self.report_violation(anomaly, (state, step), (from, from));
+                self.report_violation(anomaly, (state_step, step), (from, from));
             }
         }
     }
@@ -144,14 +155,14 @@ impl Cluster {
         let Some(now) = server.current() else {
             return;
         };
-        if now.is_leader() && term == now.term {
+        if term != now.term {
+            return;
+        }
+        let needs_leader = matches!(kind, Kind::Append | Kind::Snapshot);
+        if now.is_leader() {
             self.knows_terms |= kind != Kind::Other;
             self.confirm_leader(from, term);
-        } else if matches!(kind, Kind::Append | Kind::Snapshot)
-            && server.never_led
-            && term == now.term
-            && server.suspect_send.is_none()
-        {
+        } else if needs_leader && server.never_led && server.suspect_send.is_none() {
             let step = self.record_step(from, None, text);
             self.servers[from].suspect_send = Some((term, step));
         }
@@ -206,12 +217,14 @@ impl Cluster {
         let Some(message) = self.messages.get(&rpc) else {
             return;
         };
-        let (to, handled) = (message.to, Some(message.to_handled_rpc()));
+        let to = message.to;
+        let handled = Some(message.to_handled_rpc());
         // Store the line now, because explanations need the time at which the response was sent.
         // Its contents are only traced when it arrives.
-        let step = match message.kind == Kind::Vote || message.is_unsaved {
-            true => self.record_step(to, handled, text),
-            false => 0,
+        let step = if message.kind == Kind::Vote || message.is_unsaved {
+            self.record_step(to, handled, text)
+        } else {
+            0
         };
         self.servers[to].open.retain(|open| *open != rpc);
         if let Some(message) = self.messages.get_mut(&rpc) {
@@ -226,7 +239,7 @@ impl Cluster {
             return message.response_step;
         }
         let handled = Some(message.to_handled_rpc());
-        self.steps.push((self.now, message.to), 0, handled, text)
+        self.steps.push(self.now, message.to, 0, handled, text)
     }
 
     /// Handles a lost request or response. A vote that appears in the voter's state is still
@@ -244,8 +257,8 @@ impl Cluster {
         let Some(response) = message.at_response else {
             return;
         };
-        let term = message.term.or(message.vote_term);
-        let (voter, term) = (message.to, term.unwrap_or(response.term));
+        let voter = message.to;
+        let term = message.term.or(message.vote_term).unwrap_or(response.term);
         if response.incarnation == self.servers[voter].incarnation && response.term == term {
             self.record_granted_vote(voter, term, message.from, step);
         }
@@ -253,45 +266,20 @@ impl Cluster {
 
     /// Handles the arrival of a response at the request's sender.
     fn on_response(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
-        let (sender, receiver) = (message.from, message.to);
         let success = reply.is_success(message.kind);
         self.progress.on_response(message, success, self.now);
-        let own = self.servers[sender].current().map_or(0, |now| now.term);
-        let is_late = message.term.is_some_and(|term| term < own);
-        let is_ack = message.kind != Kind::Snapshot && success == Some(true);
-        if message.kind == Kind::Vote || is_late && is_ack {
-            // Record the response as a message that the original sender receives from the
-            // responder.
-            let handled = Some(HandledRpc { from: receiver, ..message.to_handled_rpc() });
-            let step = self.record_step(sender, handled, text);
-            let server = &mut self.servers[sender];
-            if message.kind == Kind::Vote {
-                // Ignore votes that arrive after the election is won. TinyKV may handle them before
-                // it sends its first message as leader.
-                if !server.current().is_some_and(|now| now.is_leader()) {
-                    server.vote_response = step;
-                }
-            } else {
-                server.stale_responses.push(StaleResponse {
-                    from: receiver,
-                    of: message.term.unwrap_or(0),
-                    last: message.last,
-                    step,
-                });
-            }
+        let sender_term = self.servers[message.from].current().map_or(0, |now| now.term);
+        let term = message.term.unwrap_or(sender_term);
+        if message.kind == Kind::Vote {
+            self.on_vote_reply(message, term, success, text);
         } else if success == Some(true) {
-            let late = &mut self.servers[sender].stale_responses;
-            late.retain(|response| response.from != receiver);
-        }
-        if message.kind == Kind::Vote && success != Some(false) {
-            let term = message.term.unwrap_or(own);
-            self.servers[sender].add_voter(term, receiver);
-            self.on_vote_response(message, success);
-        }
-        if message.kind == Kind::Vote && success == Some(false) {
-            self.servers[receiver].remove_vote_request(sender, message.term.unwrap_or(own));
-            if message.restart > 0 {
-                self.check_timer_reset(message, text);
+            if term < sender_term && message.kind != Kind::Snapshot {
+                let step = self.record_response_arrival(message, text);
+                let response =
+                    StaleResponse { from: message.to, of: term, last: message.last, step };
+                self.servers[message.from].stale_responses.push(response);
+            } else {
+                self.servers[message.from].stale_responses.retain(|stale| stale.from != message.to);
             }
         }
         if success == Some(true) && message.is_unsaved {
@@ -300,12 +288,38 @@ impl Cluster {
         self.record_acknowledged_state(message, success, reply);
     }
 
+    /// Stores a response as a message that the original sender receives from the responder.
+    fn record_response_arrival(&mut self, message: &Message, text: &[u8]) -> u32 {
+        let handled = HandledRpc { from: message.to, ..message.to_handled_rpc() };
+        self.record_step(message.from, Some(handled), text)
+    }
+
+    /// Handles the arrival of the response to a vote request for `term`.
+    fn on_vote_reply(&mut self, message: &Message, term: u64, success: Option<bool>, text: &[u8]) {
+        let step = self.record_response_arrival(message, text);
+        let candidate = &mut self.servers[message.from];
+        // Ignore votes that arrive after the election is won. TinyKV may handle them before it
+        // sends its first message as leader.
+        if !candidate.current().is_some_and(|now| now.is_leader()) {
+            candidate.vote_response = step;
+        }
+        if success == Some(false) {
+            self.servers[message.to].remove_vote_request(message.from, term);
+            if message.restart > 0 {
+                self.check_timer_reset(message, text);
+            }
+        } else {
+            candidate.add_voter(term, message.to);
+            self.on_possible_vote(message, success);
+        }
+    }
+
     /// Checks that a server does not reset its election timer when it rejects a candidate
     /// (invariant R17). A reset on entering a new term is allowed, because it is common and mostly
     /// harmless.
     fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
         let voted = message.at_response.and_then(|response| response.voted);
-        let is_newer = message.at_arrival.is_none_or(|it| message.term > Some(it.term));
+        let is_newer = message.at_arrival.is_none_or(|receiver| message.term > Some(receiver.term));
         let may_reset = is_newer || voted == Some(message.from);
         if let Some(term) = message.term.filter(|_| !may_reset) {
             let step = self.get_or_record_response_step(message, text);
@@ -316,11 +330,10 @@ impl Cluster {
 
     /// Records an election timer reset inside a vote request handler.
     pub(crate) fn on_timer_reset(&mut self, id: usize, function: &str, text: &[u8]) {
-        let open = self.servers[id].open.iter().copied();
-        let mut open = open.filter(|rpc| {
-            let message = self.messages.get(rpc);
-            message.is_some_and(|message| *message.call == *function)
-        });
+        let mut open =
+            self.servers[id].open.iter().copied().filter(|rpc| {
+                self.messages.get(rpc).is_some_and(|message| *message.call == *function)
+            });
         if let (Some(rpc), None) = (open.next(), open.next()) {
             let step = self.record_step(id, None, text);
             if let Some(message) = self.messages.get_mut(&rpc) {
@@ -333,16 +346,20 @@ impl Cluster {
     /// from an earlier term (invariant R6).
     pub(crate) fn on_stale_match(
         &mut self,
-        (leader, follower): (usize, usize),
-        (term, of): (u64, u64),
+        leader: usize,
+        follower: usize,
+        term: u64,
+        of: u64,
         text: &[u8],
     ) {
         let step = self.record_step(leader, None, text);
-        let late = self.servers[leader].stale_responses.iter();
-        let mut late = late.filter(|response| (response.from, response.of) == (follower, of));
+        let stale = self.servers[leader]
+            .stale_responses
+            .iter()
+            .rfind(|response| response.from == follower && response.of == of);
         // If no stale response was recorded, the leader handled a snapshot response. That is
         // harmless, because snapshots only contain committed entries.
-        if let Some(response) = late.next_back().map(|response| response.step) {
+        if let Some(response) = stale.map(|response| response.step) {
             let anomaly = Anomaly::OutdatedAnswer { term, of };
             self.report_violation(anomaly, (response, step), (leader, follower));
         }
@@ -353,10 +370,9 @@ impl Cluster {
         let is_vote = message.kind == Kind::Vote && message.vote > 0;
         let (anomaly, first) = match (message.kind, message.accepted, message.term) {
             (Kind::Vote, _, Some(term)) if is_vote => {
-                let to = message.from;
-                (Anomaly::VoteUnsaved { term, to }, message.vote)
+                (Anomaly::VoteUnsaved { term, to: message.from }, message.vote)
             }
-            (Kind::Append, Some((index, term, step)), _) => {
+            (Kind::Append, Some(AcceptedEntry { index, term, step }), _) => {
                 (Anomaly::EntryUnsaved { index, term }, step)
             }
             _ => return,
@@ -366,21 +382,21 @@ impl Cluster {
     }
 
     /// Handles a vote response that is not a rejection.
-    fn on_vote_response(&mut self, message: &Message, success: Option<bool>) {
+    fn on_possible_vote(&mut self, message: &Message, success: Option<bool>) {
         self.knows_grants |= success == Some(true);
         if message.vote > 0 {
             self.record_vote(message, message.vote);
             if let Some(older) = message.older.filter(|_| success == Some(true)) {
-                let steps = (message.candidate.1, message.vote);
+                let steps = (message.candidate_step, message.vote);
                 self.report_violation(older, steps, (message.to, message.from));
             }
-        } else if success == Some(true)
-            && !message.has_boolean_field
-            && let Some(response) = message.at_response
-            && response.voted != Some(message.from)
-            && message.term == Some(response.term)
-        {
-            // The voter granted the vote without recording it.
+            return;
+        }
+        let is_granted = success == Some(true) && !message.has_boolean_field;
+        let is_unrecorded = message.at_response.is_some_and(|voter| {
+            voter.voted != Some(message.from) && message.term == Some(voter.term)
+        });
+        if is_granted && is_unrecorded {
             self.record_vote(message, message.response_step);
         }
     }
@@ -403,31 +419,33 @@ impl Cluster {
         let still_votes = server.vote_step <= message.vote;
         let promises = &mut server.promises;
         if reply.term() == Some(response.term)
-            && promises.term.is_none_or(|(term, _)| term < response.term)
+            && promises.term.is_none_or(|promised| promised.term < response.term)
         {
-            promises.term = Some((response.term, response.term_step));
+            promises.term = Some(ReachedTerm { term: response.term, step: response.term_step });
         }
         if success != Some(true) {
             return;
         }
         if message.kind == Kind::Vote {
             if message.vote > 0 && still_votes && message.term == Some(response.term) {
-                promises.vote = Some((response.term, message.from, message.vote));
+                promises.vote =
+                    Some(GrantedVote { term: response.term, to: message.from, step: message.vote });
             }
-        } else if let Some((index, term, step)) = message.accepted
-            && server.state.as_ref().is_some_and(|now| now.has_entry(index, term))
+        } else if let Some(entry) = message.accepted
+            && server.state.as_ref().is_some_and(|now| now.has_entry(entry.index, entry.term))
         {
-            server.promises.entry = Some((index, term, step));
+            promises.entry = Some(entry);
         }
     }
 
     /// Returns the request that server `id` is handling in `function`, or `None` unless exactly one
     /// request matches.
     pub(crate) fn request_being_handled(&self, id: usize, function: &str) -> Option<HandledRpc> {
-        let open = self.servers[id].open.iter();
-        let open = open.filter_map(|rpc| self.messages.get(rpc));
-        let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
-        let mut open = open.filter(|message| is_called(&message.call));
+        let mut open = self.servers[id]
+            .open
+            .iter()
+            .filter_map(|rpc| self.messages.get(rpc))
+            .filter(|message| *message.call == *function || function == TINYKV_HANDLER);
         match (open.next(), open.next()) {
             (Some(message), None) => Some(message.to_handled_rpc()),
             _ => None,
@@ -437,8 +455,12 @@ impl Cluster {
     /// Drops the in-flight requests of a stopped server.
     pub(crate) fn drop_in_flight_requests(&mut self, id: usize) {
         self.servers[id].open.clear();
-        let sent = self.messages.iter().filter(|(_, message)| message.from == id);
-        let sent: Vec<u64> = sent.map(|(rpc, _)| *rpc).collect();
+        let sent: Vec<u64> = self
+            .messages
+            .iter()
+            .filter(|(_, message)| message.from == id)
+            .map(|(rpc, _)| *rpc)
+            .collect();
         for rpc in sent {
             self.on_message_lost(rpc);
         }
@@ -456,7 +478,8 @@ impl Cluster {
         let (Some(now), Some(to)) = (server.current(), voted) else {
             return;
         };
-        let (term, step, end) = (now.term, now.step, now.log_end());
+        let term = now.term;
+        let step = now.step;
         let handled = self.steps.handled(step);
         let is_from_leader = |by: HandledRpc| matches!(by.kind, Kind::Append | Kind::Snapshot);
         if handled.is_some_and(|by| by.from == to && is_from_leader(by)) {
@@ -466,11 +489,10 @@ impl Cluster {
             return;
         }
         let had_term = old.is_some_and(|old| old.term == term);
-        let own = end.zip(old.and_then(Observation::log_end));
-        let own = own.map(|(now, before)| now.min(before));
-        let disk = server.disk.filter(|_| now.members.is_none());
-        let disk = disk.map(|disk| (disk.term, disk.vote));
-        let is_unsaved = disk.is_some_and(|disk| disk != (term, now.vote));
+        let own_end = now.log_end().min(old.and_then(Observation::log_end));
+        // TinyKV reports its persisted state only when a store stops.
+        let is_unsaved = now.members.is_none()
+            && server.disk.is_some_and(|disk| disk.term != term || disk.vote != now.vote);
         let mut is_open = false;
         for rpc in &server.open {
             let Some(message) = self.messages.get_mut(rpc) else {
@@ -480,12 +502,14 @@ impl Cluster {
             if !is_requested || message.term.is_some_and(|requested| requested != term) {
                 continue;
             }
-            (message.vote, message.vote_term, is_open) = (step, Some(term), true);
+            is_open = true;
+            message.vote = step;
+            message.vote_term = Some(term);
             message.is_unsaved = is_unsaved;
-            let ends = own.zip(message.candidate.0);
-            let older = ends.filter(|(own, candidate)| candidate < own);
-            message.older =
-                older.map(|(own, candidate)| Anomaly::VotedForOlderLog { own, candidate });
+            message.older = own_end
+                .zip(message.candidate_log_end)
+                .filter(|(own, candidate)| candidate < own)
+                .map(|(own, candidate)| Anomaly::VotedForOlderLog { own, candidate });
         }
         let was_requested = server.has_vote_request_from(to, term);
         let candidate = &mut self.servers[to];
@@ -510,7 +534,8 @@ impl Cluster {
         server.last_led_term = server.last_led_term.max(term);
         let others = server.voters(term);
         let voters = u64::from((others | 1 << id).count_ones());
-        let (enter, response) = (server.term_step, server.vote_response);
+        let enter = server.term_step;
+        let response = server.vote_response;
         let led_before = server.led_before.take();
         let state = server.current().map_or(enter, |now| now.step);
         let size = self.min_group_size(id) as u64;
@@ -534,9 +559,10 @@ impl Cluster {
         let Some(now) = &server.state else {
             return;
         };
-        let (own, commit, step) = (now.term, now.commit, now.step);
-        let (suspect_send, early) = (server.suspect_send.take(), server.early.take());
-        if let Some((term, sent)) = suspect_send
+        let trace::ServerState { term: own, commit, .. } = now.state;
+        let step = now.step;
+        let early = server.early.take();
+        if let Some((term, sent)) = server.suspect_send.take()
             && (own != term || server.never_led)
             && self.knows_terms
         {
@@ -547,7 +573,7 @@ impl Cluster {
         if let Some((applied, sent)) = early
             && let Some(commit) = commit.filter(|commit| *commit < applied)
         {
-            self.check_early_apply(id, (applied, commit), (sent, step));
+            self.check_early_apply(id, applied, commit, (sent, step));
         }
     }
 
@@ -559,29 +585,12 @@ impl Cluster {
             return;
         }
         let unverified = std::mem::take(&mut server.unverified);
-        server.promises = super::server::Promises::default();
-        let Some((step, to)) = server.state.as_ref().map(|now| (now.step, now.term)) else {
-            return;
-        };
-        let saved_term = unverified.saved_term;
-        let persisted = unverified.term.filter(|(term, _)| saved_term >= *term);
-        let (anomaly, first) = if let Some((from, entered)) = persisted {
-            (Anomaly::TermNotRestored { from, to }, entered)
-        } else if let Some((term, to, voted)) = unverified.vote {
-            match unverified.is_vote_saved {
-                true => (Anomaly::VoteNotRestored { term, to }, voted),
-                false => (Anomaly::VoteNotSaved { term, to }, voted),
-            }
-        } else if let Some((from, entered)) = unverified.term {
-            (Anomaly::TermNotSaved { from, to }, entered)
-        } else if let Some((index, term, accepted)) = unverified.entry {
-            match unverified.is_entry_saved {
-                true => (Anomaly::EntryNotRestored { index, term }, accepted),
-                false => (Anomaly::EntryNotSaved { index, term }, accepted),
-            }
-        } else {
-            return;
-        };
-        self.report_violation(anomaly, (first, step), (id, id));
+        server.promises = Promises::default();
+        if let Some(now) = &server.state
+            && let Some((anomaly, first)) = unverified.describe_loss(now.term)
+        {
+            let steps = (first, now.step);
+            self.report_violation(anomaly, steps, (id, id));
+        }
     }
 }

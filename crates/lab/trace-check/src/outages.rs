@@ -28,9 +28,17 @@ pub(crate) struct Outage {
     leader: Option<u32>,
 }
 
-/// Ongoing outages by region, with the start time and the time of the last report.
+#[derive(Debug)]
+struct OngoingOutage {
+    since_us: u64,
+    /// The time of the last report.
+    reported_us: u64,
+    outage: Outage,
+}
+
+/// Ongoing outages by region.
 #[derive(Debug, Default)]
-pub(crate) struct Outages(BTreeMap<u32, (u64, u64, Outage)>);
+pub(crate) struct Outages(BTreeMap<u32, OngoingOutage>);
 
 impl Outages {
     pub(crate) fn record(&mut self, region: u32, us: u64, line: &Unserved<'_>) {
@@ -41,8 +49,8 @@ impl Outages {
             error: line.error.to_owned(),
             leader: None,
         };
-        let since = us.saturating_sub(line.since);
-        self.0.insert(region, (since, us, outage));
+        let since_us = us.saturating_sub(line.since);
+        self.0.insert(region, OngoingOutage { since_us, reported_us: us, outage });
     }
 
     pub(crate) fn end_outage(&mut self, region: u32) {
@@ -53,14 +61,14 @@ impl Outages {
     /// stalled, the result describes the errors that clients received instead.
     pub(crate) fn find_stall(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Stall> {
         let now = groups.values().map(|group| group.now).max()?;
-        let ongoing = self.0.values();
-        let ongoing = ongoing
-            .filter(|(_, reported_us, _)| reported_us.saturating_add(OUTAGE_EXPIRY_US) >= now);
-        let (since_us, _, outage) = ongoing.min_by_key(|(since, ..)| *since)?;
+        let OngoingOutage { since_us, outage, .. } = self
+            .0
+            .values()
+            .filter(|ongoing| ongoing.reported_us.saturating_add(OUTAGE_EXPIRY_US) >= now)
+            .min_by_key(|ongoing| ongoing.since_us)?;
         let group = groups.get(&outage.region)?;
         group.find_stall().or_else(|| {
-            let leader = group.progress.latest_leader();
-            let leader = leader.filter(|_| !group.has_unchecked);
+            let leader = group.progress.latest_leader().filter(|_| !group.has_unchecked);
             let mut outage = outage.clone();
             outage.leader = leader.map(|id| store_of(id as u32));
             Some(Stall::new(*since_us, StallKind::Unserved(outage)))
@@ -71,18 +79,17 @@ impl Outages {
 impl Outage {
     /// Returns the message key of a generic summary of this kind of outage.
     pub(crate) const fn summary_key(&self) -> &'static str {
-        match self.error.is_empty() {
-            true => "summary-stall-store-unresponsive",
-            false => "summary-stall-store-rejects",
+        if self.error.is_empty() {
+            "summary-stall-store-unresponsive"
+        } else {
+            "summary-stall-store-rejects"
         }
     }
 
     /// Describes the outage.
     pub(crate) fn title(&self) -> Message {
-        let key = match self.error.is_empty() {
-            true => "stall-store-unresponsive",
-            false => "stall-store-rejects",
-        };
+        let key =
+            if self.error.is_empty() { "stall-store-unresponsive" } else { "stall-store-rejects" };
         message!(key, store = server_name(self.store), region = self.region.to_string())
     }
 

@@ -19,7 +19,7 @@ use crate::stores::StoreViolation;
 
 /// The result of checking a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outcome {
+pub struct TraceOutcome {
     /// The first proven violation, if any.
     pub broken: Option<TraceViolation>,
     /// The stall at the end of the run. Only meaningful if the test failed without a violation.
@@ -42,7 +42,6 @@ pub struct TraceViolation {
     /// The events that prove the violation and those that led up to it, in chronological order.
     /// Never empty.
     pub moments: Vec<Moment>,
-    #[serde(rename = "what")]
     pub(crate) kind: ViolationKind,
     /// The index in `moments` of the event that most likely caused the violation.
     pub(crate) blamed: Option<u32>,
@@ -78,7 +77,9 @@ impl TraceViolation {
             ViolationKind::Deviation(Deviation::UnsavedSnapshot { .. }, _) => {
                 Invariant::PersistBeforePromise
             }
-            ViolationKind::Deviation(it, _) if it.corrupts_logs() => Invariant::LogMatching,
+            ViolationKind::Deviation(deviation, _) if deviation.corrupts_logs() => {
+                Invariant::LogMatching
+            }
             ViolationKind::Deviation(..) => Invariant::Liveness,
         };
         Self { rule, moments, kind, blamed: None, call: String::new() }
@@ -94,8 +95,10 @@ impl TraceViolation {
             ViolationKind::Answer(response) => return response.title(),
             ViolationKind::Shard(violation) => return violation.title(),
             ViolationKind::Deviation(deviation, (server, other)) => {
-                let title = deviation.title().with("server", server_name(*server));
-                return title.with("other", server_name(*other));
+                return deviation
+                    .title()
+                    .with("server", server_name(*server))
+                    .with("other", server_name(*other));
             }
         };
         let mut title = anomaly.title(|id| server_name(id as u32));
@@ -145,7 +148,7 @@ impl TraceViolation {
     /// Whether many runs with this violation show no further damage.
     #[must_use]
     pub fn is_often_harmless(&self) -> bool {
-        self.anomaly().is_some_and(|it| it.severity_rank() > 0)
+        self.anomaly().is_some_and(|anomaly| anomaly.severity_rank() > 0)
     }
 
     /// How far the violation is from the bug: 0 for a mistake of one server, 1 for a disagreement
@@ -177,7 +180,10 @@ impl TraceViolation {
     }
 
     pub(crate) const fn is_needless_election(&self) -> bool {
-        matches!(self.kind, ViolationKind::Deviation(it, _) if it.is_needless_election())
+        match self.kind {
+            ViolationKind::Deviation(deviation, _) => deviation.is_needless_election(),
+            _ => false,
+        }
     }
 
     /// Whether a server has not persisted state that it needs after a restart.
@@ -212,7 +218,7 @@ impl TraceViolation {
 
     /// The time of the last event, in virtual microseconds.
     pub(crate) fn end_us(&self) -> u64 {
-        self.moments.iter().map(|it| it.us).max().unwrap_or(0)
+        self.moments.iter().map(|moment| moment.us).max().unwrap_or(0)
     }
 
     const fn anomaly(&self) -> Option<Anomaly> {
@@ -263,9 +269,10 @@ impl TraceViolation {
             }
             _ => default_advice,
         };
-        match self.is_tinykv() {
-            true => messages((kind, tinykv_advice(advice))),
-            false => messages((kind, advice)),
+        if self.is_tinykv() {
+            messages((kind, tinykv_advice(advice)))
+        } else {
+            messages((kind, advice))
         }
     }
 
@@ -306,8 +313,7 @@ impl TraceViolation {
             self.blamed = u32::try_from(self.moments.len() - 1).ok();
             return;
         }
-        let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
-        let Some(moment) = blamed.and_then(|nth| self.moments.get_mut(nth)) else {
+        let Some(moment) = self.blamed.and_then(|nth| self.moments.get_mut(nth as usize)) else {
             return;
         };
         if !self.call.is_empty() {
@@ -315,43 +321,40 @@ impl TraceViolation {
         }
         if moment.event == Event::Restarts {
             moment.code = landmarks::find_function("newRaft", files);
-            return;
+        } else if let Some(code) = &mut moment.code {
+            refine_blame(code, anomaly, &moment.event, files);
         }
-        let Some(code) = &mut moment.code else {
-            return;
-        };
-        sources::blame_deferred_call(code, files);
-        match (anomaly, &moment.event) {
-            (Anomaly::LeadsWithoutVotes { .. }, _) => {
-                sources::blame_deciding_caller(code, files);
-                sources::blame_vote_check(code, files);
-            }
-            (
-                Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. },
-                Event::Votes { .. },
-            )
-            | (Anomaly::LeadsWithoutRegion { .. }, _)
-            | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
-            (Anomaly::VotedTwice { .. }, _) => {
-                sources::blame_caller_of_setter(code, files);
-                sources::blame_guard_condition(code, files);
-            }
-            (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
-                sources::blame_value_origin(code, files);
-            }
-            (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
-            (Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)), _) => {
-                sources::blame_value_origin(code, files);
-            }
-            (Anomaly::SendsWithoutLeading { .. }, _) => {
-                sources::blame_unguarded_sender(code, files);
-            }
-            (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
-            (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
-                sources::blame_apply_sender(code, files);
-            }
-            _ => sources::blame_caller_of_setter(code, files),
+    }
+}
+
+/// Moves `code`, which is where `event` happened, to the line that made the faulty decision.
+fn refine_blame(code: &mut Code, anomaly: Anomaly, event: &Event, files: &SourceFiles) {
+    sources::blame_deferred_call(code, files);
+    match (anomaly, event) {
+        (Anomaly::LeadsWithoutVotes { .. }, _) => {
+            sources::blame_deciding_caller(code, files);
+            sources::blame_vote_check(code, files);
         }
+        (Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. }, Event::Votes { .. })
+        | (Anomaly::LeadsWithoutRegion { .. }, _)
+        | (_, Event::Commits { .. }) => sources::blame_deciding_caller(code, files),
+        (Anomaly::VotedTwice { .. }, _) => {
+            sources::blame_caller_of_setter(code, files);
+            sources::blame_guard_condition(code, files);
+        }
+        (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
+            sources::blame_value_origin(code, files);
+        }
+        (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
+        (Anomaly::Store(StoreViolation::Responds(ResponseFlaw::NoHeader)), _) => {
+            sources::blame_value_origin(code, files);
+        }
+        (Anomaly::SendsWithoutLeading { .. }, _) => sources::blame_unguarded_sender(code, files),
+        (Anomaly::SentNewerEntry { .. }, _) => sources::blame_uncopied_slice(code, files),
+        (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
+            sources::blame_apply_sender(code, files);
+        }
+        _ => sources::blame_caller_of_setter(code, files),
     }
 }
 
@@ -392,11 +395,9 @@ pub(crate) enum Event {
     ClearsVote {
         by: Option<Cause>,
     },
-    #[serde(rename = "ForgotVote")]
     LostVote {
         term: u64,
     },
-    #[serde(rename = "SaysYes")]
     Acknowledges {
         to: u32,
     },
@@ -418,7 +419,6 @@ pub(crate) enum Event {
         term: Option<u64>,
     },
     /// A leader updates a follower's match index.
-    #[serde(rename = "Believes")]
     SetsMatchIndex {
         of: u32,
         index: u64,
@@ -434,7 +434,6 @@ pub(crate) enum Event {
     HasOwnTerm {
         term: u64,
     },
-    #[serde(rename = "ComesBack")]
     Rejoins {
         term: u64,
     },
@@ -463,11 +462,9 @@ pub(crate) enum Event {
     Commits {
         index: u64,
     },
-    #[serde(rename = "CommitFalls")]
     LowersCommit {
         to: u64,
     },
-    #[serde(rename = "AppliedFalls")]
     LowersApplied {
         to: u64,
     },
@@ -527,7 +524,6 @@ pub struct Stall {
     pub since_us: u64,
     /// The events leading up to the stall, in chronological order. May be empty.
     pub moments: Vec<Moment>,
-    #[serde(rename = "still")]
     pub(crate) kind: StallKind,
     pub(crate) code: Option<Code>,
 }
@@ -536,20 +532,16 @@ pub struct Stall {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum StallKind {
     /// There is no leader, and no server that can reach a majority is campaigning.
-    #[serde(rename = "NobodyAsks")]
     NoCandidate,
     /// One server campaigns repeatedly, and the servers that reject it never campaign.
-    #[serde(rename = "VotersNeverAsk")]
     VotersNeverCampaign { candidate: u32, times: u64, voters: Vec<u32> },
     /// Servers campaign, but none wins a majority.
-    #[serde(rename = "NobodyWins")]
     NoWinner { by: Vec<u32>, terms: u64 },
     /// Leadership keeps changing.
     LeadersChange { count: u64 },
     /// Followers keep rejecting the same entries.
     LeaderRefused { leader: u32, by: Vec<u32>, previous: Option<i64>, times: u64 },
     /// The leader receives no responses.
-    #[serde(rename = "LeaderUnheard")]
     NoResponses { leader: u32 },
     /// Followers accept the entries, but the leader does not commit them.
     NothingCommitted { leader: u32, by: Vec<u32>, commit: u64 },
@@ -562,7 +554,6 @@ pub(crate) enum StallKind {
     /// A candidate needs the vote of a peer that has left the region.
     NeedsRemoved { candidate: u32, removed: u32 },
     /// A candidate wins a majority but never sends a message as leader.
-    #[serde(rename = "WinsInVain")]
     WinnerInactive { candidate: u32, term: u64 },
     /// A TinyKV leader cannot commit its next entry because too many followers lack it.
     Lagging(Lagging),

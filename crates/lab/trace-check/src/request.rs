@@ -14,7 +14,7 @@ pub(crate) struct ClientRequest {
     /// The expected version of a put, or the version read (0 if the key did not exist). Only used
     /// by the labs since 2025.
     pub(crate) version: Option<u64>,
-    pub(crate) outcome: Outcome,
+    pub(crate) outcome: RequestOutcome,
     pub(crate) invoked: Instant,
     pub(crate) completed: Option<Instant>,
     /// The source location in the test.
@@ -30,7 +30,7 @@ pub(crate) struct Instant {
 
 /// The result of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Outcome {
+pub(crate) enum RequestOutcome {
     /// It is unknown whether the request took effect. It may still do so later.
     Unknown,
     Done,
@@ -44,8 +44,13 @@ impl ClientRequest {
         self.completed.is_some_and(|completed| completed < other.invoked)
     }
 
+    /// When the request completed, or else when it was invoked.
+    pub(crate) fn latest_instant(&self) -> Instant {
+        self.completed.unwrap_or(self.invoked)
+    }
+
     /// Whether this request may have modified the key.
     pub(crate) fn can_write(&self) -> bool {
-        !self.call.is_read() && self.outcome != Outcome::Rejected
+        !self.call.is_read() && self.outcome != RequestOutcome::Rejected
     }
 }

@@ -8,7 +8,7 @@ use trace::{Call, Completion, Invocation, Line, StateLine, Text};
 use crate::answers;
 use crate::cluster::MAX_SERVERS;
 use crate::outcome::TraceViolation;
-use crate::request::{ClientRequest, Instant, Outcome};
+use crate::request::{ClientRequest, Instant, RequestOutcome};
 
 /// Maximum number of client requests checked. Later requests are ignored.
 const MAX_REQUESTS: usize = 50_000;
@@ -89,7 +89,7 @@ impl Requests {
             key: invocation.key.into(),
             text,
             version: invocation.version,
-            outcome: Outcome::Unknown,
+            outcome: RequestOutcome::Unknown,
             invoked: now,
             completed: None,
             code: invocation.causes.location(),
@@ -104,14 +104,14 @@ impl Requests {
         let request = &mut self.all[nth];
         let has_versions = request.version.or(completion.version).is_some();
         request.outcome = match (request.call, completion.error) {
-            (_, "OK") | (Call::Get, "ErrNoKey") => Outcome::Done,
-            (_, "") if !has_versions => Outcome::Done,
+            (_, "OK") | (Call::Get, "ErrNoKey") => RequestOutcome::Done,
+            (_, "") if !has_versions => RequestOutcome::Done,
             (Call::Put, "ErrVersion" | "ErrNoKey") if request.version.is_some() => {
-                Outcome::Rejected
+                RequestOutcome::Rejected
             }
-            _ => Outcome::Unknown,
+            _ => RequestOutcome::Unknown,
         };
-        if request.outcome != Outcome::Unknown {
+        if request.outcome != RequestOutcome::Unknown {
             request.completed = Some(now);
         }
         if request.call == Call::Get && completion.error == "ErrNoKey" {
@@ -132,8 +132,7 @@ impl Requests {
 
     /// Returns the index of the request with this ID.
     fn index_of(&self, id: u64) -> Option<usize> {
-        let found = self.all.binary_search_by_key(&id, |request| request.id);
-        found.ok()
+        self.all.binary_search_by_key(&id, |request| request.id).ok()
     }
 
     /// Decodes a prefix-compressed value, which may refer to the value of an earlier request.
@@ -160,11 +159,12 @@ impl Requests {
     /// Returns the first linearizability violation, or `None` if there is none or the check is
     /// inconclusive.
     pub(crate) fn check_linearizability(&self) -> Option<TraceViolation> {
-        let checked = self.all.iter().filter(|request| {
-            let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
-            is_read && !self.unknown.contains(&request.key)
-        });
-        let checked: Vec<&ClientRequest> = checked.collect();
+        let checked: Vec<&ClientRequest> = self
+            .all
+            .iter()
+            .filter(|request| !request.call.is_read() || request.outcome == RequestOutcome::Done)
+            .filter(|request| !self.unknown.contains(&request.key))
+            .collect();
         let has_versions = checked.iter().any(|request| request.version.is_some());
         let history = History::new(to_linearizability_operations(&checked)).ok()?;
         // In labs without versions, reading a missing key returns an empty string.
@@ -188,27 +188,24 @@ fn encode_versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }
 
-fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
-    // The value of each key at each version, where known.
-    let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
-    let done = requests.iter().filter(|request| request.outcome == Outcome::Done);
-    for request in done.clone().filter(|request| request.call == Call::Put) {
-        if let Some(version) = request.version {
-            texts.insert((&request.key, version.saturating_add(1)), &request.text);
+/// The value of each key at each version, where known.
+struct VersionedValues<'a>(BTreeMap<(&'a [u8], u64), &'a [u8]>);
+
+impl<'a> VersionedValues<'a> {
+    fn new(requests: &[&'a ClientRequest]) -> Self {
+        let mut values = BTreeMap::new();
+        // A put creates the version after the one that it expects. Reads take precedence.
+        for (call, offset) in [(Call::Put, 1), (Call::Get, 0)] {
+            for request in requests.iter().filter(|request| request.call == call) {
+                if let (RequestOutcome::Done, Some(version)) = (request.outcome, request.version) {
+                    values.insert((&*request.key, version.saturating_add(offset)), &*request.text);
+                }
+            }
         }
+        Self(values)
     }
-    for request in done.filter(|request| request.call == Call::Get) {
-        if let Some(version) = request.version {
-            texts.insert((&request.key, version), &request.text);
-        }
-    }
-    let at = |key: &[u8], version: u64| {
-        (version > 0).then(|| {
-            let text = texts.get(&(key, version)).copied();
-            encode_versioned(version, text.unwrap_or_default())
-        })
-    };
-    let action = |request: &ClientRequest| {
+
+    fn to_action(&self, request: &ClientRequest) -> Action {
         let value = request.text.clone();
         match (request.call, request.version) {
             (Call::Get, None) | (Call::Scan, _) => Action::Get { value: Some(value) },
@@ -217,27 +214,34 @@ fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> 
                 Action::Get { value: Some(encode_versioned(version, &value)) }
             }
             (Call::Put, Some(version)) => {
+                let old_value = self.0.get(&(&*request.key, version)).copied().unwrap_or_default();
                 let next = version.saturating_add(1);
-                let is_known = texts.contains_key(&(&*request.key, next));
+                let is_known = self.0.contains_key(&(&*request.key, next));
                 Action::CompareAndSet {
-                    expected: at(&request.key, version),
+                    expected: (version > 0).then(|| encode_versioned(version, old_value)),
                     value: encode_versioned(next, if is_known { &value } else { &[] }),
-                    ok: request.outcome == Outcome::Done,
+                    ok: request.outcome == RequestOutcome::Done,
                 }
             }
             (Call::Put, None) => Action::Put { value },
             (Call::Append, _) => Action::Append { value },
             (Call::Delete, _) => Action::Delete,
         }
-    };
-    let operation = |(nth, request): (usize, &&ClientRequest)| Operation {
-        // Give each request its own client ID, because the line numbers alone determine the order
-        // of requests.
-        client: nth as u64,
-        key: request.key.to_vec(),
-        action: action(request),
-        invoked: request.invoked.line,
-        returned: request.completed.map(|completed| completed.line),
-    };
-    requests.iter().enumerate().map(operation).collect()
+    }
+}
+
+fn to_linearizability_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
+    let values = VersionedValues::new(requests);
+    // Give each request its own client ID, because the line numbers alone determine the order of
+    // requests.
+    (0..)
+        .zip(requests)
+        .map(|(client, request)| Operation {
+            client,
+            key: request.key.to_vec(),
+            action: values.to_action(request),
+            invoked: request.invoked.line,
+            returned: request.completed.map(|completed| completed.line),
+        })
+        .collect()
 }

@@ -47,16 +47,16 @@ impl Cluster {
                 (anomaly, now.step, reached)
             }
             Some(old) => {
-                let (index, commit) = (applied.min(now.last.unwrap_or(applied)), old.applied);
+                let index = applied.min(now.last.unwrap_or(applied));
+                let reached = old.applied.unwrap_or(0);
                 // The snapshot's index is not traced, but a newer snapshot raises the commit index
                 // or the start of the log.
-                let is_stale = |reached: &u64| {
-                    index.max(now.snapshot_index()) < *reached && now.commit <= old.commit
-                };
-                let Some(commit) = commit.filter(|reached| installs && is_stale(reached)) else {
+                let is_stale =
+                    index.max(now.snapshot_index()) < reached && now.commit <= old.commit;
+                if !installs || !is_stale {
                     return;
-                };
-                (Anomaly::OldSnapshot { index, commit }, old.step, commit)
+                }
+                (Anomaly::OldSnapshot { index, commit: reached }, old.step, reached)
             }
         };
         let violation = self.new_violation(anomaly, (first, now.step), (id, id));
@@ -67,9 +67,10 @@ impl Cluster {
     pub(crate) fn check_rollback_on_apply(&mut self, id: usize, index: u64) {
         // Before 2021, some solutions delivered their snapshot as an entry with its last index, so
         // only an earlier entry proves that the server applies entries that it has discarded.
-        let is_discarded = |it: &mut Rollback| it.is_restart() && index < it.reached;
+        let is_discarded =
+            |rollback: &mut Rollback| rollback.is_restart() && index < rollback.reached;
         let rollback = &mut self.servers[id].rollback;
-        rollback.take_if(|it| index > it.reached);
+        rollback.take_if(|rollback| index > rollback.reached);
         if let Some(rollback) = rollback.take_if(is_discarded) {
             self.violations.push(rollback.violation);
         }
@@ -78,7 +79,7 @@ impl Cluster {
     /// Records the applied index that TinyKV peer `id` has persisted.
     pub(crate) fn on_applied_persisted(&mut self, id: usize, index: u64) {
         self.servers[id].saved_applied = index;
-        self.servers[id].rollback.take_if(|it| index > it.reached);
+        self.servers[id].rollback.take_if(|rollback| index > rollback.reached);
     }
 
     /// Reports the rollback that explains `harm`, if there is one.
@@ -129,7 +130,8 @@ impl Cluster {
     /// Returns the rollback of a running server whose next entry to apply is an old one.
     pub(crate) fn pending_rollback(&self) -> Option<Violation> {
         self.servers.iter().enumerate().find_map(|(id, server)| {
-            let (rollback, now) = (server.rollback?, server.current()?);
+            let rollback = server.rollback?;
+            let now = server.current()?;
             // A TinyKV store may skip the old entries itself and fail on a new one.
             let is_pending = now.applied < Some(rollback.reached)
                 && (now.members.is_none() || self.has_only_old_entries(id, rollback));

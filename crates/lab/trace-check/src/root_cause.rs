@@ -7,7 +7,7 @@ use crate::anomaly::Anomaly;
 use crate::TraceChecker;
 use crate::cluster::{Cluster, Violation};
 use crate::landmarks;
-use crate::outcome::{Outcome, TraceViolation};
+use crate::outcome::{TraceOutcome, TraceViolation};
 use crate::sources::SourceFiles;
 
 /// Maximum number of later violations that are reported with a root cause.
@@ -27,10 +27,8 @@ impl Cluster {
     }
 
     fn certain_violations(&self) -> impl Iterator<Item = &Violation> {
-        let unsaved = self.unsaved_vote.iter();
-        let unsaved = unsaved.filter(|_| self.votes_in_known_terms);
-        let all = self.violations.iter().chain(unsaved);
-        all.filter(|violation| self.is_certain(violation))
+        let unsaved = self.unsaved_vote.iter().filter(|_| self.votes_in_known_terms);
+        self.violations.iter().chain(unsaved).filter(|violation| self.is_certain(violation))
     }
 
     /// Returns the earliest violation. One that is often harmless is returned only if there is no
@@ -45,28 +43,22 @@ impl Cluster {
 
 impl TraceChecker {
     /// Adds the violations that follow the root cause to `outcome`, and the possible causes that
-    /// [`Outcome::diagnose`] can confirm.
-    pub(crate) fn add_related_violations(&mut self, outcome: &mut Outcome) {
-        let groups = self.groups.values();
-        let explain_first = |find: fn(&Cluster) -> Option<Violation>| {
-            let mut groups = groups.clone();
-            groups.find_map(|group| Some(group.explain(&find(group)?)))
-        };
-        outcome.rollback = explain_first(Cluster::pending_rollback);
-        outcome.stale_delivery = explain_first(|group| group.stale_delivery);
-        let deviation = |damage: Option<&TraceViolation>| {
-            let mut groups = groups.clone();
-            groups.find_map(|it| it.suspect_deviation(damage)).cloned()
-        };
-        outcome.deviation = deviation(None);
+    /// [`TraceOutcome::diagnose`] can confirm.
+    pub(crate) fn add_related_violations(&self, outcome: &mut TraceOutcome) {
+        outcome.rollback = self.explain_first(Cluster::pending_rollback);
+        outcome.stale_delivery = self.explain_first(|group| group.stale_delivery);
+        outcome.deviation = self.suspect_deviation(None);
         // A stored violation is either about the clients, or from servers that no longer exist.
         let Some(root) = outcome.broken.as_ref().filter(|_| self.violation.is_none()) else {
             return;
         };
-        let all =
-            groups.clone().flat_map(|group| group.certain_violations().map(|it| group.explain(it)));
-        let all = all.chain(self.shards.violation.clone());
-        let mut later: Vec<_> = all.filter(|it| it.end_us() >= root.end_us()).collect();
+        let mut later: Vec<_> = self
+            .groups
+            .values()
+            .flat_map(|group| group.certain_violations().map(|violation| group.explain(violation)))
+            .chain(self.shards.violation.clone())
+            .filter(|violation| violation.end_us() >= root.end_us())
+            .collect();
         later.sort_by_key(TraceViolation::end_us);
         let client = self.requests.check_linearizability();
         if root.is_minor() && client.is_some() {
@@ -80,14 +72,23 @@ impl TraceChecker {
                 outcome.consequences.push(violation);
             }
         }
-        if let Some(cause) = deviation(Some(root)) {
+        if let Some(cause) = self.suspect_deviation(Some(root)) {
             let damage = outcome.broken.replace(cause);
             outcome.consequences.splice(..0, damage);
         }
     }
+
+    /// Explains the violation that `find` returns for the first group that has one.
+    fn explain_first(&self, find: fn(&Cluster) -> Option<Violation>) -> Option<TraceViolation> {
+        self.groups.values().find_map(|group| Some(group.explain(&find(group)?)))
+    }
+
+    fn suspect_deviation(&self, damage: Option<&TraceViolation>) -> Option<TraceViolation> {
+        self.groups.values().find_map(|group| group.suspect_deviation(damage)).cloned()
+    }
 }
 
-impl Outcome {
+impl TraceOutcome {
     /// Reconsiders the root cause of a run that crashed at `crash_us`, or whose failure
     /// [`Self::deviation`] explains. A frequent violation must not hide the bug that fails the
     /// test. `is_stuck` is true if the run ended without progress, rather than with a failed check.
@@ -96,20 +97,21 @@ impl Outcome {
         let (Some(failure_us), Some(root)) = (deviation_us.or(crash_us), &self.broken) else {
             return;
         };
-        let is_over = |it: &TraceViolation| {
-            it.is_transient() && it.end_us().saturating_add(RECOVERY_US) < failure_us
+        let is_over = |violation: &TraceViolation| {
+            violation.is_transient() && violation.end_us().saturating_add(RECOVERY_US) < failure_us
         };
         // A transient violation cannot keep a cluster stuck, except by causing more elections.
-        let blocks_progress = (self.deviation.as_ref())
-            .is_some_and(|it| !it.is_needless_election())
-            && is_stuck
-            && self.consequences.iter().all(TraceViolation::is_transient);
+        let blocks_progress =
+            self.deviation.as_ref().is_some_and(|deviation| !deviation.is_needless_election())
+                && is_stuck
+                && self.consequences.iter().all(TraceViolation::is_transient);
         let is_earlier = deviation_us.is_some_and(|us| us < root.end_us());
         if root.is_transient() && (is_earlier || blocks_progress) {
             let root = std::mem::replace(&mut self.broken, self.deviation.take());
             self.consequences.splice(..0, root);
         } else if is_over(root) && self.consequences.iter().all(is_over) {
-            (self.broken, self.consequences) = (None, Vec::new());
+            self.broken = None;
+            self.consequences.clear();
         }
     }
 
@@ -117,25 +119,30 @@ impl Outcome {
     /// the source locations. `crash` is the student's line at which the program crashed, if it did,
     /// and the message of the panic.
     pub fn diagnose(&mut self, files: &SourceFiles, crash: Option<(&Code, &str)>) {
-        let (rollback, delivery) = (self.rollback.take(), self.stale_delivery.take());
+        let rollback = self.rollback.take();
+        let delivery = self.stale_delivery.take();
         match &self.broken {
             // A trace does not show whether the service installed the snapshot that it received.
             Some(client) if client.is_client_visible() => {
-                let is_cause = |it: &TraceViolation| {
-                    it.end_us() <= client.end_us() && !landmarks::checks_snapshot_index(files)
+                let is_cause = |delivery: &TraceViolation| {
+                    delivery.end_us() <= client.end_us() && !landmarks::checks_snapshot_index(files)
                 };
                 if let Some(cause) = delivery.filter(is_cause) {
                     self.consequences.extend(self.broken.replace(cause));
                 }
             }
             Some(broken) if !broken.is_minor() => {}
-            _ if crash.is_some_and(|crash| landmarks::is_applying_entries(crash, files)) => {
+            _ if crash.is_some_and(|(code, message)| {
+                landmarks::is_applying_entries(code, message, files)
+            }) =>
+            {
                 self.broken = rollback.or(self.broken.take());
             }
             _ => {}
         }
-        let all = self.broken.iter_mut().chain(&mut self.consequences);
-        for violation in all.chain(&mut self.deviation) {
+        for violation in
+            self.broken.iter_mut().chain(&mut self.consequences).chain(&mut self.deviation)
+        {
             violation.resolve_locations(files);
         }
         if let Some(stall) = &mut self.standstill {

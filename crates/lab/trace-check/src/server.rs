@@ -79,15 +79,38 @@ impl Observation {
     }
 }
 
-/// State that a server has acknowledged and must retain across a restart. The last element of each
-/// tuple is the step that reported it.
+/// A term that a server has reported in a response.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ReachedTerm {
+    pub(crate) term: u64,
+    /// The step at which the server entered the term.
+    pub(crate) step: u32,
+}
+
+/// A vote that a server has granted in a response.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct GrantedVote {
+    pub(crate) term: u64,
+    pub(crate) to: usize,
+    /// The step that shows the vote.
+    pub(crate) step: u32,
+}
+
+/// The last entry that a server stored from an append request.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AcceptedEntry {
+    pub(crate) index: u64,
+    pub(crate) term: u64,
+    /// The step that shows the entry.
+    pub(crate) step: u32,
+}
+
+/// State that a server has acknowledged and must retain across a restart.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Promises {
-    pub(crate) term: Option<(u64, u32)>,
-    /// The term and the candidate voted for.
-    pub(crate) vote: Option<(u64, usize, u32)>,
-    /// The index and term of the last accepted entry.
-    pub(crate) entry: Option<(u64, u64, u32)>,
+    pub(crate) term: Option<ReachedTerm>,
+    pub(crate) vote: Option<GrantedVote>,
+    pub(crate) entry: Option<AcceptedEntry>,
     /// Whether the vote in `vote` was persisted.
     pub(crate) is_vote_saved: bool,
     /// The last persisted term, or 0 if unknown.
@@ -104,11 +127,44 @@ impl Promises {
     /// Clears each acknowledged term, vote or entry that is still present in the state `now`.
     /// `voted` is the decoded vote of `now`.
     pub(crate) fn clear_verified(&mut self, now: &Observation, voted: Option<usize>) {
-        self.term.take_if(|(term, _)| now.term >= *term);
-        self.vote.take_if(|(term, to, _)| {
-            now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
+        self.term.take_if(|reached| now.term >= reached.term);
+        self.vote.take_if(|vote| {
+            let may_have_vote = voted == Some(vote.to) || now.vote.is_none();
+            now.term > vote.term || now.term == vote.term && may_have_vote
         });
-        self.entry.take_if(|(index, term, _)| !now.log.is_known() || now.has_entry(*index, *term));
+        self.entry.take_if(|entry| !now.log.is_known() || now.has_entry(entry.index, entry.term));
+    }
+
+    /// Returns the violation of a server that restarted in `new_term` without this state, and the
+    /// step at which it still had the state.
+    pub(crate) fn describe_loss(&self, new_term: u64) -> Option<(Anomaly, u32)> {
+        if let Some(reached) = self.term.filter(|reached| self.saved_term >= reached.term) {
+            return Some((
+                Anomaly::TermNotRestored { from: reached.term, to: new_term },
+                reached.step,
+            ));
+        }
+        if let Some(GrantedVote { term, to, step }) = self.vote {
+            let anomaly = if self.is_vote_saved {
+                Anomaly::VoteNotRestored { term, to }
+            } else {
+                Anomaly::VoteNotSaved { term, to }
+            };
+            return Some((anomaly, step));
+        }
+        if let Some(reached) = self.term {
+            return Some((
+                Anomaly::TermNotSaved { from: reached.term, to: new_term },
+                reached.step,
+            ));
+        }
+        let AcceptedEntry { index, term, step } = self.entry?;
+        let anomaly = if self.is_entry_saved {
+            Anomaly::EntryNotRestored { index, term }
+        } else {
+            Anomaly::EntryNotSaved { index, term }
+        };
+        Some((anomaly, step))
     }
 }
 
@@ -145,9 +201,50 @@ pub(crate) struct Service {
     /// Whether an unrecognized message arrived after the last command. Until 2020, students defined
     /// their own snapshot messages.
     pub(crate) has_unknown: bool,
-    /// A snapshot and an entry that were delivered out of order, with their steps. Some services
-    /// reject such a snapshot, so this is only reported if the tester confirms it.
-    pub(crate) reordered: Option<(Anomaly, (u32, u32))>,
+    /// Some services reject an out-of-order snapshot, so this is only reported if the tester
+    /// confirms it.
+    pub(crate) reordered: Option<Reordering>,
+}
+
+/// A snapshot and an entry that were delivered out of order.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Reordering {
+    pub(crate) anomaly: Anomaly,
+    pub(crate) steps: (u32, u32),
+}
+
+impl Service {
+    /// Handles the delivery of a snapshot at `step`. `index` is its last index, if known.
+    pub(crate) fn on_snapshot(&mut self, index: Option<u64>, step: u32) {
+        self.reordered = index.and_then(|index| self.find_reordering(index, step));
+        self.delivered_snapshot = index;
+        self.step = step;
+        match index {
+            Some(index) => {
+                self.snapshot = self.snapshot.max(index);
+                self.newest_snapshot = self.newest_snapshot.max(index);
+            }
+            None => self.last = None,
+        }
+    }
+
+    /// Checks whether the service has already passed the `snapshot` that it receives at `step`.
+    fn find_reordering(&self, snapshot: u64, step: u32) -> Option<Reordering> {
+        let last = self.last.max(self.delivered_snapshot)?;
+        if last <= snapshot || self.step == 0 {
+            return None;
+        }
+        // The snapshot is stale rather than reordered if the service already had it, or if the
+        // server received it after applying the entry.
+        let is_stale = self.newest_snapshot >= snapshot || self.snapshot_at_apply < snapshot;
+        Some(if is_stale {
+            let anomaly = Anomaly::OldSnapshot { index: snapshot, commit: last };
+            Reordering { anomaly, steps: (self.step, step) }
+        } else {
+            let anomaly = Anomaly::AppliedBeforeSnapshot { index: last, snapshot };
+            Reordering { anomaly, steps: (self.step, self.step) }
+        })
+    }
 }
 
 /// One server of a group, across all its incarnations.
@@ -194,8 +291,10 @@ pub(crate) struct Server {
     /// terms are kept because a voter can enter a newer term, without clearing its vote, before
     /// this server wins the earlier one.
     voters: BTreeMap<u64, u64>,
-    /// A term, and a bitmask of the candidates whose vote requests arrived in it.
-    pub(crate) requested_by: (u64, u64),
+    /// The latest term for which a vote request has arrived.
+    requested_term: u64,
+    /// A bitmask of the candidates whose vote requests for `requested_term` have arrived.
+    requested_by: u64,
     /// The step of the latest vote response.
     pub(crate) vote_response: u32,
     /// Stale responses received in this term from followers that have not accepted a newer request.
@@ -227,7 +326,8 @@ impl Server {
     pub(crate) fn observe_incarnation(&mut self, incarnation: u64) -> bool {
         if incarnation > self.incarnation {
             self.start(incarnation);
-            (self.promises, self.unverified) = (Promises::default(), Promises::default());
+            self.promises = Promises::default();
+            self.unverified = Promises::default();
         }
         incarnation == self.incarnation && self.is_up
     }
@@ -243,8 +343,9 @@ impl Server {
         let promises = if was_stopped { old.promises } else { Promises::default() };
         let saved_end = old.disk.and_then(|disk| disk.last).zip(promises.entry);
         // TinyKV traces report no term for the last persisted entry.
-        let is_entry_saved = saved_end
-            .is_some_and(|((last, of), (index, term, _))| last >= index && (of == 0 || of >= term));
+        let is_entry_saved = saved_end.is_some_and(|((last, term), entry)| {
+            last >= entry.index && (term == 0 || term >= entry.term)
+        });
         *self = Self {
             incarnation,
             is_up: true,
@@ -293,23 +394,24 @@ impl Server {
 
     /// Records a vote request from `candidate`.
     pub(crate) fn add_vote_request(&mut self, term: u64, candidate: usize) {
-        if term > self.requested_by.0 {
-            self.requested_by = (term, 0);
+        if term > self.requested_term {
+            self.requested_term = term;
+            self.requested_by = 0;
         }
-        if term == self.requested_by.0 {
-            self.requested_by.1 |= 1 << candidate;
+        if term == self.requested_term {
+            self.requested_by |= 1 << candidate;
         }
     }
 
     /// Removes a rejected vote request. The server may later store that candidate in its vote field
     /// to track the leader, which must not count as a vote.
     pub(crate) const fn remove_vote_request(&mut self, candidate: usize, term: u64) {
-        if term == self.requested_by.0 {
-            self.requested_by.1 &= !(1 << candidate);
+        if term == self.requested_term {
+            self.requested_by &= !(1 << candidate);
         }
     }
 
     pub(crate) const fn has_vote_request_from(&self, candidate: usize, term: u64) -> bool {
-        self.requested_by.0 == term && self.requested_by.1 & 1 << candidate != 0
+        self.requested_term == term && self.requested_by & 1 << candidate != 0
     }
 }

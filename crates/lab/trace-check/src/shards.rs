@@ -142,16 +142,16 @@ impl Shards {
         match *line {
             Line::Shard(ShardEvent::GroupStarted) => self.has_groups = true,
             _ if self.violation.is_some() => {}
-            Line::Invocation(ref it) if self.has_groups => {
+            Line::Invocation(ref invocation) if self.has_groups => {
                 let pending = Pending {
                     served_before: self.served,
-                    client: it.client,
-                    code: it.causes.location(),
+                    client: invocation.client,
+                    code: invocation.causes.location(),
                 };
-                self.pending.insert(it.id, pending);
+                self.pending.insert(invocation.id, pending);
             }
-            Line::Completion(ref it) => {
-                self.pending.remove(&it.id);
+            Line::Completion(ref completion) => {
+                self.pending.remove(&completion.id);
             }
             Line::Shard(ShardEvent::Config { number, ref owners }) => {
                 self.violation = self.check_config(us, number, owners);
@@ -160,7 +160,7 @@ impl Shards {
                 self.served += 1;
                 let pending = self.pending.remove(&request);
                 self.violation =
-                    pending.and_then(|it| self.check_owner(us, it, (shard, gid), newest));
+                    pending.and_then(|pending| self.check_owner(us, pending, shard, gid, newest));
             }
             _ => {}
         }
@@ -168,8 +168,8 @@ impl Shards {
 
     fn check_config(&mut self, us: u64, config: u64, owners: &[i64]) -> Option<TraceViolation> {
         let (first_us, first) = self.configs.entry(config).or_insert((us, owners.to_vec()));
-        let mut pairs = (0..).zip(first.iter().zip(owners));
-        let (shard, (old, new)) = pairs.find(|(_, (old, new))| old != new)?;
+        let (shard, (old, new)) =
+            (0..).zip(first.iter().zip(owners)).find(|(_, (old, new))| old != new)?;
         let assigns = |us, gid| ShardStep::Assigns { config, shard, gid }.at(us, 0, None);
         let moments = vec![assigns(*first_us, *old), assigns(us, *new)];
         let kind = ViolationKind::Shard(ShardViolation::ConfigsDiffer { config, shard });
@@ -180,7 +180,8 @@ impl Shards {
         &mut self,
         us: u64,
         request: Pending,
-        (shard, gid): (u32, u32),
+        shard: u32,
+        gid: u32,
         newest: u64,
     ) -> Option<TraceViolation> {
         let owner_in = |config: u64| {
@@ -188,18 +189,20 @@ impl Shards {
             Some((*us, *owners.get(usize::try_from(shard).ok()?)?))
         };
         let handovers = self.handovers.entry(shard).or_default();
-        let before = handovers.iter().rfind(|it| it.served <= request.served_before);
+        let before = handovers.iter().rfind(|handover| handover.served <= request.served_before);
         let response = ShardStep::Serves { shard, gid }.at(us, request.client, request.code);
         // A configuration that no query has returned may assign the shard to any group.
-        let may_own = |config: &u64| owner_in(*config).is_none_or(|(_, it)| it == i64::from(gid));
-        if let Some(config) = (before.map_or(1, |it| it.config)..=newest).find(may_own) {
+        let may_own =
+            |config: &u64| owner_in(*config).is_none_or(|(_, owner)| owner == i64::from(gid));
+        if let Some(config) = (before.map_or(1, |handover| handover.config)..=newest).find(may_own)
+        {
             if handovers.last().is_none_or(|last| last.config < config) {
                 handovers.push(Handover { served: self.served, config, gid, response });
             }
             return None;
         }
         let &Handover { config, gid: owner, response: ref taken, .. } =
-            before.filter(|it| it.gid != gid)?;
+            before.filter(|handover| handover.gid != gid)?;
         let assigned = owner_in(config).map(|(us, gid)| {
             let step = ShardStep::Assigns { config, shard, gid };
             step.at(us, 0, None).into_context()

@@ -18,20 +18,20 @@ pub fn complete_location(code: Option<&mut Code>, files: &SourceFiles) {
     };
     if code.line == 0 {
         let found = files.iter().find_map(|(file, text)| {
-            let functions = function_declarations(text);
-            let mut named = functions.filter(|(_, name)| *name == code.function);
+            let mut named = function_declarations(text).filter(|(_, name)| *name == code.function);
             let (line, _) = named.next()?;
             // Give up if the name is ambiguous.
             named.next().is_none().then(|| (file.clone(), line))
         });
         if let Some((file, line)) = found {
-            (code.file, code.line) = (file, line);
+            code.file = file;
+            code.line = line;
         }
-    } else if let Some(text) = files.get(&code.file) {
-        let before = function_declarations(text).take_while(|(line, _)| *line <= code.line);
-        if let Some((_, name)) = before.last() {
-            name.clone_into(&mut code.function);
-        }
+    } else if let Some(text) = files.get(&code.file)
+        && let Some((_, name)) =
+            function_declarations(text).take_while(|(line, _)| *line <= code.line).last()
+    {
+        name.clone_into(&mut code.function);
     }
 }
 
@@ -51,17 +51,15 @@ pub fn locate_line(file: &str, line: u32, files: &SourceFiles) -> Code {
 /// [`blame_caller_of_setter`].
 pub(crate) fn blame_request_builder(code: &mut Option<Code>, call: &str, files: &SourceFiles) {
     let builders = find_request_builders(call, files);
-    let is_in =
-        |one: &Code, other: &Code| (&one.file, &one.function) == (&other.file, &other.function);
-    let stack: Vec<_> = code.iter().flat_map(|it| call_stack(it, files)).collect();
+    let is_in = |one: &Code, other: &Code| one.file == other.file && one.function == other.function;
+    let stack: Vec<_> = code.iter().flat_map(|sender| call_stack(sender, files)).collect();
     let built = stack.into_iter().find_map(|location| {
         let is_before =
             |builder: &&Code| is_in(builder, &location) && builder.line <= location.line;
         let line = builders.iter().rfind(is_before)?.line;
         Some(Code { line, ..location })
     });
-    let first = builders.first();
-    let only = first.filter(|first| builders.iter().all(|other| is_in(first, other)));
+    let only = builders.first().filter(|first| builders.iter().all(|other| is_in(first, other)));
     match (built.or_else(|| only.cloned()), code) {
         (None, Some(code)) => blame_caller_of_setter(code, files),
         (built, code) => *code = built,
@@ -89,11 +87,14 @@ pub(crate) fn blame_unguarded_sender(code: &mut Code, files: &SourceFiles) {
     // A stack ends at a `go` statement. The caller is still known if all others check the role.
     let is_unguarded = |caller: &Code| {
         let body = enclosing_function_lines(caller, files);
-        let mut before = body.iter().filter(|(line, _)| *line <= caller.line);
-        !before.any(|(_, text)| text.to_lowercase().contains("leader"))
+        !body
+            .iter()
+            .filter(|(line, _)| *line <= caller.line)
+            .any(|(_, text)| text.to_lowercase().contains("leader"))
     };
-    let callers = find_calls(&code.function, files).into_iter();
-    if let [caller] = &callers.filter(is_unguarded).collect::<Vec<_>>()[..] {
+    let callers: Vec<Code> =
+        find_calls(&code.function, files).into_iter().filter(is_unguarded).collect();
+    if let [caller] = &callers[..] {
         code.clone_from(caller);
     }
 }
@@ -107,7 +108,7 @@ fn is_send_helper(body: &[(u32, &str)], statement: u32, files: &SourceFiles) -> 
         let checks_role = has_condition(&text) && text.contains("leader");
         *line <= statement && (checks_role || text.contains(".lock("))
     };
-    let head = body.first().and_then(|it| function_declarations(it.1).next());
+    let head = body.first().and_then(|(_, text)| function_declarations(text).next());
     !body.iter().any(decides) && head.is_some_and(|(_, name)| find_calls(name, files).len() > 1)
 }
 
@@ -124,13 +125,13 @@ pub(crate) fn find_student_lines(
     // Since 2025, the tester's service, `rfsrv`, is in a file named `server.go`.
     let is_tester = |name: &str, text: &str| {
         let endings = ["test.go", "config.go", "persister.go"];
-        endings.iter().any(|it| name.ends_with(it)) || text.contains("rfsrv")
+        endings.iter().any(|ending| name.ends_with(ending)) || text.contains("rfsrv")
     };
-    let own = files.iter().filter(move |(name, text)| !is_tester(name, text));
-    own.flat_map(move |(file, text)| {
-        let lines = (1_u32..).zip(text.lines().map(strip_comment));
-        let lines = lines.filter(move |(_, text)| predicate(text));
-        lines.map(move |(line, _)| locate_line(file, line, files))
+    files.iter().filter(move |(name, text)| !is_tester(name, text)).flat_map(move |(file, text)| {
+        (1_u32..)
+            .zip(text.lines().map(strip_comment))
+            .filter(move |(_, text)| predicate(text))
+            .map(move |(line, _)| locate_line(file, line, files))
     })
 }
 
@@ -141,7 +142,8 @@ pub(crate) fn blame_deferred_call(code: &mut Code, files: &SourceFiles) {
     let statement = body.iter().find(|(line, _)| *line == code.line);
     let is_defer = |text: &str| text.starts_with("defer ") && !text.contains("nlock(");
     if statement.is_none_or(|(_, text)| *text == "return")
-        && let Some((line, _)) = body.iter().rfind(|it| it.0 < code.line && is_defer(it.1))
+        && let Some((line, _)) =
+            body.iter().rfind(|(line, text)| *line < code.line && is_defer(text))
     {
         code.line = *line;
     }
@@ -169,17 +171,20 @@ fn is_struct_construction(line: &str, name: &str) -> bool {
 /// Whether `line` builds a TinyKV message of type `kind`. All messages share one struct, so this
 /// looks for a field such as `MsgType: pb.MessageType_MsgAppend`.
 fn is_tinykv_message_construction(line: &str, kind: &str) -> bool {
-    let value = line.split_once("MsgType:").or(line.split_once("MsgType = "));
-    let value = value.and_then(|(_, after)| after.split([',', '}']).next());
-    let value = value.and_then(|value| value.trim().split_once("MessageType_"));
-    value.is_some_and(|(_, name)| name == kind)
+    line.split_once("MsgType:")
+        .or(line.split_once("MsgType = "))
+        .and_then(|(_, after)| after.split([',', '}']).next())
+        .and_then(|value| value.trim().split_once("MessageType_"))
+        .is_some_and(|(_, name)| name == kind)
 }
 
 /// Returns all lines that build a request for the method `call`.
 fn find_request_builders(call: &str, files: &SourceFiles) -> Vec<Code> {
-    let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
-    let mut lines = sources.flat_map(|(_, text)| text.lines());
-    let request = lines.find_map(|line| request_type(line, call));
+    let request = files
+        .iter()
+        .filter(|(name, _)| !name.ends_with("_test.go"))
+        .flat_map(|(_, text)| text.lines())
+        .find_map(|line| request_type(line, call));
     let builds = |line: &str| match request {
         Some(request) => is_struct_construction(line, request),
         None => is_tinykv_message_construction(line, call),
@@ -247,32 +252,40 @@ pub(crate) fn blame_caller_of_setter(code: &mut Code, files: &SourceFiles) {
 pub(crate) fn blame_value_origin(code: &mut Code, files: &SourceFiles) {
     blame_caller_of_setter(code, files);
     walk_callers_while(code, files, |body, statement| {
-        let text = body.iter().find(|(line, _)| *line == statement);
-        let value = text.and_then(|(_, text)| text.split_once(" = ").or(text.split_once('(')));
-        let value = value.and_then(|(_, after)| after.split([',', ')']).next());
-        let head = body.first().map_or("", |(_, head)| head);
-        let head = head.strip_prefix("func (").unwrap_or(head);
-        let parameters = head.split_once('(').map_or("", |(_, after)| after);
-        let names = parameters.split(',');
-        let mut names = names.filter_map(|parameter| parameter.split_whitespace().next());
-        names.any(|name| Some(name) == value)
+        let value = line_text(body, statement)
+            .and_then(|text| text.split_once(" = ").or(text.split_once('(')))
+            .and_then(|(_, after)| after.split([',', ')']).next());
+        parameter_names(signature(body)).any(|name| Some(name) == value)
     });
+}
+
+fn line_text<'a>(body: &[(u32, &'a str)], number: u32) -> Option<&'a str> {
+    body.iter().find(|(line, _)| *line == number).map(|(_, text)| *text)
+}
+
+/// The declaration of the function `body`, from its first parameter on.
+fn signature<'a>(body: &[(u32, &'a str)]) -> &'a str {
+    let head = body.first().map_or("", |(_, head)| head);
+    let without_receiver = head.strip_prefix("func (").unwrap_or(head);
+    without_receiver.split_once('(').map_or("", |(_, after)| after)
+}
+
+fn parameter_names(parameters: &str) -> impl Iterator<Item = &str> {
+    parameters.split(',').filter_map(|parameter| parameter.split_whitespace().next())
 }
 
 /// Updates the source location `code` of a panic to the caller that passed an invalid index,
 /// skipping accessors such as `entry(index)`. Each caller needs its own fix.
 pub fn blame_accessor_caller(code: &mut Code, files: &SourceFiles) {
     walk_callers_while(code, files, |body, statement| {
-        let head = body.first().map_or("", |(_, head)| head);
-        let head = head.strip_prefix("func (").unwrap_or(head);
-        let (_, rest) = head.split_once('(').unwrap_or_default();
-        let (parameters, results) = rest.split_once(')').unwrap_or_default();
-        let text = body.iter().find(|(line, _)| *line == statement);
-        let words = text.map_or("", |it| it.1).split(|ch: char| !ch.is_alphanumeric());
-        let mut names = parameters.split(',').filter_map(|it| it.split_whitespace().next());
-        let uses_parameter = names.any(|name| words.clone().any(|word| word == name));
-        let lines = body.iter().filter(|(_, text)| !text.is_empty());
-        uses_parameter && results.trim() != "{" && lines.count() <= MAX_ACCESSOR_LINES
+        let (parameters, results) = signature(body).split_once(')').unwrap_or_default();
+        let uses_parameter = line_text(body, statement)
+            .unwrap_or_default()
+            .split(|ch: char| !ch.is_alphanumeric())
+            .any(|word| parameter_names(parameters).any(|name| name == word));
+        let has_result = results.trim() != "{";
+        let length = body.iter().filter(|(_, text)| !text.is_empty()).count();
+        uses_parameter && has_result && length <= MAX_ACCESSOR_LINES
     });
 }
 
@@ -281,12 +294,15 @@ pub fn blame_accessor_caller(code: &mut Code, files: &SourceFiles) {
 /// concurrent senders can reorder messages.
 pub(crate) fn blame_apply_sender(code: &mut Code, files: &SourceFiles) {
     let sends = |text: &str| {
-        let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
-        let name = channel.and_then(|channel| channel.rsplit([' ', '.', '\t']).next());
-        name.is_some_and(|name| name.to_lowercase().contains("apply"))
+        text.split_once("<-")
+            .map(|(before, _)| before.trim_end())
+            .and_then(|channel| channel.rsplit([' ', '.', '\t']).next())
+            .is_some_and(|name| name.to_lowercase().contains("apply"))
     };
-    let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
-    let lines = sources.flat_map(|(_, text)| text.lines().map(strip_comment));
+    let lines = files
+        .iter()
+        .filter(|(name, _)| !name.ends_with("_test.go"))
+        .flat_map(|(_, text)| text.lines().map(strip_comment));
     if lines.filter(|text| sends(text)).count() < 2 {
         return;
     }
@@ -337,15 +353,20 @@ pub(crate) fn enclosing_function_lines<'a>(
     files: &'a SourceFiles,
 ) -> Vec<(u32, &'a str)> {
     let text = files.get(&code.file).map_or("", String::as_str);
-    let starts = function_declarations(text).map(|(line, _)| line);
-    let Some(start) = starts.take_while(|line| *line <= code.line).last() else {
+    let Some(start) = function_declarations(text)
+        .map(|(line, _)| line)
+        .take_while(|line| *line <= code.line)
+        .last()
+    else {
         return Vec::new();
     };
-    let lines = (1_u32..).zip(text.lines());
-    let lines = lines.skip_while(|(line, _)| *line < start);
     let is_end = |text: &str| text.starts_with('}') || text.starts_with("func ");
-    let lines = lines.take_while(|(line, text)| *line == start || !is_end(text));
-    lines.map(|(line, text)| (line, strip_comment(text).trim())).collect()
+    (1_u32..)
+        .zip(text.lines())
+        .skip_while(|(line, _)| *line < start)
+        .take_while(|(line, text)| *line == start || !is_end(text))
+        .map(|(line, text)| (line, strip_comment(text).trim()))
+        .collect()
 }
 
 /// Returns the number of the only matching line, or `None` if there is not exactly one.
@@ -361,8 +382,10 @@ pub(crate) fn blame_guard_condition(code: &mut Code, files: &SourceFiles) {
     let Some(text) = files.get(&code.file) else {
         return;
     };
-    let lines = (1_u32..).zip(text.lines().map(|line| strip_comment(line).trim()));
-    let lines: Vec<_> = lines.filter(|(_, text)| !text.is_empty()).collect();
+    let lines: Vec<_> = (1_u32..)
+        .zip(text.lines().map(|line| strip_comment(line).trim()))
+        .filter(|(_, text)| !text.is_empty())
+        .collect();
     let guard = lines.windows(3).find_map(|three| match three {
         [(guard, head), (line, _), (_, "}")] if *line == code.line => {
             (head.starts_with("if ") && head.ends_with('{')).then_some(*guard)
@@ -390,8 +413,7 @@ fn has_word_prefix(line: &str, pattern: &str) -> bool {
 
 /// Returns the line and name of each function in a Go file. Assumes `gofmt` formatting.
 pub fn function_declarations(text: &str) -> impl Iterator<Item = (u32, &str)> {
-    let lines = (1_u32..).zip(text.lines());
-    lines.filter_map(|(number, line)| {
+    (1_u32..).zip(text.lines()).filter_map(|(number, line)| {
         let mut rest = line.strip_prefix("func ")?.trim_start();
         if rest.starts_with('(') {
             rest = rest.split_once(')')?.1.trim_start();
@@ -428,7 +450,10 @@ mod tests {
         assert_eq!(built(&[HANDLER_SOURCE, BUILDER_SOURCE, OTHER_BUILDER_SOURCE]), None);
         assert_eq!(built(&[BUILDER_SOURCE]), None);
         let earlier = "// args := &AppendArgs{}\n";
-        assert_eq!(built(&[HANDLER_SOURCE, earlier, BUILDER_SOURCE]).map(|it| it.0), Some(5));
+        assert_eq!(
+            built(&[HANDLER_SOURCE, earlier, BUILDER_SOURCE]).map(|(line, _)| line),
+            Some(5)
+        );
         assert!(built(&[HANDLER_SOURCE, &BUILDER_SOURCE.replace("Args{", "Args {")]).is_some());
         let mut with_test = files(&[HANDLER_SOURCE, BUILDER_SOURCE]);
         with_test.insert("raft_test.go".to_owned(), OTHER_BUILDER_SOURCE.to_owned());
@@ -528,7 +553,7 @@ mod tests {
                 file: "raft.go".to_owned(),
                 line,
                 function: String::new(),
-                callers: callers.iter().map(|it| (*it).to_owned()).collect(),
+                callers: callers.iter().map(|caller| (*caller).to_owned()).collect(),
             };
             blame_deciding_caller(&mut code, &files);
             (code.line, code.function)
@@ -605,7 +630,8 @@ mod tests {
 
     #[test]
     fn course_files_are_not_searched() {
-        let files = ["config.go", "persister.go", "raft.go"].map(|it| (it.to_owned(), "x".into()));
+        let files =
+            ["config.go", "persister.go", "raft.go"].map(|name| (name.to_owned(), "x".into()));
         let files = SourceFiles::from(files);
         let found = find_student_lines(&files, |_| true).map(|code| code.file);
         assert!(found.eq(["raft.go"]));

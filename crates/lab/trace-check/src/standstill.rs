@@ -9,7 +9,7 @@ use trace::{Code, Field, Kind, MAX_STORES};
 use crate::cluster::Cluster;
 use crate::messages::Message;
 use crate::outcome::{Event, Moment, Stall, StallKind};
-use crate::server::Server;
+use crate::server::{Observation, Server};
 
 /// Microseconds of inactivity that count as a stall. Leaders send heartbeats about every 100 ms.
 const STALL_THRESHOLD_US: u64 = 1_000_000;
@@ -46,9 +46,16 @@ struct Election {
     function: Box<str>,
 }
 
+/// A log index, and the time in microseconds at which it was reached.
+#[derive(Debug, Clone, Copy, Default)]
+struct TimedIndex {
+    index: u64,
+    us: u64,
+}
+
 /// The progress of one group. Times are in microseconds.
 #[derive(Debug, Default)]
-pub(crate) struct Progress {
+pub(crate) struct GroupProgress {
     /// When the group's first server started. This can be late in a run if a region split created
     /// the group.
     started_us: Option<u64>,
@@ -59,18 +66,18 @@ pub(crate) struct Progress {
     /// When the leader last received a response.
     last_response_us: u64,
     /// The highest commit index, and when it was reached.
-    commit: (u64, u64),
+    commit: TimedIndex,
     /// The highest index of a proposed command, and when it was proposed.
-    command: (u64, u64),
+    command: TimedIndex,
     /// The time since which the latest leader has had uncommitted entries.
     open_since: Option<u64>,
     /// The last applied index of each server's current incarnation, and when it was applied.
-    applied: BTreeMap<usize, (u64, u64)>,
+    applied: BTreeMap<usize, TimedIndex>,
     /// Servers that are down, and since when.
     down: BTreeMap<usize, u64>,
 }
 
-impl Progress {
+impl GroupProgress {
     pub(crate) fn on_state(&mut self, id: usize, server: &Server, us: u64) {
         let Some(now) = server.current() else {
             return;
@@ -84,8 +91,8 @@ impl Progress {
         if self.latest_leader() == Some(id) {
             self.open_since = (now.last > now.commit).then(|| self.open_since.unwrap_or(us));
         }
-        if let Some(commit) = now.commit.filter(|commit| *commit > self.commit.0) {
-            self.commit = (commit, us);
+        if let Some(commit) = now.commit.filter(|commit| *commit > self.commit.index) {
+            self.commit = TimedIndex { index: commit, us };
             self.accepted.clear();
         }
     }
@@ -101,7 +108,7 @@ impl Progress {
 
     /// The highest commit index of any server so far.
     pub(crate) const fn highest_commit(&self) -> u64 {
-        self.commit.0
+        self.commit.index
     }
 
     pub(crate) fn latest_leader(&self) -> Option<usize> {
@@ -129,38 +136,57 @@ impl Progress {
     }
 
     pub(crate) fn on_proposal(&mut self, index: u64, us: u64) {
-        if index > self.command.0 {
-            self.command = (index, us);
+        if index > self.command.index {
+            self.command = TimedIndex { index, us };
         }
     }
 
     pub(crate) fn on_applied(&mut self, id: usize, index: u64, us: u64) {
-        self.applied.insert(id, (index, us));
+        self.applied.insert(id, TimedIndex { index, us });
     }
 
     /// Records a response to `message`.
     pub(crate) fn on_response(&mut self, message: &Message, success: Option<bool>, us: u64) {
-        let (from, to) = (message.from, message.to);
         if message.kind == Kind::Vote {
-            if success == Some(false) {
-                *self.election.rejected.entry((to, from)).or_default() += 1;
-                self.election.function.clone_from(&message.call);
-            }
-            let campaigns = self.election.campaigns.get(&from);
-            let newest = campaigns.and_then(|terms| terms.last().copied());
-            let is_vote =
-                success == Some(true) && !message.has_boolean_field && message.term == newest;
-            if let Some(term) = newest.filter(|_| is_vote) {
-                let voters = self.election.granted.entry((term, from)).or_default();
-                voters.extend([from, to]);
-            }
+            self.election.on_response(message, success);
             return;
         }
-        let is_sender = |it: &Leader| it.server == from && Some(it.term) == message.term;
-        if self.leaders.back().is_some_and(is_sender) {
+        let is_from_leader = self.leaders.back().is_some_and(|leader| {
+            leader.server == message.from && Some(leader.term) == message.term
+        });
+        if is_from_leader {
             self.last_response_us = us;
-            self.accepted.extend((success == Some(true)).then_some(to));
+            if success == Some(true) {
+                self.accepted.insert(message.to);
+            }
         }
+    }
+}
+
+impl Election {
+    /// Records the response to the vote request `message`.
+    fn on_response(&mut self, message: &Message, success: Option<bool>) {
+        let Message { from: candidate, to: voter, .. } = *message;
+        if success == Some(false) {
+            *self.rejected.entry((voter, candidate)).or_default() += 1;
+            self.function.clone_from(&message.call);
+        }
+        let is_vote = success == Some(true) && !message.has_boolean_field;
+        let latest_term = self.campaigns.get(&candidate).and_then(|terms| terms.last().copied());
+        if is_vote && let Some(term) = latest_term.filter(|term| message.term == Some(*term)) {
+            self.granted.entry((term, candidate)).or_default().extend([candidate, voter]);
+        }
+    }
+
+    /// The servers that keep rejecting `candidate` but never campaign themselves.
+    fn passive_voters(&self, candidate: usize) -> Vec<u32> {
+        let voters = self
+            .rejected
+            .iter()
+            .filter(|((_, rejected), count)| *rejected == candidate && **count > 1)
+            .map(|((voter, _), _)| *voter)
+            .filter(|voter| !self.campaigns.contains_key(voter));
+        to_server_ids(voters)
     }
 }
 
@@ -211,9 +237,9 @@ impl Cluster {
             let since = self.cut.get(&(store(from), store(to)));
             since.is_some_and(|since| since.saturating_add(TESTER_CLEANUP_US) < self.now)
         };
-        let others = (0..self.servers.len()).filter(|other| self.is_member(*other, id));
-        let lost =
-            others.filter(|other| *other != id && (is_cut(id, *other) || is_cut(*other, id)));
+        let lost = (0..self.servers.len())
+            .filter(|other| self.is_member(*other, id))
+            .filter(|other| *other != id && (is_cut(id, *other) || is_cut(*other, id)));
         lost.count() * 2 < self.group_size(id)
     }
 
@@ -256,51 +282,65 @@ impl Cluster {
         // TinyKV clients retry until they time out, so the latest proposal is always recent. Use
         // the time since which the leader has had uncommitted entries instead.
         let proposed_us =
-            state.members.map_or(progress.command.1, |_| progress.open_since.unwrap_or(0));
-        let since = leader.since.max(progress.commit.1).max(proposed_us);
+            state.members.map_or(progress.command.us, |_| progress.open_since.unwrap_or(0));
+        let since = leader.since.max(progress.commit.us).max(proposed_us);
         // Only count commands in this leader's log, because others may have been proposed to an
         // earlier leader.
-        let is_stuck = progress.command.0.min(state.last.unwrap_or(u64::MAX)) > progress.commit.0;
+        let is_stuck =
+            progress.command.index.min(state.last.unwrap_or(u64::MAX)) > progress.commit.index;
         if !is_stuck || self.is_recent(since) {
             return None;
         }
-        let id = u32::try_from(leader.server).ok()?;
-        let rejected = self.conformance.rejections(leader.term);
-        let rejected = rejected.filter(|(_, it)| it.count > 2 && self.is_recent(it.last_us));
-        let most = rejected.clone().max_by_key(|(_, it)| it.count);
-        let mut moments = vec![self.build_leader_moment(leader)];
-        let (kind, code) = if let Some((_, most)) = most {
-            // The stall report shows a single index and count, so keep only the followers that
-            // reject the same index.
-            let previous = most.previous;
-            let rejected = rejected.filter(|(_, it)| it.previous == previous);
-            let times = rejected.clone().map(|(_, it)| it.count).min()?;
-            let by = to_server_ids(rejected.clone().map(|(follower, _)| follower));
-            moments.extend(rejected.map(|(follower, it)| Moment {
-                us: it.since_us,
-                server: follower as u32,
-                is_proof: false,
-                code: Code::from_function(&it.call),
-                event: Event::Refuses { from: id, previous },
-            }));
-            let kind = StallKind::LeaderRefused { leader: id, by, previous, times };
-            (kind, most.code.clone())
-        } else if let Some(lagging) = self.lagging_followers(leader.server) {
-            (StallKind::Lagging(lagging), None)
-        } else if state.members.is_none() && !self.is_recent(progress.last_response_us) {
-            // This kind of stall is never reported for TinyKV, whose traces omit heartbeat
-            // responses.
-            (StallKind::NoResponses { leader: id }, None)
-        } else {
-            let by = to_server_ids(progress.accepted.iter().copied());
-            let kind = StallKind::NothingCommitted {
-                leader: id,
-                by,
-                commit: state.commit.unwrap_or(progress.commit.0),
-            };
-            (kind, None)
+        let mut stall = self
+            .detect_rejections(leader, since)
+            .unwrap_or_else(|| Stall::new(since, self.classify_missing_commit(leader, state)));
+        stall.moments.insert(0, self.build_leader_moment(leader));
+        Some(stall)
+    }
+
+    /// Detects followers that keep rejecting the same append from `leader`.
+    fn detect_rejections(&self, leader: &Leader, since_us: u64) -> Option<Stall> {
+        let mut followers: Vec<_> = self
+            .conformance
+            .rejections(leader.term)
+            .filter(|(_, rejections)| rejections.count > 2 && self.is_recent(rejections.last_us))
+            .collect();
+        let &(_, worst) = followers.iter().max_by_key(|(_, rejections)| rejections.count)?;
+        // The stall report shows a single index and count, so keep only the followers that reject
+        // the same index.
+        let previous = worst.previous;
+        followers.retain(|(_, rejections)| rejections.previous == previous);
+        let leader = leader.server as u32;
+        let kind = StallKind::LeaderRefused {
+            leader,
+            by: to_server_ids(followers.iter().map(|(follower, _)| *follower)),
+            previous,
+            times: followers.iter().map(|(_, rejections)| rejections.count).min()?,
         };
-        Some(Stall { since_us: since, kind, moments, code })
+        let moments = followers.iter().map(|(follower, rejections)| Moment {
+            us: rejections.since_us,
+            server: *follower as u32,
+            is_proof: false,
+            code: Code::from_function(&rejections.call),
+            event: Event::Refuses { from: leader, previous },
+        });
+        Some(Stall { since_us, kind, moments: moments.collect(), code: worst.code.clone() })
+    }
+
+    /// Describes a leader that commits nothing, although no follower keeps rejecting its appends.
+    fn classify_missing_commit(&self, leader: &Leader, state: &Observation) -> StallKind {
+        if let Some(lagging) = self.lagging_followers(leader.server) {
+            return StallKind::Lagging(lagging);
+        }
+        // TinyKV's traces omit heartbeat responses.
+        if state.members.is_none() && !self.is_recent(self.progress.last_response_us) {
+            return StallKind::NoResponses { leader: leader.server as u32 };
+        }
+        StallKind::NothingCommitted {
+            leader: leader.server as u32,
+            by: to_server_ids(self.progress.accepted.iter().copied()),
+            commit: state.commit.unwrap_or(self.progress.commit.index),
+        }
     }
 
     /// Detects a server that does not apply its committed entries.
@@ -309,7 +349,8 @@ impl Cluster {
             // Blocked TinyKV stores are reported separately.
             let now = server.current().filter(|now| now.members.is_none())?;
             let commit = now.commit?;
-            let (applied, since) = self.progress.applied.get(&id).copied().unwrap_or_default();
+            let TimedIndex { index: applied, us: since } =
+                self.progress.applied.get(&id).copied().unwrap_or_default();
             // Count the snapshot as applied, because after a restart the tester loads it directly,
             // without an apply message.
             let applied = if applied > 0 { applied } else { now.snapshot_index() };
@@ -324,8 +365,8 @@ impl Cluster {
     /// Detects that the leader of a two-member group removed itself, while the remaining member
     /// still needs its vote to be elected.
     fn detect_removed_voter(&self) -> Option<StallKind> {
-        let leader = self.progress.latest_leader();
-        let leader = leader.filter(|leader| self.servers[*leader].is_removed)?;
+        let leader =
+            self.progress.latest_leader().filter(|leader| self.servers[*leader].is_removed)?;
         let candidate = (0..self.servers.len()).find(|id| {
             let server = &self.servers[*id];
             let remains = !server.is_removed && server.current().is_some();
@@ -341,11 +382,15 @@ impl Cluster {
     /// Detects a candidate that won a majority after the last known leader but never acted as
     /// leader.
     fn detect_inactive_winner(&self) -> Option<StallKind> {
-        let mut granted = self.progress.election.granted.iter();
         let wins = |id, votes: usize| {
             votes * 2 > self.group_size(id) && self.last_running_us(id).is_some()
         };
-        let (&(term, id), _) = granted.find(|((_, id), voters)| wins(*id, voters.len()))?;
+        let (&(term, id), _) = self
+            .progress
+            .election
+            .granted
+            .iter()
+            .find(|((_, id), voters)| wins(*id, voters.len()))?;
         let candidate = u32::try_from(id).ok()?;
         Some(StallKind::WinnerInactive { candidate, term })
     }
@@ -356,43 +401,34 @@ impl Cluster {
         if self.is_recent(since) {
             return None;
         }
-        let election = &self.progress.election;
-        let terms = |campaigns: &BTreeSet<u64>| campaigns.len() as u64;
+        if let Some(kind) = self.detect_removed_voter().or_else(|| self.detect_inactive_winner()) {
+            return Some(Stall::new(since, kind));
+        }
         // Ignore partitioned candidates, which cannot win.
-        let campaigns = election.campaigns.iter();
-        let campaigns = campaigns.filter(|(id, _)| self.can_reach_majority(**id));
-        let many = campaigns.clone().filter(|(_, campaigns)| terms(campaigns) > 1);
-        let most = many.max_by_key(|(_, campaigns)| terms(campaigns));
-        // Servers that reject the candidate but never campaign themselves.
-        let passive_voters = |candidate: usize| {
-            let by = election.rejected.iter();
-            let by = by.filter(move |((_, of), count)| *of == candidate && **count > 1);
-            let by = by.map(|((voter, _), _)| *voter);
-            to_server_ids(by.filter(|voter| !election.campaigns.contains_key(voter)))
-        };
-        let mut last = election.last.iter();
-        let has_candidate =
-            last.any(|(id, us)| self.can_reach_majority(*id) && self.is_recent(*us));
-        let (kind, code) = match most {
-            _ if let Some(kind) = self.detect_removed_voter() => (kind, None),
-            _ if let Some(kind) = self.detect_inactive_winner() => (kind, None),
-            _ if !has_candidate => (StallKind::NoCandidate, None),
-            Some((candidate, campaign_terms)) if !passive_voters(*candidate).is_empty() => {
-                let kind = StallKind::VotersNeverCampaign {
-                    candidate: *candidate as u32,
-                    times: terms(campaign_terms),
-                    voters: passive_voters(*candidate),
-                };
-                (kind, Code::from_function(&election.function))
+        let election = &self.progress.election;
+        let has_candidate = election
+            .last
+            .iter()
+            .any(|(id, us)| self.can_reach_majority(*id) && self.is_recent(*us));
+        if !has_candidate {
+            return Some(Stall::new(since, StallKind::NoCandidate));
+        }
+        let campaigns =
+            || election.campaigns.iter().filter(|(id, _)| self.can_reach_majority(**id));
+        let busiest =
+            campaigns().filter(|(_, terms)| terms.len() > 1).max_by_key(|(_, terms)| terms.len());
+        if let Some((&candidate, terms)) = busiest {
+            let voters = election.passive_voters(candidate);
+            if !voters.is_empty() {
+                let times = terms.len() as u64;
+                let kind =
+                    StallKind::VotersNeverCampaign { candidate: candidate as u32, times, voters };
+                let code = Code::from_function(&election.function);
+                return Some(Stall { code, ..Stall::new(since, kind) });
             }
-            _ => {
-                let all = campaigns.clone().flat_map(|(_, terms)| terms.iter());
-                let all: BTreeSet<u64> = all.copied().collect();
-                let by = to_server_ids(campaigns.map(|(id, _)| *id));
-                let terms = all.len() as u64;
-                (StallKind::NoWinner { by, terms }, None)
-            }
-        };
-        Some(Stall { code, ..Stall::new(since, kind) })
+        }
+        let terms: BTreeSet<&u64> = campaigns().flat_map(|(_, terms)| terms).collect();
+        let by = to_server_ids(campaigns().map(|(id, _)| *id));
+        Some(Stall::new(since, StallKind::NoWinner { by, terms: terms.len() as u64 }))
     }
 }

@@ -60,7 +60,8 @@ impl Steps {
     /// Stores a line and returns its number.
     pub(crate) fn push(
         &mut self,
-        (us, server): (u64, usize),
+        us: u64,
+        server: usize,
         before: u32,
         handled: Option<HandledRpc>,
         text: &[u8],
@@ -108,27 +109,31 @@ impl Steps {
         number: u32,
         holds: impl Fn(&StateLine<'_>) -> bool,
     ) -> u32 {
-        let states = self.states_before(number);
-        let held = states.map_while(|(number, step)| holds(&step.state()?).then_some(number));
-        held.last().unwrap_or(number)
+        self.states_before(number)
+            .map_while(|(number, step)| holds(&step.state()?).then_some(number))
+            .last()
+            .unwrap_or(number)
     }
 
     /// Returns the step number of a server's latest state line before step `end`, or 0 if there is
     /// none. Also searches earlier incarnations.
     pub(crate) fn latest_state_step(&self, server: usize, end: u32) -> u32 {
-        let earlier = (0..end).rev();
-        let mut earlier = earlier.map_while(|number| Some((number, self.get(number)?)));
-        let found = earlier.find(|(_, step)| step.server == server && step.state().is_some());
-        found.map_or(0, |(number, _)| number)
+        (0..end)
+            .rev()
+            .map_while(|number| Some((number, self.get(number)?)))
+            .find(|(_, step)| step.server == server && step.state().is_some())
+            .map_or(0, |(number, _)| number)
     }
 
     /// Returns the first state line that follows line `number` on the same server. Searches at most
     /// 1,000 lines.
     pub(crate) fn state_after(&self, number: u32) -> Option<(u32, &Step)> {
         let server = self.get(number)?.server;
-        let later = (number..).skip(1).take(1_000);
-        let mut later = later.map_while(|number| Some((number, self.get(number)?)));
-        later.find(|(_, step)| step.server == server && step.state().is_some())
+        (number..)
+            .skip(1)
+            .take(1_000)
+            .map_while(|number| Some((number, self.get(number)?)))
+            .find(|(_, step)| step.server == server && step.state().is_some())
     }
 }
 
@@ -141,7 +146,7 @@ mod tests {
         let mut steps = Steps::default();
         let text = vec![b' '; 1 << 20];
         for us in 1..=100 {
-            assert_eq!(u64::from(steps.push((us, 0), 0, None, &text)), us);
+            assert_eq!(u64::from(steps.push(us, 0, 0, None, &text)), us);
         }
         assert!(steps.get(1).is_none() && steps.get(0).is_none() && steps.get(101).is_none());
         assert_eq!(steps.get(100).map(|step| step.us), Some(100));

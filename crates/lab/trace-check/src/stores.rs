@@ -24,12 +24,13 @@ const MAX_MEMBERS_LAG_US: u64 = 2_000_000;
 struct Region {
     version: u64,
     conf: u64,
-    /// The hex-encoded start key and exclusive end key. An empty end key means unbounded.
-    keys: (Box<str>, Box<str>),
-    /// The peer IDs and their store IDs.
-    members: (Vec<u64>, Option<Vec<u64>>),
-    /// The stores of the peers, or `None` in traces from older raftkit versions.
-    stores: Option<Members>,
+    /// The hex-encoded start key.
+    start: Box<str>,
+    /// The hex-encoded exclusive end key, or empty if the region is unbounded.
+    end: Box<str>,
+    peer_ids: Vec<u64>,
+    /// The store of each peer, or `None` if the trace line lacks them.
+    store_ids: Option<Vec<u64>>,
     raw: RawLine,
 }
 
@@ -105,22 +106,22 @@ pub(crate) struct Stores {
 
 impl Region {
     fn overlaps(&self, other: &Self) -> bool {
-        let ends_before = |one: &Self, next: &Self| {
-            let end = &*one.keys.1;
-            !end.is_empty() && end <= &*next.keys.0
-        };
+        let ends_before = |one: &Self, next: &Self| !one.end.is_empty() && one.end <= next.start;
         !ends_before(self, other) && !ends_before(other, self)
     }
 
     /// Returns a violation if the key range is empty or two peers are on the same store.
     fn validate(&self, region: u32) -> Option<StoreViolation> {
-        let (start, end) = &self.keys;
-        if !end.is_empty() && end <= start {
+        if !self.end.is_empty() && self.end <= self.start {
             return Some(StoreViolation::EmptyRegion { region });
         }
-        let stores = self.stores?;
+        let stores = Members::from_ids(self.store_ids.as_ref()?);
         let is_shared = (stores.known.count_ones() as usize) < stores.count;
         is_shared.then_some(StoreViolation::PeersShareStore { region })
+    }
+
+    fn has_same_members(&self, other: &Self) -> bool {
+        self.peer_ids == other.peer_ids && self.store_ids == other.store_ids
     }
 
     const fn epoch(&self) -> (u64, u64) {
@@ -139,20 +140,22 @@ impl Stores {
     }
 
     /// Handles a peer start. A peer that starts after a removal is treated as a new peer.
-    pub(crate) fn on_start(&mut self, (region, server): (u32, u32), group: &Cluster) {
+    pub(crate) fn on_start(&mut self, region: u32, server: u32, group: &Cluster) {
         if self.peer_mut(region, server).removed.is_some() {
             self.peers.remove(&(region, store_of(server)));
         }
         let peer = self.peer_mut(region, server);
         peer.replays_until = group.progress.highest_commit();
         peer.has_restarted = true;
-        (peer.members_source, peer.differs_since) = (MembersSource::Start, None);
+        peer.members_source = MembersSource::Start;
+        peer.differs_since = None;
     }
 
     /// Compares the Raft membership with the persisted region.
     pub(crate) fn on_state(
         &mut self,
-        (region, us): (u32, u64),
+        region: u32,
+        us: u64,
         state: &StateLine<'_>,
         text: &[u8],
         group: &mut Cluster,
@@ -195,16 +198,17 @@ impl Stores {
             self.first_response = Some(raw);
             return;
         };
-        let first = self.first_response.take();
-        let first = first.filter(|_| flaw == ResponseFlaw::Second);
-        let (first, second) = (first.unwrap_or(raw), RawLine::new(us, line.server, text));
+        let first =
+            self.first_response.take().filter(|_| flaw == ResponseFlaw::Second).unwrap_or(raw);
+        let second = RawLine::new(us, line.server, text);
         group.report_store_violation(StoreViolation::Responds(flaw), &first, &second);
     }
 
     /// Processes a write that a store made to disk for `region`.
     pub(crate) fn on_write(
         &mut self,
-        (region, us): (u32, u64),
+        region: u32,
+        us: u64,
         line: &StoreLine<'_>,
         text: &[u8],
         group: &mut Cluster,
@@ -213,21 +217,26 @@ impl Stores {
         let raw = RawLine::new(us, line.server, text);
         let peer = self.peer_mut(region, line.server);
         let found = match line.saved {
-            Saved::Region { is_removed, .. } if is_removed => {
-                (peer.region, peer.removed) = (None, Some(raw));
+            Saved::Region { is_removed: true, .. } => {
+                peer.region = None;
+                peer.removed = Some(raw);
                 None
             }
-            Saved::Region { version, conf, keys, ref members, ref stores, .. } => {
+            Saved::Region {
+                version, conf, keys: (start, end), ref members, ref stores, ..
+            } => {
                 let new = Region {
                     version,
                     conf,
-                    keys: (keys.0.into(), keys.1.into()),
-                    members: (members.clone(), stores.clone()),
-                    stores: stores.as_deref().map(Members::from_ids),
+                    start: start.into(),
+                    end: end.into(),
+                    peer_ids: members.clone(),
+                    store_ids: stores.clone(),
                     raw,
                 };
-                let found = peer.take_and_compare_region(region, &new);
-                let found = found.or_else(|| self.find_region_conflict(key, &new));
+                let found = peer
+                    .take_and_compare_region(region, &new)
+                    .or_else(|| self.find_region_conflict(key, &new));
                 self.peer_mut(region, line.server).region = Some(new);
                 found
             }
@@ -306,7 +315,8 @@ impl Stores {
     fn find_region_conflict(&self, key: (u32, u32), new: &Region) -> Option<Conflict> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
-            let differs = new.keys != other.keys || new.members != other.members;
+            let differs =
+                new.start != other.start || new.end != other.end || !new.has_same_members(other);
             let violation = match (*region == key.0, *store == key.1) {
                 (true, false) if new.epoch() == other.epoch() && differs => {
                     let (version, conf) = new.epoch();
@@ -332,27 +342,29 @@ impl SavedPeer {
             return Some((violation, new.raw.clone()));
         }
         let old = old?;
-        let (from, to) = (old.epoch(), new.epoch());
         if new.version < old.version || new.conf < old.conf {
-            return Some((StoreViolation::EpochDecreased { from, to }, old.raw));
+            let violation = StoreViolation::EpochDecreased { from: old.epoch(), to: new.epoch() };
+            return Some((violation, old.raw));
         }
         // If `conf_ver` increases by exactly one, the members must differ. A larger increase can
         // come from a snapshot that skips two changes that cancel out.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
         let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
-        (is_one_change && new.members == old.members).then_some((violation, old.raw))
+        (is_one_change && new.has_same_members(&old)).then_some((violation, old.raw))
     }
 
     fn compare_members(&mut self, us: u64, state: &StateLine<'_>) -> Option<StoreViolation> {
         // raftkit reports no log while a snapshot is pending.
         if state.last.is_none() {
-            (self.members_source, self.differs_since) = (MembersSource::Snapshot, None);
+            self.members_source = MembersSource::Snapshot;
+            self.differs_since = None;
             return None;
         }
-        let region = self.region.as_ref()?;
-        let (counted, saved) = (state.members?.count as u64, region.stores?.count as u64);
+        let counted = state.members?.count as u64;
+        let saved = self.region.as_ref()?.store_ids.as_ref()?.len() as u64;
         if counted == saved {
-            (self.members_source, self.differs_since) = (MembersSource::Change, None);
+            self.members_source = MembersSource::Change;
+            self.differs_since = None;
             return None;
         }
         let lag = us.saturating_sub(*self.differs_since.get_or_insert(us));
@@ -380,9 +392,10 @@ impl SavedPeer {
             // The store wrote data without updating the applied index. If every committed entry is
             // already marked as applied, the data must belong to one of those entries.
             let (index, first) = self.applied.as_ref()?;
-            let violation = match self.has_restarted {
-                true => StoreViolation::AppliedAgain { index: *index },
-                false => StoreViolation::DataAfterIndex { index: *index },
+            let violation = if self.has_restarted {
+                StoreViolation::AppliedAgain { index: *index }
+            } else {
+                StoreViolation::DataAfterIndex { index: *index }
             };
             return (rows > 0 && *index >= commit?).then(|| (violation, first.clone()));
         };
@@ -399,13 +412,11 @@ impl SavedPeer {
 impl Cluster {
     /// Returns the commit index from a peer's latest state, or 0 if there is none.
     fn reported_commit(&self, server: u32) -> u64 {
-        let server = self.servers.get(server as usize);
-        server.and_then(|it| it.current()?.commit).unwrap_or(0)
+        self.servers.get(server as usize).and_then(|peer| peer.current()?.commit).unwrap_or(0)
     }
 
     fn has_received_snapshot(&self, server: u32) -> bool {
-        let server = self.servers.get(server as usize);
-        server.is_some_and(|server| !server.snapshot_handler.is_empty())
+        self.servers.get(server as usize).is_some_and(|server| !server.snapshot_handler.is_empty())
     }
 
     /// Records a store violation proved by two lines.
@@ -415,7 +426,9 @@ impl Cluster {
         first: &RawLine,
         second: &RawLine,
     ) {
-        let (one, other, us) = (first.server as usize, second.server as usize, second.us);
+        let one = first.server as usize;
+        let other = second.server as usize;
+        let us = second.us;
         if let StoreViolation::DataAfterIndex { index: late } = violation {
             // Drop any data mismatch at this index, because the comparison ran before all of the
             // data was written.
@@ -433,10 +446,11 @@ impl Cluster {
                     || step.is_none_or(|step| (step.us, step.server) != (us, other))
             });
         }
-        let earlier = self.steps.push((first.us, one), 0, None, &first.text);
-        let later = match first.us == us && first.text == second.text {
-            true => earlier,
-            false => self.steps.push((us, other), 0, None, &second.text),
+        let earlier = self.steps.push(first.us, one, 0, None, &first.text);
+        let later = if first.us == us && first.text == second.text {
+            earlier
+        } else {
+            self.steps.push(us, other, 0, None, &second.text)
         };
         self.report_violation(Anomaly::Store(violation), (earlier, later), (one, other));
     }

@@ -74,7 +74,7 @@ impl TestActions {
                 self.down.remove(&store).then(|| Fault::Restart([store].into()))
             }
             Line::Link { from, to, is_up, .. } if from != to => {
-                self.track_link_change((from, to), is_up)
+                self.track_link_change(from, to, is_up)
             }
             Line::Network { setting: "Reliable", is_on, .. } => {
                 let was = std::mem::replace(&mut self.is_unreliable, !is_on);
@@ -84,7 +84,7 @@ impl TestActions {
         }
     }
 
-    fn track_link_change(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
+    fn track_link_change(&mut self, from: u32, to: u32, is_up: bool) -> Option<Fault> {
         let both = [(from.min(to), from.max(to))].into();
         if is_up {
             self.up.insert((from, to));

@@ -89,7 +89,7 @@ pub enum OperationStep<'a> {
     Sent(u32),
     /// The operation has finished.
     End {
-        outcome: Outcome,
+        outcome: OperationOutcome,
         /// The hex-encoded error in the store's last response, or empty if there was none.
         error: &'a str,
         /// The keys and values that were read.
@@ -100,7 +100,7 @@ pub enum OperationStep<'a> {
 /// How an operation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Outcome {
+pub enum OperationOutcome {
     /// A store responded successfully, or the change took effect.
     Done,
     /// The last store contacted responded with an error.

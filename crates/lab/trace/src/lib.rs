@@ -15,7 +15,7 @@ mod parse;
 mod shard;
 mod state;
 
-pub use self::client::{Call, Completion, Invocation, OperationStep, Outcome, Row, Text};
+pub use self::client::{Call, Completion, Invocation, OperationOutcome, OperationStep, Row, Text};
 pub use self::code::{Causes, Code};
 pub use self::line::{
     Applied, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed, Unserved,
@@ -61,8 +61,7 @@ pub fn events(text: &[u8]) -> impl Iterator<Item = Timed<'_>> {
 #[must_use]
 pub fn from_hex(digits: &str) -> Vec<u8> {
     let digit = |digit: u8| char::from(digit).to_digit(16).unwrap_or(0) as u8;
-    let pairs = digits.as_bytes().chunks_exact(2);
-    pairs.map(|pair| digit(pair[0]) << 4 | digit(pair[1])).collect()
+    digits.as_bytes().chunks_exact(2).map(|pair| digit(pair[0]) << 4 | digit(pair[1])).collect()
 }
 
 /// Computes the FNV-1a hash of `text`, so that commands and names can be compared without being

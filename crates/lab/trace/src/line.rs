@@ -341,7 +341,7 @@ pub enum Saved<'a> {
         keys: (&'a str, &'a str),
         /// The IDs of the region's peers.
         members: Vec<u64>,
-        /// The store ID of each peer, or `None` if an older version of the kit wrote the trace.
+        /// The store ID of each peer, or `None` if the line lacks them.
         stores: Option<Vec<u64>>,
         /// Whether this peer has been removed from the region.
         is_removed: bool,

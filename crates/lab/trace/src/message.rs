@@ -59,12 +59,16 @@ impl Kind {
         let has = |word| contains_ignore_case(call, word);
         // Some solutions send the response as a separate request.
         let is_response = ["reply", "resp", "ack", "result"].into_iter().any(has);
-        match () {
-            () if is_response || has("pre") && has("vote") => Self::Other,
-            () if has("vote") || has("election") => Self::Vote,
-            () if has("append") || has("heartbeat") => Self::Append,
-            () if has("snap") => Self::Snapshot,
-            () => Self::Other,
+        if is_response || has("pre") && has("vote") {
+            Self::Other
+        } else if has("vote") || has("election") {
+            Self::Vote
+        } else if has("append") || has("heartbeat") {
+            Self::Append
+        } else if has("snap") {
+            Self::Snapshot
+        } else {
+            Self::Other
         }
     }
 }
@@ -210,7 +214,9 @@ impl<'a> Fields<'a> {
             Kind::Vote => &["grant", "vote"],
             _ => &["succ", "ok", "accept"],
         };
-        let (mut named, mut all, mut is_unambiguous) = (Vec::new(), Vec::new(), true);
+        let mut named = Vec::new();
+        let mut all = Vec::new();
+        let mut is_unambiguous = true;
         for (name, value) in self.iter() {
             let is_named = words.iter().any(|word| contains_ignore_case(name, word));
             match *value {

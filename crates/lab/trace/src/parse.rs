@@ -204,8 +204,7 @@ fn parse_state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
     // valid.
     let terms = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
     let members: Option<Vec<u64>> = fields.decode("peers");
-    let log = terms.zip(fields.get("last"));
-    let log = log.map(|(terms, last)| Log { terms, last });
+    let log = terms.zip(fields.get("last")).map(|(terms, last)| Log { terms, last });
     Some(StateLine {
         server,
         incarnation: fields.get("life")?,

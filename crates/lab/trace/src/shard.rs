@@ -52,11 +52,12 @@ impl ShardEvent {
 /// The groups of a `shardkv` trace in the order in which they start. Other traces have none.
 pub fn shard_groups(text: &[u8]) -> impl Iterator<Item = u32> {
     let finder = memmem::Finder::new(b"\"sharded\"");
-    let candidates = lines_inclusive(text).filter(move |line| finder.find(line).is_some());
-    let starts = candidates.filter_map(Timed::parse);
-    starts.filter_map(|it| {
-        matches!(it.line, Line::Shard(ShardEvent::GroupStarted)).then_some(it.group)
-    })
+    lines_inclusive(text)
+        .filter(move |line| finder.find(line).is_some())
+        .filter_map(Timed::parse)
+        .filter_map(|event| {
+            matches!(event.line, Line::Shard(ShardEvent::GroupStarted)).then_some(event.group)
+        })
 }
 
 /// Returns the trace that `group` would have written as the only Raft group. Program output and the

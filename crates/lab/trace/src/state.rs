@@ -63,18 +63,22 @@ impl ServerState {
         self.commit = self.commit.or(old.commit);
         self.applied = self.applied.or(old.applied);
         if self.last.is_none() {
-            (self.last, self.log) = (old.last, old.log);
+            self.last = old.last;
+            self.log = old.log;
         }
     }
 
     /// Discards the state that is lost in a restart: the role and the commit and applied indexes.
     pub const fn clear_volatile_state(&mut self) {
-        (self.leads, self.commit, self.applied) = (None, None, None);
+        self.leads = None;
+        self.commit = None;
+        self.applied = None;
     }
 
     /// Marks the log as unknown.
     pub fn clear_log(&mut self) {
-        (self.last, self.log) = (None, Log::default());
+        self.last = None;
+        self.log = Log::default();
     }
 }
 

@@ -68,9 +68,10 @@ fn parses_network_and_client_events() {
     assert_events! {
         Line::Network { setting: "Reliable", is_on: false, .. },
         Line::Link { from: 0, to: 1, is_up: true, .. },
-        Line::Request(it) if (it.to, it.call) == (1, "RequestVote") && it.fields.term() == Some(3),
-        Line::Request(it) if it.fields.entries() == [(1, 3)]
-            && it.fields.prev_log_index() == Some(0),
+        Line::Request(request) if (request.to, request.call) == (1, "RequestVote")
+            && request.fields.term() == Some(3),
+        Line::Request(request) if request.fields.entries() == [(1, 3)]
+            && request.fields.prev_log_index() == Some(0),
         Line::Progress { rpc: 1, step: Step::Held(true) },
         Line::Progress { rpc: 1, step: Step::Delayed(50) },
         Line::Progress { rpc: 1, step: Step::Returned(reply) } if reply.has_boolean_field(),

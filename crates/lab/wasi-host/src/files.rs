@@ -125,7 +125,9 @@ impl Files {
         for part in open.path.split(is_slash).chain(name.split(is_slash)) {
             match part {
                 b"" | b"." => {}
-                b".." => drop(parts.pop()),
+                b".." => {
+                    parts.pop();
+                }
                 part => parts.push(part),
             }
         }
@@ -164,7 +166,9 @@ impl Files {
             None if has(OFLAGS_CREAT) => self.create_node(path.clone(), false)?,
             None => return Err(FileError::NotFound),
         };
-        if let Some(file) = self.files.get_mut(&node.number).filter(|_| has(OFLAGS_TRUNC)) {
+        if has(OFLAGS_TRUNC)
+            && let Some(file) = self.files.get_mut(&node.number)
+        {
             self.size -= file.bytes.len();
             file.bytes.clear();
         }
@@ -183,8 +187,7 @@ impl Files {
     /// Reads up to `size` bytes at offset `at`, or at the file offset if `at` is `None`.
     pub(crate) fn read(&mut self, file: u32, at: Option<u64>, size: usize) -> Result<&[u8]> {
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
-        let file = self.files.get(&open.node.number);
-        let bytes = &file.ok_or(FileError::IsDir)?.bytes;
+        let bytes = &self.files.get(&open.node.number).ok_or(FileError::IsDir)?.bytes;
         let start = usize::try_from(at.unwrap_or(open.at)).unwrap_or(usize::MAX);
         let start = start.min(bytes.len());
         let read = &bytes[start..start.saturating_add(size).min(bytes.len())];
@@ -205,11 +208,7 @@ impl Files {
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
         let node = open.node;
         let size = self.files.get(&node.number).map_or(0, |file| file.bytes.len());
-        let start = match at {
-            _ if open.appends => size as u64,
-            Some(at) => at,
-            None => open.at,
-        };
+        let start = if open.appends { size as u64 } else { at.unwrap_or(open.at) };
         let end = start.saturating_add(bytes.len() as u64);
         if at.is_none() {
             open.at = end;
@@ -217,8 +216,7 @@ impl Files {
         if end > size as u64 {
             self.resize_file(node, end)?;
         }
-        let file = self.files.get_mut(&node.number);
-        let file = file.ok_or(FileError::IsDir)?;
+        let file = self.files.get_mut(&node.number).ok_or(FileError::IsDir)?;
         // The file now extends at least to `end`, so the range is in bounds.
         let start = usize::try_from(start).map_err(|_| FileError::NoSpace)?;
         file.bytes[start..start + bytes.len()].copy_from_slice(bytes);
@@ -232,8 +230,7 @@ impl Files {
     }
 
     fn resize_file(&mut self, node: Node, size: u64) -> Result<()> {
-        let file = self.files.get_mut(&node.number);
-        let bytes = &mut file.ok_or(FileError::IsDir)?.bytes;
+        let bytes = &mut self.files.get_mut(&node.number).ok_or(FileError::IsDir)?.bytes;
         let size = usize::try_from(size).map_err(|_| FileError::NoSpace)?;
         let others = self.size - bytes.len();
         if size > CAPACITY_BYTES.saturating_sub(others) {
@@ -269,12 +266,17 @@ impl Files {
     /// Removes a file or an empty directory.
     pub(crate) fn remove(&mut self, path: &[u8], is_dir: bool) -> Result<()> {
         let node = self.stat(path)?.node;
-        match (node.is_dir, is_dir) {
-            (true, false) => return Err(FileError::IsDir),
-            (false, true) => return Err(FileError::NotDir),
-            _ if path.is_empty() => return Err(FileError::Invalid),
-            _ if self.descendants(path).next().is_some() => return Err(FileError::NotEmpty),
-            _ => {}
+        if node.is_dir && !is_dir {
+            return Err(FileError::IsDir);
+        }
+        if !node.is_dir && is_dir {
+            return Err(FileError::NotDir);
+        }
+        if path.is_empty() {
+            return Err(FileError::Invalid);
+        }
+        if self.descendants(path).next().is_some() {
+            return Err(FileError::NotEmpty);
         }
         self.names.remove(path);
         self.size -= DIR_ENTRY_SIZE + path.len();
@@ -317,15 +319,12 @@ impl Files {
         if !open.node.is_dir {
             return Err(FileError::NotDir);
         }
-        let length = match open.path.len() {
-            0 => 0,
-            length => length + 1,
-        };
-        let names = self.descendants(&open.path);
-        let names = names.map(|(path, node)| (&path[length..], *node));
-        let is_next =
-            |(name, node): &(&[u8], Node)| u64::from(node.number) > after && !name.contains(&b'/');
-        let mut names: Vec<(&[u8], Node)> = names.filter(is_next).collect();
+        let prefix_len = if open.path.is_empty() { 0 } else { open.path.len() + 1 };
+        let mut names: Vec<(&[u8], Node)> = self
+            .descendants(&open.path)
+            .map(|(path, node)| (&path[prefix_len..], *node))
+            .filter(|(name, node)| u64::from(node.number) > after && !name.contains(&b'/'))
+            .collect();
         names.sort_unstable_by_key(|(_, node)| node.number);
         Ok(names)
     }
@@ -340,9 +339,10 @@ impl Files {
         if !dir.is_empty() {
             prefix.push(b'/');
         }
-        let names = self.names.range(prefix.clone()..);
-        let names = names.take_while(move |(path, _)| path.starts_with(&prefix));
-        names.filter(|(path, _)| !path.is_empty())
+        self.names
+            .range(prefix.clone()..)
+            .take_while(move |(path, _)| path.starts_with(&prefix))
+            .filter(|(path, _)| !path.is_empty())
     }
 
     /// Creates a file or directory along with any missing parents. Some programs hard-code a
@@ -358,7 +358,9 @@ impl Files {
             match self.names.get(parent) {
                 Some(node) if node.is_dir => {}
                 Some(_) => return Err(FileError::NotDir),
-                None => drop(self.insert_node(parent.to_vec(), true)?),
+                None => {
+                    self.insert_node(parent.to_vec(), true)?;
+                }
             }
         }
         Ok(())
@@ -382,8 +384,8 @@ impl Files {
 
     /// Frees a file if it is unlinked and no longer open.
     fn free_if_unused(&mut self, node: Node) {
-        let file = self.files.get(&node.number);
-        if let Some(file) = file.filter(|file| !file.is_linked)
+        if let Some(file) = self.files.get(&node.number)
+            && !file.is_linked
             && !self.open.values().any(|open| open.node == node)
         {
             self.size -= file.bytes.len();

@@ -63,10 +63,12 @@ const WASI_FUNCTIONS: [&str; 46] = [
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ImportError {
     /// The module imports this function, given as `module.name`, which is not allowed.
-    #[error("the program imports `{0}`, which is not allowed")]
+    #[error(
+        "the program imports `{0}`, which the sandbox does not allow; remove the code that needs it"
+    )]
     Forbidden(String),
     /// The module imports none of the kit's functions, so it was not built by the kit.
-    #[error("the program was not built by raftkit.go")]
+    #[error("the program was not built by raftkit.go; build it with `go run raftkit.go ./raft`")]
     NoKit,
 }
 
@@ -84,8 +86,10 @@ pub fn check_imports(imports: &[(String, String)]) -> Result<(), ImportError> {
             _ => return Err(ImportError::Forbidden(format!("{module}.{name}"))),
         }
     }
-    let has_kit = imports.iter().any(|(module, _)| module == KIT);
-    has_kit.then_some(()).ok_or(ImportError::NoKit)
+    if !imports.iter().any(|(module, _)| module == KIT) {
+        return Err(ImportError::NoKit);
+    }
+    Ok(())
 }
 
 #[cfg(test)]

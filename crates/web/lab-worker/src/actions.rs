@@ -32,17 +32,15 @@ impl TraceRun {
                 }
                 Some(Line::Link { from, to, is_up, .. }) if from != to => {
                     let link = (store_id(from), store_id(to));
-                    let is_new = match is_up {
-                        true => blocked.remove(&link),
-                        false => blocked.insert(link),
-                    };
+                    let is_new = if is_up { blocked.remove(&link) } else { blocked.insert(link) };
                     if !is_new {
                         continue;
                     }
                     // A test disconnects a server by cutting all of its network links at once, so
                     // merge these cuts into one action.
-                    actions
-                        .pop_if(|(last, _, it)| *last == at && matches!(it, Action::Block { .. }));
+                    actions.pop_if(|(last_at, _, last)| {
+                        *last_at == at && matches!(last, Action::Block { .. })
+                    });
                     Action::Block { ways: blocked.iter().copied().collect() }
                 }
                 _ => continue,
@@ -52,10 +50,10 @@ impl TraceRun {
         actions.extend(self.store_actions());
         actions.sort_by_key(|(at, ..)| *at);
         let surplus = actions.len().saturating_sub(MAX_ACTIONS);
-        let item = |(at, place, action)| {
-            let event = event_id(place);
-            TimelineItem::Act { at, event, action }
-        };
-        actions.into_iter().skip(surplus).map(item).collect()
+        actions
+            .into_iter()
+            .skip(surplus)
+            .map(|(at, place, action)| TimelineItem::Act { at, event: event_id(place), action })
+            .collect()
     }
 }

@@ -50,9 +50,10 @@ impl Controller {
     /// The indexes of the current build's tests that the search must not run.
     #[must_use]
     pub fn skipped_tests(&self) -> BTreeSet<u16> {
-        let program = self.state.build.as_ref().map(|build| &build.program);
-        let skipped = program.map(|it| self.state.choices.get(it).skipped_tests(it));
-        skipped.unwrap_or_default()
+        let Some(build) = &self.state.build else {
+            return BTreeSet::new();
+        };
+        self.state.choices.get(&build.program).skipped_tests(&build.program)
     }
 
     /// Handles a request from the page and returns the browser-side task that the caller must
@@ -116,7 +117,7 @@ impl Controller {
         };
         // A unit test, or a run that hung or crashed before any server started, has nothing to play
         // back. Its card and its output are shown anyway.
-        let has_card = (self.state.shown.as_ref()).is_some_and(|shown| shown.result.is_some());
+        let has_card = self.state.shown.as_ref().is_some_and(|shown| shown.result.is_some());
         if result.is_err() && has_card {
             self.replies.push(FromLab::Close);
         } else {
@@ -138,11 +139,12 @@ impl Controller {
         match request {
             StageRequest::Conductor(message) => {
                 let response = self.player.handle_message(*message);
-                if let Some(FromConductor::Replay { result: Ok(it), .. }) = &response {
-                    self.sync_panels(it);
+                if let Some(FromConductor::Replay { result: Ok(replay), .. }) = &response {
+                    self.sync_panels(replay);
                 }
-                let response = response.map(Box::new).map(FromLab::Conductor);
-                self.replies.extend(response);
+                if let Some(response) = response {
+                    self.replies.push(FromLab::Conductor(Box::new(response)));
+                }
             }
             StageRequest::OpenTrace(watch, lines) => {
                 let result = Box::new(self.player.open_trace(&watch, lines));

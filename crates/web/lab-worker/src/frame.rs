@@ -74,8 +74,12 @@ impl TraceRun {
         at: PlaybackPoint,
         since: Place,
     ) {
-        let ways = world.in_flight.iter().map(|record| &self.records[*record]);
-        frame.messages = ways.filter_map(|record| self.in_flight_frame(record, at)).collect();
+        frame.messages = world
+            .in_flight
+            .iter()
+            .map(|record| &self.records[*record])
+            .filter_map(|record| self.in_flight_frame(record, at))
+            .collect();
         frame.lost = self.recent_losses(at);
         frame.arrived = self.arrivals_between(since, at.place);
     }
@@ -88,10 +92,8 @@ impl TraceRun {
             .filter(|(_, group)| group.servers.iter().any(|server| server.starts > 0))
             .map(|(id, group)| region_frame(*id, group))
             .collect();
-        let shown = regions.iter().find(|one| one.region.id == region_id(group));
-        let region = shown.map_or_else(|| placeholder_region(group), |one| one.region.clone());
-        let stores = self.stores().iter().map(|id| store_frame(world, group, *id));
-        let ways = world.blocked.iter();
+        let shown = regions.iter().find(|frame| frame.region.id == region_id(group));
+        let region = shown.map_or_else(|| placeholder_region(group), |frame| frame.region.clone());
         let mut frame = Frame {
             event: event_id(at.place),
             now: at.now,
@@ -105,12 +107,16 @@ impl TraceRun {
             region,
             regions,
             scheduler: None,
-            stores: stores.collect(),
+            stores: self.stores().iter().map(|id| store_frame(world, group, *id)).collect(),
             messages: Vec::new(),
             lost: Vec::new(),
             cut: Vec::new(),
             links: Vec::new(),
-            blocked: ways.map(|(from, to)| (store_id(*from), store_id(*to))).collect(),
+            blocked: world
+                .blocked
+                .iter()
+                .map(|(from, to)| (store_id(*from), store_id(*to)))
+                .collect(),
             operations: Vec::new(),
             logged: Vec::new(),
             costs: Vec::new(),
@@ -134,28 +140,33 @@ impl TraceRun {
     ) -> impl DoubleEndedIterator<Item = &MessageRecord> {
         let first = self.ends.partition_point(|(place, _)| *place < from);
         let last = self.ends.partition_point(|(place, _)| *place < to);
-        let ends = self.ends[first..last.max(first)].iter();
-        ends.map(|(_, record)| &self.records[*record])
+        self.ends[first..last.max(first)].iter().map(|(_, record)| &self.records[*record])
     }
 
     fn arrivals_between(&self, from: Place, to: Place) -> Vec<MessageFrame> {
-        let arrived = self.messages_ended_between(from, to).filter(|record| record.loss.is_none());
-        let newest = arrived.rev().take(MAX_FRAME_ARRIVALS);
-        let mut newest: Vec<_> = newest.filter_map(|record| self.message_frame(record)).collect();
+        let mut newest: Vec<_> = self
+            .messages_ended_between(from, to)
+            .filter(|record| record.loss.is_none())
+            .rev()
+            .take(MAX_FRAME_ARRIVALS)
+            .filter_map(|record| self.message_frame(record))
+            .collect();
         newest.reverse();
         newest
     }
 
     fn recent_losses(&self, at: PlaybackPoint) -> Vec<LostMessage> {
         let first = at.now.get().saturating_sub(LOST_RETENTION_US);
-        let lost = self.messages_ended_between(0, at.place).rev();
-        // The trace is in chronological order, so stop at the first message that is too old.
-        let lost = lost.take_while(|record| record.end.is_some_and(|(_, us)| us >= first));
-        // Keep only the latest loss per link, because several would overlap on screen.
         let mut links = BTreeSet::new();
-        let lost =
-            lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));
-        let mut lost: Vec<_> = lost.filter_map(|record| self.lost_message_frame(record)).collect();
+        let mut lost: Vec<_> = self
+            .messages_ended_between(0, at.place)
+            .rev()
+            // The trace is in chronological order, so stop at the first message that is too old.
+            .take_while(|record| record.end.is_some_and(|end| end.us >= first))
+            // Keep only the latest loss per link, because several would overlap on screen.
+            .filter(|record| record.loss.is_some() && links.insert((record.from, record.to)))
+            .filter_map(|record| self.lost_message_frame(record))
+            .collect();
         lost.reverse();
         lost
     }
@@ -179,8 +190,9 @@ fn placeholder_region(group: u32) -> Region {
 
 fn region_frame(id: u32, group: &Group) -> RegionFrame {
     let servers = || (0..).zip(&group.servers);
-    let leaders = servers().filter(|(_, server)| server.is_up && server.state.is_leader());
-    let leader = leaders.max_by_key(|(_, server)| server.state.term);
+    let leader = servers()
+        .filter(|(_, server)| server.is_up && server.state.is_leader())
+        .max_by_key(|(_, server)| server.state.term);
     let peers = servers().filter(|(_, server)| server.starts > 0);
     let (conf_ver, version) = group.epoch;
     RegionFrame {
@@ -208,10 +220,12 @@ fn peer_meta(id: u32) -> PeerMeta {
 }
 
 fn raft_role(server: &Server) -> Role {
-    match () {
-        () if server.state.is_leader() => Role::Leader,
-        () if server.is_candidate() => Role::Candidate,
-        () => Role::Follower,
+    if server.state.is_leader() {
+        Role::Leader
+    } else if server.is_candidate() {
+        Role::Candidate
+    } else {
+        Role::Follower
     }
 }
 
@@ -219,20 +233,21 @@ fn raft_role(server: &Server) -> Role {
 fn store_frame(world: &World, group: u32, id: u32) -> StoreFrame {
     let absent = Server::default();
     let server = world.server(group, id).unwrap_or(&absent);
-    let role = |(group, peer)| (region_id(group), raft_role(peer));
-    let roles: Vec<_> = world.peers_on(id).map(role).collect();
+    let roles: Vec<_> =
+        world.peers_on(id).map(|(group, peer)| (region_id(group), raft_role(peer))).collect();
     let has_only_other_peers = server.starts == 0 && !roles.is_empty();
-    let life = match server.is_up {
-        _ if roles.is_empty() => ProcessStatus::Starting,
-        true => ProcessStatus::Up,
-        false if has_only_other_peers && world.runs_peer_on(id) => ProcessStatus::Up,
-        false => ProcessStatus::Crashed,
+    let status = if roles.is_empty() {
+        ProcessStatus::Starting
+    } else if server.is_up || (has_only_other_peers && world.runs_peer_on(id)) {
+        ProcessStatus::Up
+    } else {
+        ProcessStatus::Crashed
     };
     let last_term = server.state.log.reported_term(server.state.log.last);
     let first = server.first_index();
     StoreFrame {
         id: store_id(id),
-        life,
+        life: status,
         incarnation: Incarnation::new(server.starts),
         peer: (!has_only_other_peers).then_some(peer_meta(id).id),
         regions: roles.len() as u64,
@@ -260,9 +275,11 @@ fn summarize_entries(server: &Server, focus: u64) -> Vec<EntryBrief> {
     let log = &server.state.log;
     let newest = log.last.saturating_sub(MAX_FRAME_ENTRIES as u64 - 1);
     let first = newest.max(server.first_index());
-    let around =
-        focus.saturating_sub(CONTEXT_ENTRIES)..focus.saturating_add(CONTEXT_ENTRIES).min(first);
-    let around = around.filter(|_| focus > 0);
+    let around_focus = if focus == 0 {
+        0..0
+    } else {
+        focus.saturating_sub(CONTEXT_ENTRIES)..focus.saturating_add(CONTEXT_ENTRIES).min(first)
+    };
     let entry = |at: u64| {
         Some(EntryBrief {
             index: log_index(at),
@@ -271,6 +288,6 @@ fn summarize_entries(server: &Server, focus: u64) -> Vec<EntryBrief> {
         })
     };
     // The log indexes come from an untrusted trace file, so cap the number of entries.
-    let all = (first..=log.last).take(MAX_FRAME_ENTRIES);
-    around.chain(all).filter_map(entry).collect()
+    let latest = (first..=log.last).take(MAX_FRAME_ENTRIES);
+    around_focus.chain(latest).filter_map(entry).collect()
 }

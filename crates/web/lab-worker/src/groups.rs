@@ -31,8 +31,8 @@ impl ShardedRun {
             _ => None,
         };
         let replicas = groups.iter().filter(|group| **group >= FIRST_REPLICA_GROUP);
-        let mut candidates = blamed.iter().chain(replicas).chain(&groups);
-        let initial = *candidates.find(|group| groups.contains(group))?;
+        let initial =
+            *blamed.iter().chain(replicas).chain(&groups).find(|group| groups.contains(group))?;
         let isolated = isolate_group(lines, initial);
         Some(Self {
             trace: std::mem::replace(lines, isolated),
@@ -45,10 +45,15 @@ impl ShardedRun {
 
     /// Switches to `group` at playback time `us`. Returns how to open it, and its trace.
     pub(crate) fn show(&mut self, group: u32, us: Option<u64>) -> Option<(Watch, Vec<u8>)> {
-        self.shown = *self.groups.iter().find(|known| **known == group)?;
+        if !self.groups.contains(&group) {
+            return None;
+        }
+        self.shown = group;
         let mut watch = self.watch.clone();
-        let now = us.and_then(|us| VirtualTime::try_from(us).ok());
-        (watch.at, watch.server) = (now.unwrap_or(watch.at), None);
+        watch.server = None;
+        if let Some(now) = us.and_then(|us| VirtualTime::try_from(us).ok()) {
+            watch.at = now;
+        }
         if group != self.initial {
             watch.entry = 0;
             for moment in &mut watch.moments {

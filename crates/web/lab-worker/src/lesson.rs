@@ -44,17 +44,21 @@ pub(crate) fn listed_source_lines(program: &Program) -> Vec<Vec<SourceLine>> {
 
 /// The line number of the bug.
 pub(crate) fn buggy_line(program: &Program) -> Option<u32> {
-    let mut lines = listed_source_lines(program).into_iter().flatten();
-    let wrong = lines.find(|line| line.text.trim().starts_with(BUGGY_LINE_PREFIX));
-    wrong.map(|line| line.number)
+    listed_source_lines(program)
+        .into_iter()
+        .flatten()
+        .find(|line| line.text.trim().starts_with(BUGGY_LINE_PREFIX))
+        .map(|line| line.number)
 }
 
 impl Lesson {
     /// Returns the line number of the user's latest guess, and how that line relates to the bug.
     pub(crate) fn last_guess(&self, program: &Program) -> Option<(u32, Guess)> {
         let number = *self.guesses.last()?;
-        let mut lines = listed_source_lines(program).into_iter().flatten();
-        let line = lines.find(|line| line.number == number)?;
+        let line = listed_source_lines(program)
+            .into_iter()
+            .flatten()
+            .find(|line| line.number == number)?;
         let guess = match line.text.trim() {
             text if text.starts_with(BUGGY_LINE_PREFIX) => Guess::Found,
             text if text == REPORTED_LINE || text.contains("isUpToDate") => Guess::Near,
@@ -83,8 +87,10 @@ mod tests {
             Lesson { guesses }.last_guess(&program).map(|(_, guess)| guess)
         };
         let lines = listed_source_lines(&program).into_iter().flatten();
-        let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));
-        let found: Vec<u32> = found.map(|line| line.number).collect();
+        let found: Vec<u32> = lines
+            .filter(|line| guess(line.number) == Some(Guess::Found))
+            .map(|line| line.number)
+            .collect();
         assert_eq!(found, [buggy_line(&program).expect("buggy line should exist")]);
         let blamed = cause.code().expect("cause should have a location").line;
         assert_eq!(guess(blamed), Some(Guess::Near));

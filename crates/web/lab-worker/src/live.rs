@@ -89,15 +89,18 @@ impl Session {
 
     /// Runs the servers up to `until`, unless they stop earlier.
     pub(crate) fn run_until(&mut self, run: &mut TraceRun, until: VirtualTime) {
-        while !(self.live.is_taken_over() && self.live.now_us() >= until.get()) && self.live.step()
-        {
+        while !self.live.is_taken_over() || self.live.now_us() < until.get() {
+            if !self.live.step() {
+                break;
+            }
         }
         run.extend(self.live.take_lines());
     }
 
     /// Runs the servers until the next visible event, and returns its position.
     pub(crate) fn step(&mut self, run: &mut TraceRun) -> Place {
-        let (end, until) = (run.end_position(), self.now().plus(MAX_STEP_US));
+        let end = run.end_position();
+        let until = self.now().plus(MAX_STEP_US);
         while self.now() < until && self.stop_reason().is_none() {
             let next = self.now().plus(1);
             self.run_until(run, next);
@@ -138,8 +141,7 @@ pub(crate) fn violation_from_stop_reason(stopped: Option<&Stopped>) -> Option<Vi
     let Some(Stopped::Broken(rule)) = stopped else {
         return None;
     };
-    let last = rule.moments.iter().rev().find(|moment| moment.is_proof);
-    let last = last.or(rule.moments.last())?;
+    let last = rule.moments.iter().rev().find(|moment| moment.is_proof).or(rule.moments.last())?;
     Some(Violation {
         invariant: rule.rule,
         store: store_id(last.server),
@@ -161,7 +163,9 @@ impl TraceRun {
         };
         let place = usize::try_from(id.event.seq).ok()?;
         let record = &self.records[self.record_sent_at(place)?];
-        let request = self.request_of(record).filter(|_| record.end.is_none());
-        request.map(|request| request.rpc)
+        if record.end.is_some() {
+            return None;
+        }
+        Some(self.request_of(record)?.rpc)
     }
 }

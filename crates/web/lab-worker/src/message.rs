@@ -22,8 +22,7 @@ pub(crate) const INSTANT_LATENCY_US: u64 = 1_000;
 impl MessageRecord {
     /// Whether the message arrives almost instantly.
     pub(crate) fn is_instant(&self) -> bool {
-        let elapsed = self.end.map(|(_, us)| us.saturating_sub(self.sent.1));
-        elapsed.is_some_and(|us| us < INSTANT_LATENCY_US)
+        self.end.is_some_and(|end| end.us.saturating_sub(self.sent.us) < INSTANT_LATENCY_US)
     }
 }
 
@@ -32,21 +31,17 @@ impl TraceRun {
     /// request cannot be parsed.
     pub(crate) fn message_frame(&self, record: &MessageRecord) -> Option<MessageFrame> {
         let request = self.request_of(record)?;
-        let reply = record.end.filter(|_| record.is_response && record.loss.is_none());
-        let reply = reply.and_then(|(place, _)| match self.line_at(place)? {
-            Line::Progress { step: Step::Returned(fields), .. } => Some(fields),
-            _ => None,
-        });
+        let reply = self.reply_fields(record);
         let kind = Kind::from_method(request.call);
         let has_entries = !request.fields.entries().is_empty();
         let success = reply.as_ref().and_then(|fields| fields.is_success(kind));
-        let term = reply.as_ref().and_then(Fields::term);
-        let term = term.or_else(|| request.fields.term()).unwrap_or(0);
+        let term =
+            reply.as_ref().and_then(Fields::term).or_else(|| request.fields.term()).unwrap_or(0);
         // The arrival time is unknown if the run ended first.
         let latency_us = record.latency_us.unwrap_or(INSTANT_LATENCY_US);
-        let due = record.end.map_or(record.sent.1 + latency_us, |(_, us)| us);
+        let due = record.end.map_or(record.sent.us + latency_us, |end| end.us);
         Some(MessageFrame {
-            id: output_id(record.sent.0),
+            id: output_id(record.sent.place),
             from: store_id(record.from),
             to: store_id(record.to),
             region: region_id(self.group_of_line(record.request)),
@@ -57,11 +52,22 @@ impl TraceRun {
             },
             term: Term::new(clamp_for_js(term)),
             detail: message_detail(&request, kind, record.is_response, success),
-            sent: VirtualTime::new(record.sent.1),
+            sent: VirtualTime::new(record.sent.us),
             due: VirtualTime::new(due),
             duplicate: false,
             held: None,
         })
+    }
+
+    /// The contents of `record`, if it is a reply that has arrived.
+    fn reply_fields(&self, record: &MessageRecord) -> Option<Fields<'_>> {
+        if !record.is_response || record.loss.is_some() {
+            return None;
+        }
+        match self.line_at(record.end?.place)? {
+            Line::Progress { step: Step::Returned(fields), .. } => Some(fields),
+            _ => None,
+        }
     }
 
     /// Converts `record` to the form that the page draws at playback point `at`. Returns `None` if
@@ -84,10 +90,10 @@ impl TraceRun {
     /// Converts the record of a lost message to the form that the page draws.
     pub(crate) fn lost_message_frame(&self, record: &MessageRecord) -> Option<LostMessage> {
         let mut message = self.message_frame(record)?;
-        let (_, at) = record.end?;
+        let at = record.end?.us;
         // Delay the expected arrival, so that the animation shows the loss before the message
         // reaches the receiver.
-        message.due = message.due.plus(at - record.sent.1).plus(INSTANT_LATENCY_US);
+        message.due = message.due.plus(at - record.sent.us).plus(INSTANT_LATENCY_US);
         Some(LostMessage { message, at: VirtualTime::new(at), reason: record.loss? })
     }
 }
@@ -112,10 +118,17 @@ fn message_detail(
     is_response: bool,
     success: Option<bool>,
 ) -> MessageDetail {
-    let entries = request.fields.entries().iter().copied();
-    let entries = entries.fold(0, |sum, (count, _)| clamp_for_js(clamp_for_js(count) + sum));
-    let before = request.fields.prev_log_index();
-    let before = before.and_then(|index| u64::try_from(index).ok()).map(clamp_for_js);
+    let entries = request
+        .fields
+        .entries()
+        .iter()
+        .copied()
+        .fold(0, |sum, (count, _)| clamp_for_js(clamp_for_js(count) + sum));
+    let before = request
+        .fields
+        .prev_log_index()
+        .and_then(|index| u64::try_from(index).ok())
+        .map(clamp_for_js);
     match (kind, is_response) {
         (Kind::Vote, true) => success.map_or(MessageDetail::Plain, MessageDetail::Vote),
         (Kind::Append, true) if success == Some(false) => MessageDetail::Rejected,

@@ -13,7 +13,6 @@ use types::{
     frame::Frame,
     id::StoreId,
     time::VirtualTime,
-    verdict::Violation,
 };
 
 use crate::{
@@ -100,19 +99,22 @@ impl Player {
     /// Replaces the open run with new servers whose messages take up to `delay_us` microseconds.
     pub(crate) fn start_servers(&mut self, delay_us: u32) -> Result<ReplayResult, ReplayError> {
         self.close_run();
-        let program = self.program.take();
-        let program = program.ok_or_else(|| replay_error("no program is loaded"))?;
+        let program = self.program.take().ok_or_else(|| {
+            replay_error("no program is loaded; open the file that raftkit.go wrote")
+        })?;
         let begin = Begin::Servers { seed: 1, servers: INTERACTIVE_SERVERS, delay_us };
         let session = self.session.insert(Session::new(program, begin, &mut self.run));
         self.at = session.latest_playback_point(&self.run);
         self.group = u32::from(self.run.is_tinykv());
-        self.overview().map_err(|_| replay_error("no server started"))
+        self.overview()
+            .map_err(|_| replay_error("no server started; check the program's output for a panic"))
     }
 
     /// Drops the open run, so that the next one can reuse its memory and the program.
     fn close_run(&mut self) {
-        let ended = self.session.take().map(Session::into_program);
-        self.program = ended.or(self.program.take());
+        if let Some(session) = self.session.take() {
+            self.program = Some(session.into_program());
+        }
         self.run = TraceRun::default();
     }
 
@@ -120,7 +122,7 @@ impl Player {
     fn overview(&self) -> Result<ReplayResult, ReplayError> {
         let (run, at) = (&self.run, self.at);
         if run.stores().is_empty() {
-            return Err(replay_error("the trace contains no servers"));
+            return Err(replay_error("the trace contains no servers; open another run"));
         }
         Ok(ReplayResult {
             frames: run.timeline_frames(at.place, self.group),
@@ -146,8 +148,7 @@ impl Player {
             none => {
                 let schedule = self.schedule.ok_or(Misuse::OwnServers)?;
                 let program = self.program.take().ok_or(Misuse::OwnServers)?;
-                let (plan, us) = (self.plan.clone(), now.get());
-                let begin = Begin::Test { schedule, plan, us };
+                let begin = Begin::Test { schedule, plan: self.plan.clone(), us: now.get() };
                 none.insert(Session::new(program, begin, run))
             }
         };
@@ -160,17 +161,21 @@ impl Player {
         let (to, region) = match job {
             ReplayJob::Go { to, region } => (to, region),
             ReplayJob::Frames => return self.overview(),
-            _ => return Err(replay_error("not supported for your own servers")),
+            _ => {
+                return Err(replay_error(
+                    "this view needs the simulated cluster; close the run first",
+                ));
+            }
         };
         if self.group > 0 {
             self.group = u32::try_from(region.get()).unwrap_or(self.group);
         }
         let frame = Some(Box::new(self.seek(*to)?));
         let stopped = self.session.as_ref().and_then(Session::stop_reason);
-        let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
-        let violation = live::violation_from_stop_reason(stopped).filter(is_shown);
-        let violation = violation.map(|it| self.run.attribute_to_store(it));
-        Ok(ReplayResult { frame, violation: violation.map(Box::new), ..ReplayResult::default() })
+        let violation = live::violation_from_stop_reason(stopped)
+            .filter(|violation| violation.moment.at <= self.at.now)
+            .map(|violation| Box::new(self.run.attribute_to_store(violation)));
+        Ok(ReplayResult { frame, violation, ..ReplayResult::default() })
     }
 
     /// Advances an interactive session if `to` lies beyond the end of its trace.
@@ -222,10 +227,8 @@ impl Player {
         // Animate message arrivals only during normal playback, not when seeking past them.
         let is_jump =
             !matches!(to, Goal::Event(_)) && self.at.now.since(before.now) > MAX_PLAYBACK_STEP_US;
-        let since = match self.at.place >= before.place && !is_jump {
-            true => before.place,
-            false => self.at.place,
-        };
+        let since =
+            if self.at.place >= before.place && !is_jump { before.place } else { self.at.place };
         Ok(run.build_frame(self.at, since, self.group))
     }
 }
@@ -240,12 +243,9 @@ impl TraceRun {
     /// its state did not change, the point includes all events at time `at`.
     fn playback_point_after_step(&self, at: VirtualTime, server: Option<StoreId>) -> PlaybackPoint {
         let end = self.position_after_time(at);
-        let is_match = |place: &Place| {
-            let state = match self.line_at(*place) {
-                Some(Line::State(state)) => Some(store_id(state.server)),
-                _ => None,
-            };
-            state.is_some() && state == server
+        let is_match = |place: &Place| match self.line_at(*place) {
+            Some(Line::State(state)) => Some(store_id(state.server)) == server,
+            _ => false,
         };
         let first = self.position_after_time(VirtualTime::new(at.get().saturating_sub(1)));
         let state = (first..end).rev().find(is_match);
@@ -258,18 +258,19 @@ impl TraceRun {
 
     /// The Raft group of the last state line before `place`.
     fn group_at(&self, place: Place) -> u32 {
-        let states = (0..place).rev();
-        let mut states = states.filter(|line| matches!(self.line_at(*line), Some(Line::State(_))));
-        states.next().map_or(0, |line| self.group_of_line(line))
+        (0..place)
+            .rfind(|line| matches!(self.line_at(*line), Some(Line::State(_))))
+            .map_or(0, |line| self.group_of_line(line))
     }
 
     /// Finds the first zero-latency message that is sent at or after trace position `from`. Returns
     /// the trace position just after it is sent, or `None` if it is sent later than `until`.
     fn next_instant_send_position(&self, from: Place, until: VirtualTime) -> Option<Place> {
-        let first = self.records.partition_point(|record| record.sent.0 < from);
-        let mut later = self.records[first..].iter();
-        let next = later.find(|record| record.is_instant() && record.loss.is_none())?;
-        (next.sent.1 <= until.get()).then_some(next.sent.0 + 1)
+        let first = self.records.partition_point(|record| record.sent.place < from);
+        let next = self.records[first..]
+            .iter()
+            .find(|record| record.is_instant() && record.loss.is_none())?;
+        (next.sent.us <= until.get()).then_some(next.sent.place + 1)
     }
 
     /// Whether the trace line causes a change that is visible in the cluster diagram.
@@ -289,13 +290,12 @@ impl TraceRun {
     /// Returns the trace position just after the next change that is visible in the cluster
     /// diagram.
     pub(crate) fn next_step_position(&self, place: Place) -> Option<Place> {
-        let next = (place..self.end_position()).find(|line| self.is_visible_change(*line));
-        next.map(|line| line + 1)
+        (place..self.end_position()).find(|line| self.is_visible_change(*line)).map(|line| line + 1)
     }
 
     fn previous_step_position(&self, place: Place) -> Place {
-        let lines = (0..place.saturating_sub(1)).rev();
-        let last = lines.into_iter().find(|line| self.is_visible_change(*line));
-        last.map_or(0, |line| line + 1)
+        (0..place.saturating_sub(1))
+            .rfind(|line| self.is_visible_change(*line))
+            .map_or(0, |line| line + 1)
     }
 }

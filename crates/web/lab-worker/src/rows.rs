@@ -34,9 +34,11 @@ impl RowKind {
     /// The kind of the row with this key.
     pub(crate) fn from_key(key: &[u8]) -> Self {
         let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).ok();
+        if key == [1, 2] {
+            return Self::StoreIdent;
+        }
         let region = key.get(2..10).and_then(number);
         match (key.get(..2), region, key.get(10..)) {
-            _ if key == [1, 2] => Self::StoreIdent,
             (Some([1, 2]), Some(region), Some([1, index @ ..])) => {
                 number(index).map_or(Self::Other, |index| Self::RaftLog(region, index))
             }
@@ -121,7 +123,7 @@ fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
     let (start, end) = display_bounds(region.bytes_field(2), region.bytes_field(3));
     let mut fields = vec![("start_key", start), ("end_key", end)];
     fields.extend(region.nested_message(4).named_integers(&["conf_ver", "version"]));
-    let peers: Vec<String> = region.nested_messages(5).map(|one| format_peer(&one)).collect();
+    let peers: Vec<String> = region.nested_messages(5).map(|peer| format_peer(&peer)).collect();
     fields.push(("peers", peers.join(" ")));
     fields
 }
@@ -137,18 +139,29 @@ fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String
     let term = ("term", entry.integer_field(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
         // The term is encoded before the data, so a truncated value may still contain it.
-        return Vec::from_iter((entry.integer_field(2) > 0 && !row.is_whole()).then_some(term));
+        let has_term = entry.integer_field(2) > 0 && !row.is_whole();
+        return if has_term { vec![term] } else { Vec::new() };
     }
-    let (bytes, data) = (entry.bytes_field(4), entry.nested_message(4));
-    let description = match entry.integer_field(1) {
-        _ if bytes.is_empty() => Some("no-op".to_owned()),
-        _ if !data.is_whole => None,
+    let description = match describe_entry(entry) {
+        Some(description) => ("", description),
+        None => ("data", display_bytes(entry.bytes_field(4))),
+    };
+    vec![term, description]
+}
+
+/// Describes the data of a log entry, or returns `None` if its format is unknown.
+fn describe_entry(entry: &Message<'_>) -> Option<String> {
+    if entry.bytes_field(4).is_empty() {
+        return Some("no-op".to_owned());
+    }
+    let data = entry.nested_message(4);
+    if !data.is_whole {
+        return None;
+    }
+    match entry.integer_field(1) {
         0 => describe_request(&data),
         _ => Some(format!("{} peer {}", change_type(&data), data.integer_field(2))),
-    };
-    let description =
-        description.map_or_else(|| ("data", display_bytes(bytes)), |description| ("", description));
-    vec![term, description]
+    }
 }
 
 /// Returns `add` or `remove` for a `ConfChange` or a `ChangePeerRequest`.
@@ -161,21 +174,35 @@ fn change_type(change: &Message<'_>) -> &'static str {
 
 /// Describes a `RaftCmdRequest`, or returns `None` if the bytes are something else.
 fn describe_request(request: &Message<'_>) -> Option<String> {
-    let command = |one: Message<'_>| {
-        let key = |field| display_bytes(one.nested_message(field).bytes_field(2));
-        let value = || display_bytes(one.nested_message(4).bytes_field(3));
-        Some(match one.integer_field(1) {
-            1 if one.has_field(2) => format!("get {}", key(2)),
-            3 if one.has_field(4) => format!("put {} = {}", key(4), value()),
-            4 if one.has_field(5) => format!("delete {}", key(5)),
-            5 if one.has_field(6) => "snap".to_owned(),
-            _ => return None,
-        })
-    };
-    let commands: Vec<String> = request.nested_messages(2).map(command).collect::<Option<_>>()?;
-    let admin = request.nested_message(3);
+    let commands: Vec<String> = request
+        .nested_messages(2)
+        .map(|command| describe_command(&command))
+        .collect::<Option<_>>()?;
+    if commands.is_empty() {
+        describe_admin_request(&request.nested_message(3))
+    } else {
+        Some(commands.join(", "))
+    }
+}
+
+/// Describes a `Request`, which is one command of a client.
+fn describe_command(command: &Message<'_>) -> Option<String> {
+    let key = |field| display_bytes(command.nested_message(field).bytes_field(2));
+    Some(match command.integer_field(1) {
+        1 if command.has_field(2) => format!("get {}", key(2)),
+        3 if command.has_field(4) => {
+            let value = display_bytes(command.nested_message(4).bytes_field(3));
+            format!("put {} = {value}", key(4))
+        }
+        4 if command.has_field(5) => format!("delete {}", key(5)),
+        5 if command.has_field(6) => "snap".to_owned(),
+        _ => return None,
+    })
+}
+
+/// Describes an `AdminRequest`.
+fn describe_admin_request(admin: &Message<'_>) -> Option<String> {
     Some(match admin.integer_field(1) {
-        _ if !commands.is_empty() => commands.join(", "),
         1 if admin.has_field(2) => {
             let change_peer = admin.nested_message(2);
             format!(
@@ -201,8 +228,7 @@ fn describe_request(request: &Message<'_>) -> Option<String> {
 
 /// A protobuf message, parsed up to the first error.
 struct Message<'a> {
-    /// Each field's number, integer value and bytes.
-    fields: Vec<(u64, u64, &'a [u8])>,
+    fields: Vec<WireField<'a>>,
     is_whole: bool,
 }
 
@@ -217,8 +243,8 @@ impl<'a> Message<'a> {
         Self { fields, is_whole }
     }
 
-    fn get(&self, number: u64) -> Option<&(u64, u64, &'a [u8])> {
-        self.fields.iter().find(|field| field.0 == number)
+    fn get(&self, number: u64) -> Option<&WireField<'a>> {
+        self.fields.iter().find(|field| field.number == number)
     }
 
     fn has_field(&self, number: u64) -> bool {
@@ -226,18 +252,19 @@ impl<'a> Message<'a> {
     }
 
     fn integer_field(&self, number: u64) -> u64 {
-        self.get(number).map_or(0, |field| field.1)
+        self.get(number).map_or(0, |field| field.integer)
     }
 
     /// Reads consecutive integer fields, starting at field 1, and pairs them with `names`.
     fn named_integers(&self, names: &[&'static str]) -> Vec<(&'static str, String)> {
-        let named =
-            |(nth, name): (u64, &&'static str)| (*name, self.integer_field(nth).to_string());
-        (1..).zip(names).map(named).collect()
+        (1..)
+            .zip(names)
+            .map(|(number, name)| (*name, self.integer_field(number).to_string()))
+            .collect()
     }
 
     fn bytes_field(&self, number: u64) -> &'a [u8] {
-        self.get(number).map_or(&[], |field| field.2)
+        self.get(number).map_or(&[], |field| field.bytes)
     }
 
     fn nested_message(&self, number: u64) -> Self {
@@ -245,24 +272,36 @@ impl<'a> Message<'a> {
     }
 
     fn nested_messages(&self, number: u64) -> impl Iterator<Item = Self> {
-        let found = self.fields.iter().filter(move |field| field.0 == number);
-        found.map(|field| Self::parse(field.2))
+        self.fields
+            .iter()
+            .filter(move |field| field.number == number)
+            .map(|field| Self::parse(field.bytes))
     }
 }
 
-/// A protobuf field: its number, its integer value and its bytes.
-type WireField<'a> = (u64, u64, &'a [u8]);
+/// A protobuf field. Only one of `integer` and `bytes` is set.
+struct WireField<'a> {
+    number: u64,
+    integer: u64,
+    bytes: &'a [u8],
+}
 
 /// The first field of a message, and the bytes after it. Postcard uses the same varints as
 /// protobuf, both for integers and for the lengths of byte strings.
 fn parse_field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
     let (key, rest) = take_from_bytes::<u64>(bytes).ok()?;
-    let field = match key & 7 {
-        0 => take_from_bytes(rest).map(|(value, rest)| ((key >> 3, value, &[][..]), rest)),
-        2 => take_from_bytes(rest).map(|(inner, rest)| ((key >> 3, 0, inner), rest)),
-        _ => return None,
-    };
-    field.ok()
+    let number = key >> 3;
+    match key & 7 {
+        0 => {
+            let (integer, rest) = take_from_bytes(rest).ok()?;
+            Some((WireField { number, integer, bytes: &[] }, rest))
+        }
+        2 => {
+            let (bytes, rest) = take_from_bytes(rest).ok()?;
+            Some((WireField { number, integer: 0, bytes }, rest))
+        }
+        _ => None,
+    }
 }
 
 #[cfg(test)]

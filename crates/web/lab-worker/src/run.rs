@@ -27,6 +27,21 @@ struct LineAt {
     affects_state: bool,
 }
 
+/// The position of a trace line, and its time in microseconds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    pub(crate) place: Place,
+    pub(crate) us: u64,
+}
+
+/// A period in which the user has paused a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Hold {
+    start: Stamp,
+    /// `Place::MAX` until the user releases the message.
+    end: Place,
+}
+
 /// The lifecycle of one request or reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct MessageRecord {
@@ -37,15 +52,14 @@ pub(crate) struct MessageRecord {
     pub(crate) is_response: bool,
     pub(crate) from: u32,
     pub(crate) to: u32,
-    /// The line that sends the message, and its time in microseconds.
-    pub(crate) sent: (Place, u64),
+    /// The line that sends the message.
+    pub(crate) sent: Stamp,
     /// The expected latency in microseconds. Known only in interactive runs.
     pub(crate) latency_us: Option<u64>,
-    /// The most recent period in which the user paused this message, as
-    /// `(start time in microseconds, start position, end position)`.
-    pub(crate) held: Option<(u64, Place, Place)>,
-    /// The line and time at which the message arrives or is lost, or `None` if the run ended first.
-    pub(crate) end: Option<(Place, u64)>,
+    /// The most recent period in which the user paused this message.
+    pub(crate) held: Option<Hold>,
+    /// The line at which the message arrives or is lost, or `None` if the run ended first.
+    pub(crate) end: Option<Stamp>,
     /// Why the message was lost, if it was.
     pub(crate) loss: Option<LossReason>,
 }
@@ -93,12 +107,19 @@ impl TraceRun {
             }
             start = end;
         }
-        match self.text.is_empty() {
-            true => self.text = text,
-            false => self.text.extend(text),
+        if self.text.is_empty() {
+            self.text = text;
+        } else {
+            self.text.extend(text);
         }
         self.indexer.ends.sort_unstable();
         self.ends.append(&mut self.indexer.ends);
+        self.replay_from(first);
+    }
+
+    /// Applies the lines from `first` onward to the latest state, and records the checkpoints and
+    /// status changes on the way.
+    fn replay_from(&mut self, first: Place) {
         let mut world = std::mem::take(&mut self.latest);
         let mut before: Vec<_> = world.server_statuses().collect();
         for place in first..self.lines.len() {
@@ -131,8 +152,7 @@ impl TraceRun {
 
     /// The time of the last line before `place`, in microseconds.
     pub(crate) fn time_us_at(&self, place: Place) -> u64 {
-        let last = place.checked_sub(1).and_then(|last| self.lines.get(last));
-        last.map_or(0, |line| line.us)
+        place.checked_sub(1).and_then(|last| self.lines.get(last)).map_or(0, |line| line.us)
     }
 
     /// The position after all events up to and including time `at`.
@@ -176,9 +196,11 @@ impl TraceRun {
 
     /// Applies one line to `world`.
     pub(crate) fn apply_line(&self, place: Place, world: &mut World) {
-        let (ended, sent) = (self.record_ended_at(place), self.record_sent_at(place));
+        let ended = self.record_ended_at(place);
+        let sent = self.record_sent_at(place);
         let affects_state = self.lines.get(place).is_some_and(|line| line.affects_state);
-        match affects_state.then(|| self.timed_line(place)).flatten() {
+        let timed = if affects_state { self.timed_line(place) } else { None };
+        match timed {
             Some(Timed { group, line: Line::Progress { step, .. }, .. }) => {
                 for record in ended.into_iter().chain(sent) {
                     world.apply_rpc_step(group, &self.records[record], &step);
@@ -188,9 +210,7 @@ impl TraceRun {
                 if let (0, Line::Crash { server, .. }) = (group, &line) {
                     // The trace never reports how a crashed server's pending RPCs end, so drop
                     // their in-flight messages now.
-                    let is_from_other_caller =
-                        |record: &usize| self.records[*record].caller() != *server;
-                    world.in_flight.retain(is_from_other_caller);
+                    world.in_flight.retain(|record| self.records[*record].caller() != *server);
                 }
                 world.apply_event(group, &line, self.indexer.vote_encoding);
             }
@@ -199,35 +219,36 @@ impl TraceRun {
         if let Some(ended) = ended {
             world.in_flight.remove(&ended);
         }
-        let sent = sent.filter(|record| !self.records[*record].is_lost_on_send());
-        world.in_flight.extend(sent);
+        if let Some(sent) = sent
+            && !self.records[sent].is_lost_on_send()
+        {
+            world.in_flight.insert(sent);
+        }
     }
 
     /// Returns the index into `records` of the message that is sent at the trace line `place`.
     pub(crate) fn record_sent_at(&self, place: Place) -> Option<usize> {
-        let records = &self.records;
-        records.binary_search_by_key(&place, |it| it.sent.0).ok()
+        self.records.binary_search_by_key(&place, |record| record.sent.place).ok()
     }
 
     /// Returns the index into `records` of the message that is delivered or lost at the trace line
     /// `place`.
     fn record_ended_at(&self, place: Place) -> Option<usize> {
-        let found = self.ends.binary_search_by_key(&place, |(place, _)| *place);
-        found.ok().map(|at| self.ends[at].1)
+        self.ends.binary_search_by_key(&place, |(place, _)| *place).ok().map(|at| self.ends[at].1)
     }
 }
 
 impl MessageRecord {
     /// Applies a latency or hold update to an in-flight message.
-    fn update_delivery(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
+    fn update_delivery(&mut self, step: &Step<'_>, here: Stamp) {
         match *step {
             Step::Latency(us) => self.latency_us = Some(clamp_for_js(us)),
             Step::Delayed(us) => {
                 self.latency_us =
                     Some(clamp_for_js(self.latency_us.unwrap_or(0) + clamp_for_js(us)));
             }
-            Step::Held(true) => self.held = Some((now, place, Place::MAX)),
-            Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
+            Step::Held(true) => self.held = Some(Hold { start: here, end: Place::MAX }),
+            Step::Held(false) => self.held = self.held.map(|hold| Hold { end: here.place, ..hold }),
             _ => {}
         }
     }
@@ -235,8 +256,8 @@ impl MessageRecord {
     /// Returns the time at which the user paused this message, in microseconds, or `None` if it is
     /// not paused at trace position `at`.
     pub(crate) fn held_since(&self, at: Place) -> Option<u64> {
-        let (since, from, to) = self.held?;
-        (from < at && at <= to).then_some(since)
+        let Hold { start, end } = self.held?;
+        (start.place < at && at <= end).then_some(start.us)
     }
 
     /// The server that made the RPC that this message belongs to.
@@ -274,7 +295,7 @@ impl Indexer {
     fn index_line(&mut self, timed: &Timed<'_>, place: Place, records: &mut Vec<MessageRecord>) {
         // Keep time monotonic, even for a malformed file.
         self.us = self.us.max(clamp_for_js(timed.us));
-        let here = (place, self.us);
+        let here = Stamp { place, us: self.us };
         match &timed.line {
             Line::Start { server, size, .. } => {
                 self.stores.insert(store_of(*server));
@@ -307,7 +328,7 @@ impl Indexer {
                     self.vote_encoding.record_self_vote(request.from, *vote);
                 }
                 let record = MessageRecord {
-                    request: here.0,
+                    request: place,
                     request_info,
                     is_response: false,
                     from: request.from,
@@ -330,15 +351,14 @@ impl Indexer {
     }
 
     fn has_arrived(&self, rpc: u64, records: &[MessageRecord]) -> bool {
-        let latest = self.open.get(&rpc);
-        latest.is_some_and(|(record, _)| records[*record].end.is_some())
+        self.open.get(&rpc).is_some_and(|(record, _)| records[*record].end.is_some())
     }
 
     fn on_rpc_progress(
         &mut self,
         rpc: u64,
         step: &Step<'_>,
-        here: (Place, u64),
+        here: Stamp,
         records: &mut Vec<MessageRecord>,
     ) {
         let Some((at, is_cut)) = self.open.get(&rpc).copied() else {
@@ -368,20 +388,23 @@ impl Indexer {
             Step::Lost => {
                 let is_down = self.down.contains(&record.to);
                 let is_cut_now = self.blocked.contains(&(record.from, record.to));
-                let loss = match (is_cut || is_cut_now, is_down) {
-                    (true, _) => LossReason::Cut,
-                    (false, true) => LossReason::Down,
-                    (false, false) => LossReason::Random,
+                let loss = if is_cut || is_cut_now {
+                    LossReason::Cut
+                } else if is_down {
+                    LossReason::Down
+                } else {
+                    LossReason::Random
                 };
                 // If the link was cut or the receiver is down, the trace reports the loss only when
                 // the caller sees the failure. Backdate the loss to the send time, unless an
                 // earlier batch has already shown the message in flight.
-                let never_sent = (is_cut || is_down) && record.sent.0 >= self.first;
+                let never_sent = (is_cut || is_down) && record.sent.place >= self.first;
                 (if never_sent { record.sent } else { here }, Some(loss))
             }
         };
-        (records[at].end, records[at].loss) = (Some(end), loss);
-        self.ends.push((end.0, at));
+        records[at].end = Some(end);
+        records[at].loss = loss;
+        self.ends.push((end.place, at));
     }
 
     fn record_send(&mut self, rpc: u64, record: MessageRecord, records: &mut Vec<MessageRecord>) {

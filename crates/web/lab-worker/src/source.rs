@@ -18,21 +18,30 @@ pub(crate) fn source_excerpt(program: &Program, code: &Code, around: u32) -> Vec
     let Some(source) = program.files.get(&code.file) else {
         return Vec::new();
     };
-    let first = code.line.saturating_sub(around);
-    let condition = enclosing_if_line(source, code.line).filter(|_| around > 0);
-    let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
-    let numbered = (1..).zip(source.lines());
-    let near = numbered.skip_while(|(number, _)| !range.contains(number));
-    let near = near.take_while(|(number, _)| range.contains(number));
-    let line = |(number, text): (u32, &str)| SourceLine {
-        number,
-        text: text.replace('\t', TAB_SPACES).chars().take(MAX_LINE_CHARS).collect(),
-        is_marked: number == code.line,
-    };
-    let mut lines: Vec<SourceLine> = near.map(line).collect();
+    let mut first = code.line.saturating_sub(around);
+    if around > 0
+        && let Some(condition) = enclosing_if_line(source, code.line)
+    {
+        first = first.min(condition);
+    }
+    let mut lines: Vec<SourceLine> = (1..=code.line.saturating_add(around))
+        .zip(source.lines())
+        .filter(|(number, _)| *number >= first)
+        .map(|(number, text)| SourceLine {
+            number,
+            text: text.replace('\t', TAB_SPACES).chars().take(MAX_LINE_CHARS).collect(),
+            is_marked: number == code.line,
+        })
+        .collect();
     if !lines.iter().any(|line| line.is_marked) {
         return Vec::new();
     }
+    trim_excerpt(&mut lines);
+    lines
+}
+
+/// Removes the blank lines at both ends, and the indentation that all lines share.
+fn trim_excerpt(lines: &mut Vec<SourceLine>) {
     let is_empty = |line: &SourceLine| line.text.trim().is_empty();
     while lines.first().is_some_and(is_empty) {
         lines.remove(0);
@@ -40,21 +49,27 @@ pub(crate) fn source_excerpt(program: &Program, code: &Code, around: u32) -> Vec
     while lines.last().is_some_and(is_empty) {
         lines.pop();
     }
-    let full = lines.iter().filter(|line| !is_empty(line));
-    let shared = full.map(|line| indentation(&line.text)).min().unwrap_or(0);
-    for line in &mut lines {
+    let shared = lines
+        .iter()
+        .filter(|line| !is_empty(line))
+        .map(|line| indentation(&line.text))
+        .min()
+        .unwrap_or(0);
+    for line in lines {
         line.text = line.text.get(shared..).unwrap_or_default().to_owned();
     }
-    lines
 }
 
 /// The line number of the `if` whose block contains line `number`.
 fn enclosing_if_line(text: &str, number: u32) -> Option<u32> {
-    let lines = (1..=number).zip(text.lines());
-    let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
+    let mut lines: Vec<_> =
+        (1..=number).zip(text.lines()).filter(|(_, text)| !text.trim().is_empty()).collect();
     let depth = indentation(lines.pop()?.1);
-    let mut near = lines.into_iter().rev().take(MAX_CONDITION_DISTANCE);
-    let (head, text) = near.find(|(_, text)| indentation(text) < depth)?;
+    let (head, text) = lines
+        .into_iter()
+        .rev()
+        .take(MAX_CONDITION_DISTANCE)
+        .find(|(_, text)| indentation(text) < depth)?;
     text.contains("if ").then_some(head)
 }
 
@@ -66,8 +81,7 @@ fn indentation(line: &str) -> usize {
 pub(crate) fn method_lines(program: &Program, name: &str) -> Vec<SourceLine> {
     let head = format!(") {name}(");
     let mut lines = Vec::new();
-    let all = program.files.values();
-    let all = all.flat_map(|source| (1..).zip(source.lines()));
+    let all = program.files.values().flat_map(|source| (1..).zip(source.lines()));
     let is_head = |text: &str| text.starts_with("func (") && text.contains(&head);
     for (number, text) in all.skip_while(|(_, text)| !is_head(text)) {
         lines.push(SourceLine {

@@ -6,8 +6,8 @@ mod parts;
 use std::{collections::BTreeSet, rc::Rc};
 
 use lab::{
-    Bug, Cause, DiskHistory, Length, Program, Progress, ReadRunError, Refusal, RunResult, Schedule,
-    StoreHistory, Story, round_robin,
+    Bug, Cause, DiskHistory, Length, Program, ReadRunError, Refusal, RunResult, Schedule,
+    SearchProgress, StoreHistory, Story, round_robin,
 };
 use lab_protocol::{Fold, ScheduleId};
 use trace_check::{Evidence, FieldHistory, TestActions};
@@ -61,7 +61,7 @@ pub enum Kit {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Search {
     /// The results so far.
-    pub progress: Progress,
+    pub progress: SearchProgress,
     /// Whether any runs are in progress.
     pub is_running: bool,
     /// Number of workers.
@@ -144,8 +144,7 @@ impl ShownRun {
 
     /// The steps of a generated run. They no longer apply once the user has taken over.
     pub(crate) fn story(&self) -> Option<&Story> {
-        let story = self.result.as_ref()?.story.as_deref();
-        story.filter(|_| !self.is_taken_over)
+        self.result.as_ref()?.story.as_deref().filter(|_| !self.is_taken_over)
     }
 }
 
@@ -175,8 +174,11 @@ impl State {
     /// The name of the shown run's test.
     pub(crate) fn test_name(&self) -> Option<&str> {
         let shown = self.shown.as_ref()?;
-        let saved = shown.saved.as_ref().map(|saved| saved.test.as_str());
-        saved.or_else(|| self.build.as_ref()?.program.test_name(shown.schedule.test))
+        shown
+            .saved
+            .as_ref()
+            .map(|saved| saved.test.as_str())
+            .or_else(|| self.build.as_ref()?.program.test_name(shown.schedule.test))
     }
 
     /// Returns the run that is open for playback in the cluster diagram. When an event removes that
@@ -194,7 +196,8 @@ impl State {
     /// Returns a run that exposes the same bug as the shown run, but sooner or with fewer faults.
     pub(crate) fn shorter_run(&self) -> Option<(Length, Schedule)> {
         let shown = self.shown.as_ref().filter(|shown| shown.saved.is_none())?;
-        let (length, cause) = (shown.result.as_ref()?.length, shown.cause.as_ref()?);
+        let length = shown.result.as_ref()?.length;
+        let cause = shown.cause.as_ref()?;
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         let bug = bugs.iter().find(|bug| bug.cause.is_same_bug(cause))?;
         Some(bug.shortest).filter(|(shortest, _)| *shortest < length)
@@ -205,8 +208,7 @@ impl State {
     pub(crate) fn next_failed_run(&self) -> Option<Schedule> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
         let all = round_robin(bugs.iter().map(Bug::runs));
-        let shown = self.shown.as_ref();
-        let shown = shown.filter(|shown| shown.saved.is_none())?.schedule;
+        let shown = self.shown.as_ref().filter(|shown| shown.saved.is_none())?.schedule;
         let at = all.iter().position(|run| *run == shown);
         let next = at.map_or(0, |at| (at + 1) % all.len());
         all.get(next).copied().filter(|next| *next != shown)
@@ -216,7 +218,7 @@ impl State {
 impl Search {
     /// Estimated wall-clock milliseconds remaining, or `None` before the first result.
     pub(crate) fn remaining_ms(&self) -> Option<u64> {
-        let Progress { runs, planned, spent_ms, .. } = self.progress;
+        let SearchProgress { runs, planned, spent_ms, .. } = self.progress;
         let left = u64::from(planned.saturating_sub(runs));
         let workers = u64::from(self.workers.max(1));
         (spent_ms * left).checked_div(u64::from(runs) * workers)
@@ -225,10 +227,12 @@ impl Search {
     /// Whether each selected test of the lab has run at least once. The extra test that raftkit
     /// adds is not counted.
     pub(crate) fn has_run_all_tests(&self) -> bool {
-        let tests = &self.progress.tests;
         let added = self.progress.added.map(usize::from);
-        let mut others = self.progress.selected_tests();
-        !tests.is_empty() && others.all(|(nth, test)| test.runs() > 0 || Some(nth) == added)
+        !self.progress.tests.is_empty()
+            && self
+                .progress
+                .selected_tests()
+                .all(|(nth, test)| test.runs() > 0 || Some(nth) == added)
     }
 
     /// Whether all planned runs are done.

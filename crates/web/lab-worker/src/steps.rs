@@ -1,6 +1,6 @@
 //! Builds the step-by-step explanation of a failed run.
 
-use lab::{Cause, Crash, Waiting};
+use lab::{Cause, Crash};
 use lab_protocol::view::Text;
 use protocol::lab::KeyMoment;
 use trace_check::{Code, Moment};
@@ -43,17 +43,16 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
     };
     let mut steps: Vec<Step> = cause.moments().iter().enumerate().map(moment).collect();
     match cause {
-        Cause::Standstill(still) => steps.push(Step {
-            title: still.summary().into(),
-            us: Some(still.since_us),
+        Cause::Standstill(stall) => steps.push(Step {
+            title: stall.summary().into(),
+            us: Some(stall.since_us),
             server: None,
             is_proof: false,
-            code: still.location().cloned(),
+            code: stall.location().cloned(),
             moment: None,
         }),
         Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) => {
-            let waits = |one: &Waiting| at(one.title().into(), &one.code);
-            steps.extend(waiting.iter().map(waits));
+            steps.extend(waiting.iter().map(|blocked| at(blocked.title().into(), &blocked.code)));
         }
         Cause::Crash(Crash::Panic { message, code }) => {
             steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
@@ -70,8 +69,7 @@ pub(crate) fn build_steps(cause: &Cause) -> Vec<Step> {
 /// source line of `cause`, and then the last step.
 pub(crate) fn initial_step_index(steps: &[Step], cause: &Cause) -> Option<usize> {
     let last = |is_match: &dyn Fn(&Step) -> bool| {
-        let mut steps = steps.iter();
-        steps.rposition(|step| step.us.is_some() && is_match(step))
+        steps.iter().rposition(|step| step.us.is_some() && is_match(step))
     };
     last(&|step| step.is_proof)
         .or_else(|| last(&|step| step.code.is_some() && step.code.as_ref() == cause.code()))

@@ -30,20 +30,20 @@ impl TraceRun {
         frame.settings.preset = Preset::TinyKv;
         // The trace does not include the split threshold, so leave it unset.
         frame.settings.region_max_bytes = 0;
-        let regions = &mut frame.regions;
-        regions.sort_by(|a, b| a.region.start.cmp(&b.region.start));
+        frame.regions.sort_by(|a, b| a.region.start.cmp(&b.region.start));
         for (id, shown) in self.stores().iter().zip(&mut frame.stores) {
-            let is_up = match world.runs_peer_on(*id) {
-                true => Some(true),
-                false => self.history.is_up(*id, frame.now.get()),
+            let is_up = if world.runs_peer_on(*id) {
+                Some(true)
+            } else {
+                self.history.is_up(*id, frame.now.get())
             };
-            let life = match is_up {
-                Some(true) => ProcessStatus::Up,
-                Some(false) => ProcessStatus::Crashed,
-                None => continue,
+            let Some(is_up) = is_up else {
+                continue;
             };
-            if shown.life != life {
-                (shown.life, shown.peer) = (life, None);
+            let status = if is_up { ProcessStatus::Up } else { ProcessStatus::Crashed };
+            if shown.life != status {
+                shown.life = status;
+                shown.peer = None;
             }
         }
     }
@@ -52,25 +52,29 @@ impl TraceRun {
     /// the trace recording it, so a message with no recorded outcome counts as in flight only until
     /// its expected arrival time.
     pub(crate) fn is_in_flight(&self, record: &MessageRecord, now: VirtualTime) -> bool {
-        let due = record.sent.1 + record.latency_us.unwrap_or(INSTANT_LATENCY_US);
+        let due = record.sent.us + record.latency_us.unwrap_or(INSTANT_LATENCY_US);
         !self.is_tinykv() || record.end.is_some() || now.get() <= due
     }
 
     /// Store crashes and restarts, and the user's region operations, in no particular order.
     pub(crate) fn store_actions(&self) -> impl Iterator<Item = (VirtualTime, Place, Action)> {
-        let lives = self.history.status_changes.iter().filter_map(|change| {
+        let status_changes = self.history.status_changes.iter().filter_map(|change| {
             let before = self.history.is_up(change.store, change.us.saturating_sub(1));
             let store = store_id(change.store);
-            let action = match change.is_up {
-                true => before.map(|_| Action::Start { store })?,
-                false => Action::Crash { store },
+            let action = if change.is_up {
+                before.map(|_| Action::Start { store })?
+            } else {
+                Action::Crash { store }
             };
             Some((change.us, action))
         });
-        let operations = self.history.operations.iter();
-        let operations = operations.filter(|item| !matches!(item.action, Action::Submit { .. }));
-        let operations = operations.map(|item| (item.started_us, item.action.clone()));
-        lives.chain(operations).map(|(us, action)| {
+        let operations = self
+            .history
+            .operations
+            .iter()
+            .filter(|operation| !matches!(operation.action, Action::Submit { .. }))
+            .map(|operation| (operation.started_us, operation.action.clone()));
+        status_changes.chain(operations).map(|(us, action)| {
             let at = VirtualTime::new(clamp_for_js(us));
             (at, self.position_after_time(at), action)
         })
@@ -90,11 +94,11 @@ impl TraceRun {
     /// Attributes a linearizability violation to the store that sent the wrong response, because
     /// the checker only knows which client received it.
     pub(crate) fn attribute_to_store(&self, mut violation: Violation) -> Violation {
-        let is_match = |us: u64| us == violation.moment.at.get();
-        let mut operations = self.history.operations.iter();
-        let wrong = operations.rfind(|item| item.end.as_ref().is_some_and(|end| is_match(end.us)));
         if violation.invariant == Invariant::Linearizable
-            && let Some((_, last_store)) = wrong.and_then(|item| item.attempts.last())
+            && let Some(operation) = self.history.operations.iter().rfind(|operation| {
+                operation.end.as_ref().is_some_and(|end| end.us == violation.moment.at.get())
+            })
+            && let Some((_, last_store)) = operation.attempts.last()
         {
             violation.store = store_id(*last_store);
         }

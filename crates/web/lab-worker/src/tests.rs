@@ -409,7 +409,8 @@ const EXAMPLE_RUN: &[u8] = include_bytes!("../../../../www/lab.example.run");
 fn run_is_shown_before_its_trace_is_indexed() {
     let mut worker = Worker::new();
     worker.open_example();
-    let has_fields = |run: &view::Run| run.panels.iter().any(|it| matches!(it, Panel::Fields(_)));
+    let has_fields =
+        |run: &view::Run| run.panels.iter().any(|panel| matches!(panel, Panel::Fields(_)));
     let fields: Vec<bool> = worker.take_run_views().iter().map(has_fields).collect();
     assert_eq!(fields, [false, true]);
 }

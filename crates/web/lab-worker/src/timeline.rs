@@ -23,8 +23,9 @@ impl TraceRun {
     /// groups never include messages. They let the timeline show these groups on demand.
     pub(crate) fn timeline_frames(&self, focus: Place, group: u32) -> Vec<Frame> {
         let groups = self.world_at(self.end_position()).groups;
-        let others = groups.keys().filter(|other| **other != group);
-        let mut frames: Vec<Frame> = others
+        let mut frames: Vec<Frame> = groups
+            .keys()
+            .filter(|other| **other != group)
             .take(MAX_OTHER_GROUPS)
             .flat_map(|other| self.timeline_frames_near(focus, *other, 0..0))
             .collect();
@@ -37,19 +38,19 @@ impl TraceRun {
     fn timeline_frames_near(&self, focus: Place, group: u32, near: Range<usize>) -> Vec<Frame> {
         let places = self.sample_positions(focus, &near);
         let mut world = World::default();
-        let (mut applied, mut since) = (0, 0);
+        let mut applied = 0;
         let mut frames = Vec::with_capacity(places.len());
         for place in places {
             for line in applied..place {
                 self.apply_line(line, &mut world);
             }
-            applied = place;
-            let mut frame = self.build_base_frame(&world, self.playback_point_at(place), group);
+            let at = self.playback_point_at(place);
+            let mut frame = self.build_base_frame(&world, at, group);
             let ended = self.ends.partition_point(|(end, _)| *end < place);
             if near.contains(&ended) {
-                self.add_messages(&mut frame, &world, self.playback_point_at(place), since);
+                self.add_messages(&mut frame, &world, at, applied);
             }
-            since = place;
+            applied = place;
             frames.push(frame);
         }
         frames
@@ -63,8 +64,7 @@ impl TraceRun {
         keep_positions_nearest_focus(&mut changes, focus);
         let near = near.start..near.end.min(self.ends.len());
         let ends = self.ends.get(near).unwrap_or_default();
-        let crowded = ends.iter().step_by(MAX_FRAME_ARRIVALS / 2);
-        changes.extend(crowded.map(|(place, _)| place + 1));
+        changes.extend(ends.iter().step_by(MAX_FRAME_ARRIVALS / 2).map(|(place, _)| place + 1));
         changes.extend([start, self.end_position()]);
         changes.retain(|place| *place >= start);
         changes.sort_unstable();

@@ -109,9 +109,12 @@ impl ShownRun {
 
     /// Discards the data that [`Self::index_trace`] derives.
     fn clear_index(&mut self) {
-        (self.fields, self.actions) = (FieldHistory::default(), TestActions::default());
-        (self.stores, self.disks) = (StoreHistory::default(), DiskHistory::default());
-        (self.output, self.bytes_read) = (Vec::new(), None);
+        self.fields = FieldHistory::default();
+        self.actions = TestActions::default();
+        self.stores = StoreHistory::default();
+        self.disks = DiskHistory::default();
+        self.output = Vec::new();
+        self.bytes_read = None;
     }
 
     /// Indexes the lines of `trace` that were added since the last call: test actions, field
@@ -153,7 +156,7 @@ impl State {
     fn apply_event(&mut self, event: Event) -> Option<Effect> {
         match event {
             Event::Command(command) => return self.handle_command(command),
-            Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
+            Event::Chosen(file) => self.start_opening(file),
             Event::Opened(program) => self.on_program_opened(program),
             Event::Refused(refusal) => {
                 let name = self.opening.take().map(|file| file.name);
@@ -169,28 +172,31 @@ impl State {
             }
             Event::Ran(result) => {
                 // The user may have opened another run since this one was requested.
-                let shown = self.shown.as_ref().filter(|shown| !shown.is_staged)?;
-                return (shown.schedule == result.schedule)
-                    .then(|| self.on_run_finished(result))?;
+                let shown = self.shown.as_ref()?;
+                if !shown.is_staged && shown.schedule == result.schedule {
+                    return self.on_run_finished(result);
+                }
             }
             Event::Read(run) => return self.open_saved_run(run),
             Event::Lesson(run) => {
-                let effect = self.open_saved_run(run);
-                let shown = self.shown.as_mut().filter(|_| effect.is_some())?;
-                shown.lesson = Some(Lesson::default());
-                return effect;
+                let effect = self.open_saved_run(run)?;
+                self.shown.as_mut()?.lesson = Some(Lesson::default());
+                return Some(effect);
             }
             Event::Visible(is_visible) => {
                 self.is_hidden = !is_visible;
-                let resumes = is_visible && std::mem::take(&mut self.resumes);
-                let resume = resumes.then_some(Effect::Task(Task::Resume(0)));
-                return resume.or_else(|| self.pause_if_hidden());
+                if is_visible && std::mem::take(&mut self.resumes) {
+                    return Some(Effect::Task(Task::Resume(0)));
+                }
+                return self.pause_if_hidden();
             }
             Event::Kit(kit) => return self.on_kit_changed(kit),
             Event::KitFetched(kit) => {
                 self.failure = kit.is_none().then_some(Failure::NoKit);
-                let (name, bytes) = (KIT_FILE.to_owned(), kit?);
-                return Some(Effect::Reply(FromLab::Save { name, bytes }));
+                return Some(Effect::Reply(FromLab::Save {
+                    name: KIT_FILE.to_owned(),
+                    bytes: kit?,
+                }));
             }
         }
         None
@@ -211,24 +217,30 @@ impl State {
 
     /// Pauses the search while the lab page is hidden, to leave the CPU to the simulated cluster.
     fn pause_if_hidden(&mut self) -> Option<Effect> {
-        let pauses = self.is_hidden && self.build.as_ref()?.search.is_running;
-        self.resumes |= pauses;
-        pauses.then_some(Effect::Task(Task::Stop))
+        if !self.is_hidden || !self.build.as_ref()?.search.is_running {
+            return None;
+        }
+        self.resumes = true;
+        Some(Effect::Task(Task::Stop))
     }
 
     /// Updates the state after the page closes the playback view. A test run stays open, because
     /// its summary is useful without playback. Other kinds of run are closed.
     pub(crate) fn on_stage_closed(&mut self) {
         let was_open = self.playback_run_mut().and_then(|shown| shown.stage_us.take());
-        let is_test = |it: &ShownRun| it.lesson.is_none() && !it.is_interactive;
-        self.shown.take_if(|it| was_open.is_some() && !is_test(it));
+        let is_test = |shown: &ShownRun| shown.lesson.is_none() && !shown.is_interactive;
+        self.shown.take_if(|shown| was_open.is_some() && !is_test(shown));
     }
 
     /// Starts loading a saved run that is bundled with the site.
     fn fetch_bundled_run(&mut self, name: &'static str) -> Effect {
-        let file = File { name: name.to_owned(), ..File::default() };
-        (self.opening, self.failure) = (Some(file), None);
+        self.start_opening(File { name: name.to_owned(), ..File::default() });
         Effect::Task(Task::Fetch(name))
+    }
+
+    fn start_opening(&mut self, file: File) {
+        self.opening = Some(file);
+        self.failure = None;
     }
 
     /// Shows a saved run. Any active search continues.
@@ -252,12 +264,15 @@ impl State {
 
     /// Serializes the shown run, and returns the message that asks the page to save it as a file.
     pub(crate) fn export_run(&self, with_output: bool, trace: &[u8]) -> Option<FromLab> {
-        let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
+        let shown = self.shown.as_ref()?;
+        let test = self.test_name()?.to_owned();
         let mut result = shown.result.as_deref()?.clone();
-        result.lines = shown.sharded.as_ref().map_or(trace, |it| &it.trace).to_vec();
+        result.lines = shown.sharded.as_ref().map_or(trace, |sharded| &sharded.trace).to_vec();
         if shown.is_taken_over {
             // Clear the verdict, because it applies only to the original test run.
-            (result.cause, result.reason, result.has_passed) = (None, None, false);
+            result.cause = None;
+            result.reason = None;
+            result.has_passed = false;
             result.story = None;
             result.context = lab::FailureContext::default();
         }
@@ -270,19 +285,20 @@ impl State {
         let shown = self.shown.as_mut()?;
         shown.is_staged = true;
         shown.cause = result.cause.clone().or(shown.cause.take());
-        let (mut lines, schedule) = (std::mem::take(&mut result.lines), result.schedule);
+        let mut lines = std::mem::take(&mut result.lines);
+        let schedule = result.schedule;
         let sharded = ShardedRun::extract(&mut lines, shown.cause.as_ref());
         shown.evidence = extract_evidence(&lines, shown.cause.as_ref().map_or(&[], Cause::moments));
-        let entry = shown.evidence.iter().rev().find_map(|one| one.as_ref()?.entry);
+        let entry = shown.evidence.iter().rev().find_map(|evidence| evidence.as_ref()?.entry);
         let end = VirtualTime::new(result.virtual_ms * 1_000);
         let cause = shown.cause.as_ref();
         let steps = cause.map(steps::build_steps).unwrap_or_default();
-        let first = cause.and_then(|cause| steps::initial_step_index(&steps, cause));
-        let first = first.and_then(|nth| steps::timeline_markers(&steps[nth..=nth]).pop());
+        let first = cause
+            .and_then(|cause| steps::initial_step_index(&steps, cause))
+            .and_then(|nth| steps::timeline_markers(&steps[nth..=nth]).pop());
         shown.result = Some(result);
-        let is_own = shown.saved.is_none();
-        let build = self.build.as_ref().filter(|_| is_own);
-        let is_interactive = build.is_some_and(|build| build.program.is_interactive);
+        let is_interactive = shown.saved.is_none()
+            && self.build.as_ref().is_some_and(|build| build.program.is_interactive);
         let watch = Watch {
             moments: steps::timeline_markers(&steps),
             at: first.map_or(end, |first| first.at),

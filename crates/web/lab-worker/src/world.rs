@@ -39,27 +39,32 @@ impl Server {
 
     /// The leader of the server's current term, if known.
     pub(crate) fn leader(&self) -> Option<u32> {
-        let known = self.follows.filter(|(_, term)| *term == self.state.term);
-        known.map(|(leader, _)| leader)
+        self.follows.filter(|(_, term)| *term == self.state.term).map(|(leader, _)| leader)
     }
 
     /// The first index in the server's log. Earlier entries are covered by its snapshot.
     pub(crate) fn first_index(&self) -> u64 {
-        let first = self.state.log.terms.first().map(|(index, _)| *index);
-        first.unwrap_or(self.state.log.last + 1).max(1)
+        self.state
+            .log
+            .terms
+            .first()
+            .map(|(index, _)| *index)
+            .unwrap_or(self.state.log.last + 1)
+            .max(1)
     }
 
     fn start(&mut self) {
         self.state.clear_volatile_state();
-        (self.starts, self.is_up) = (self.starts + 1, true);
-        (self.campaign, self.follows) = (None, None);
+        self.starts += 1;
+        self.is_up = true;
+        self.campaign = None;
+        self.follows = None;
         self.votes.clear();
     }
 
     fn apply_state(&mut self, line: &StateLine<'_>, encoding: VoteEncoding) {
         let known = &self.state;
-        let vote = line.vote.and_then(|vote| encoding.decode_vote(vote));
-        let vote = vote.map(store_of);
+        let vote = line.vote.and_then(|vote| encoding.decode_vote(vote)).map(store_of);
         let is_new = line.term != known.term || vote != self.voted_for;
         let has_grown = line.last > Some(known.log.last) || line.commit > known.commit.or(Some(0));
         if is_new && vote == Some(store_of(line.server)) {
@@ -86,10 +91,12 @@ impl Server {
 
 /// Applies [`clamp_for_js`] to every index.
 fn clamp_indexes(mut state: ServerState) -> ServerState {
-    let starts = state.log.terms.iter_mut().map(|(index, _)| index);
-    let indexes = [&mut state.commit, &mut state.applied, &mut state.last];
-    let indexes = indexes.into_iter().flatten().chain([&mut state.log.last]);
-    for index in indexes.chain(starts) {
+    let indexes = [&mut state.commit, &mut state.applied, &mut state.last]
+        .into_iter()
+        .flatten()
+        .chain([&mut state.log.last])
+        .chain(state.log.terms.iter_mut().map(|(index, _)| index));
+    for index in indexes {
         *index = clamp_for_js(*index);
     }
     state
@@ -126,10 +133,9 @@ pub(crate) struct World {
 impl World {
     /// Returns `(is_up, is_leader, is_candidate, term)` for each server, as shown on the timeline.
     pub(crate) fn server_statuses(&self) -> impl Iterator<Item = (bool, bool, bool, u64)> {
-        let role =
-            |one: &Server| (one.is_up, one.state.is_leader(), one.is_candidate(), one.state.term);
-        let servers = self.groups.values().flat_map(|group| &group.servers);
-        servers.map(role)
+        self.groups.values().flat_map(|group| &group.servers).map(|server| {
+            (server.is_up, server.state.is_leader(), server.is_candidate(), server.state.term)
+        })
     }
 
     /// The peer of `group` on `store`. It may never have started.
@@ -139,9 +145,10 @@ impl World {
 
     /// The peers on `store` that have started, with their groups.
     pub(crate) fn peers_on(&self, store: u32) -> impl Iterator<Item = (u32, &Server)> {
-        let groups = self.groups.keys();
-        let peers = groups.filter_map(move |group| Some((*group, self.server(*group, store)?)));
-        peers.filter(|(_, server)| server.starts > 0)
+        self.groups
+            .keys()
+            .filter_map(move |group| Some((*group, self.server(*group, store)?)))
+            .filter(|(_, server)| server.starts > 0)
     }
 
     pub(crate) fn runs_peer_on(&self, store: u32) -> bool {
@@ -179,9 +186,11 @@ impl World {
             Line::Start { server, .. } => {
                 self.server_mut(group, *server).start();
                 let region = self.groups.entry(group).or_default();
-                if let Some((keys, epoch)) = self.split.as_ref().filter(|_| region.epoch == (0, 0))
+                if let Some((keys, epoch)) = &self.split
+                    && region.epoch == (0, 0)
                 {
-                    (region.keys, region.epoch) = (keys.clone(), *epoch);
+                    region.keys = keys.clone();
+                    region.epoch = *epoch;
                 }
             }
             Line::Crash { server, .. } => self.server_mut(group, *server).is_up = false,
@@ -218,9 +227,11 @@ impl World {
             }
             Saved::Region { version, conf, keys: (from, to), .. } => {
                 let region = self.groups.entry(group).or_default();
-                if (version, conf) >= (region.epoch.1, region.epoch.0) {
-                    if region.epoch.1 > 0 && region.keys.1 != to {
-                        let split_off = (to.to_owned(), std::mem::take(&mut region.keys.1));
+                let (known_conf, known_version) = region.epoch;
+                if (version, conf) >= (known_version, known_conf) {
+                    let (_, known_end) = &mut region.keys;
+                    if known_version > 0 && known_end != to {
+                        let split_off = (to.to_owned(), std::mem::take(known_end));
                         self.split = Some((split_off, (conf, version)));
                     }
                     region.epoch = (conf, version);
@@ -250,7 +261,7 @@ impl World {
                 let from = store_of(record.from);
                 if let Some(granted) = reply.is_success(kind)
                     && term == server.campaign
-                    && !server.votes.iter().any(|(one, _)| *one == from)
+                    && !server.votes.iter().any(|(voter, _)| *voter == from)
                 {
                     server.votes.push((from, granted));
                 }

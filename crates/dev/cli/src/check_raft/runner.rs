@@ -29,20 +29,23 @@ impl Runner {
     /// Starts Node with the runner in `dir` and the user's `program`, and returns the program's
     /// metadata too.
     pub(super) fn start(dir: &Path, program: &Path) -> Result<(Self, Program)> {
-        let bytes = std::fs::read(program);
-        let bytes = bytes.with_context(|| format!("cannot read {}", program.display()))?;
-        let mut command = Command::new("node");
-        command.args(["--input-type=module", "--eval", LAUNCHER_SCRIPT, "--"]);
-        command.arg(dir).arg(program);
-        command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut process =
-            command.spawn().context("cannot start `node`: install Node 20 or later")?;
+        let bytes =
+            std::fs::read(program).with_context(|| format!("cannot read {}", program.display()))?;
+        let mut process = Command::new("node")
+            .args(["--input-type=module", "--eval", LAUNCHER_SCRIPT, "--"])
+            .arg(dir)
+            .arg(program)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .context("cannot start `node`: install Node 20 or later")?;
         let (Some(mut stdin), Some(mut output)) = (process.stdin.take(), process.stdout.take())
         else {
             bail!("cannot connect to Node's stdin or stdout");
         };
         let (sender, responses) = channel();
-        send_request(&mut stdin, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
+        send_request(&mut stdin, &limit_memory(&bytes))
+            .context("Node exited before it read the program: install Node 20 or later")?;
         thread::spawn(move || {
             while let Some(response) = read_response(&mut output) {
                 if sender.send(response).is_err() {
@@ -59,7 +62,9 @@ impl Runner {
         };
         match opened {
             Ok(program) => Ok((runner, program)),
-            Err(Refusal::NoModule) => bail!("{name} is not a WebAssembly module"),
+            Err(Refusal::NoModule) => {
+                bail!("{name} is not a WebAssembly module: pass the file that raftkit.go wrote")
+            }
             Err(Refusal::NoKit) => {
                 bail!("{name} was not built by raftkit.go: run `go run raftkit.go ./raft` first")
             }
@@ -67,7 +72,7 @@ impl Runner {
                 bail!("{name} was built by another version of raftkit.go: download it again")
             }
             Err(Refusal::Forbidden(function)) => {
-                bail!("{name} imports `{function}`, which is not allowed")
+                bail!("{name} imports `{function}`, which is not allowed: remove its uses")
             }
         }
     }
@@ -81,11 +86,12 @@ impl Runner {
     ) -> Option<RunResult> {
         send_request(&mut self.stdin, &codec::encode(request)).ok()?;
         loop {
-            let left = deadline.map_or(Some(Duration::MAX), |deadline| {
-                deadline.checked_duration_since(Instant::now())
-            });
-            let response = self.responses.recv_timeout(left?.min(RESPONSE_TIMEOUT));
-            if let FromRunner::Done(result) = response.ok()? {
+            let left = match deadline {
+                Some(deadline) => deadline.checked_duration_since(Instant::now())?,
+                None => Duration::MAX,
+            };
+            let response = self.responses.recv_timeout(left.min(RESPONSE_TIMEOUT)).ok()?;
+            if let FromRunner::Done(result) = response {
                 return Some(*result);
             }
         }

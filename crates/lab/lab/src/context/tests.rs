@@ -237,7 +237,7 @@ fn rare_violation_is_not_the_cause_of_a_frequent_panic() {
     let both = [TERM_DECREASES, &panic].concat();
     let follows = |panics| {
         let bugs = search(&[vec![&*both], vec![&*panic; panics]].concat());
-        let bug = bugs.iter().find(|it| !matches!(it.cause, crate::Cause::Rule(_)));
+        let bug = bugs.iter().find(|bug| !matches!(bug.cause, crate::Cause::Rule(_)));
         let related = bug.expect("the panic should be a bug").related_failures(&bugs);
         !related.is_empty()
     };
@@ -356,7 +356,7 @@ fn blocked_goroutine_explains_only_a_stall() {
              {{\"us\":{us},\"blocked\":0,\"state\":\"{state}\",\"at\":\"raft.go:3\"}}\n\
              --- FAIL: TestA\n"
         );
-        run(number, &output).cause.map(|it| en(&it.summary_with_line()))
+        run(number, &output).cause.map(|cause| en(&cause.summary_with_line()))
     };
     let blocked = Some("A blocked goroutine stalls the cluster (raft.go:3)".to_owned());
     assert_eq!(kind(1, 5_000_000, "chan send"), blocked);
@@ -389,7 +389,7 @@ fn lowercase_field_is_blamed_only_if_test_fails() {
         let warning = "labgob error: lower-case field term of Entry in RPC will break your Raft";
         observer.read(format!("{warning}\n--- {end}: TestA\n").as_bytes());
         let cause = observer.finish(&End::Exit(code), 10).cause;
-        cause.map(|it| en(&it.summary_with_line()))
+        cause.map(|cause| en(&cause.summary_with_line()))
     };
     let expected = "A message or the persisted state has a lowercase field (raft.go:5)";
     assert_eq!(cause("FAIL", 1).as_deref(), Some(expected));
@@ -492,7 +492,7 @@ fn broken_rule_explains_only_a_failed_unit_test() {
         observer.read(end.as_bytes());
         let result = observer.finish(&End::Exit(u32::from(!end.contains("PASS"))), 0);
         let all = result.cause.iter().chain(&result.context.consequences);
-        all.map(|it| en(&it.summary_with_line())).collect::<Vec<_>>()
+        all.map(|cause| en(&cause.summary_with_line())).collect::<Vec<_>>()
     };
     let (rules, failed) = (["terms-old", "votes-response"], "--- FAIL: TestA\n");
     assert!(describe(&rules, "--- PASS: TestA\n").is_empty());

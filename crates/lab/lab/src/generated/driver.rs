@@ -44,13 +44,21 @@ pub(crate) struct Driver {
     leaders: BTreeMap<(u32, u32), u64>,
     /// The Raft groups in order of creation.
     groups: Vec<u32>,
-    /// The newest configuration version of each region, and the stores of its peers.
-    members: BTreeMap<RegionId, (u64, Vec<u64>)>,
+    /// The newest configuration of each region.
+    members: BTreeMap<RegionId, Members>,
     /// The crashed servers, in the order in which they crashed.
     down: Vec<StoreId>,
     /// The server that has crashed for the rest of the run.
     lost: Option<StoreId>,
     is_cut: bool,
+}
+
+/// A configuration of a region.
+#[derive(Debug, Default)]
+struct Members {
+    conf_version: u64,
+    /// The stores of the region's peers.
+    stores: Vec<u64>,
 }
 
 impl Driver {
@@ -95,13 +103,19 @@ impl Driver {
             Line::State(state) if state.is_leader() => {
                 self.leaders.insert((group, state.server), state.term);
             }
-            Line::State(state) => drop(self.leaders.remove(&(group, state.server))),
-            Line::Crash { server, .. } => drop(self.leaders.remove(&(group, *server))),
+            Line::State(state) => {
+                self.leaders.remove(&(group, state.server));
+            }
+            Line::Crash { server, .. } => {
+                self.leaders.remove(&(group, *server));
+            }
             Line::Store(line) => {
                 if let Saved::Region { conf, stores, .. } = &line.saved {
                     let known = self.members.entry(RegionId::new(group.into())).or_default();
-                    if let Some(stores) = stores.as_ref().filter(|_| *conf > known.0) {
-                        *known = (*conf, stores.clone());
+                    if let Some(stores) = stores
+                        && *conf > known.conf_version
+                    {
+                        *known = Members { conf_version: *conf, stores: stores.clone() };
                     }
                 }
             }
@@ -117,27 +131,24 @@ impl Driver {
             return SLICE_US;
         }
         let next = self.story.plan.steps.get(self.done);
-        let due = *self.last_us.get_or_insert(now) + next.map_or(REST_US, |(pause, _)| *pause);
+        let pause_us = next.map_or(REST_US, |(pause_us, _)| *pause_us);
+        let due = *self.last_us.get_or_insert(now) + pause_us;
         if now < due {
             return u32::try_from(due - now).map_or(SLICE_US, |left| left.min(SLICE_US));
         }
-        let lines = match next.cloned() {
-            Some((_, action)) => {
-                (self.done, self.last_us) = (self.done + 1, Some(due));
-                self.resolve(action).and_then(|action| {
-                    let lines = self.encode(&action)?;
-                    self.story.steps.push((now + EFFECT_US, action));
-                    Some(lines)
-                })
+        // If the program has ended, it ignores the orders, and its next step reports the end.
+        if let Some((_, action)) = next.cloned() {
+            self.done += 1;
+            self.last_us = Some(due);
+            if let Some(action) = self.resolve(action)
+                && let Some(orders) = self.encode(&action)
+            {
+                self.story.steps.push((now + EFFECT_US, action));
+                machine.send_orders(&orders);
             }
-            None => {
-                self.story.recovery_us = Some(now + EFFECT_US);
-                Some(self.recovery_commands())
-            }
-        };
-        if let Some(lines) = lines {
-            // If the program has ended, its next step reports that.
-            machine.send_orders(&lines);
+        } else {
+            self.story.recovery_us = Some(now + EFFECT_US);
+            machine.send_orders(&self.recovery_commands());
         }
         MIN_PAUSE_US
     }
@@ -154,17 +165,19 @@ impl Driver {
         if planned != LEADER {
             return self.servers().nth(usize::try_from(planned.get() - 1).ok()?);
         }
-        let leaders = self.leaders.iter();
-        let first = leaders.filter(|((group, _), _)| Some(group) == self.groups.first());
-        let ((_, peer), _) = first.max_by_key(|(_, term)| **term)?;
+        let first_group = self.groups.first()?;
+        let ((_, peer), _) = self
+            .leaders
+            .iter()
+            .filter(|((group, _), _)| group == first_group)
+            .max_by_key(|(_, term)| **term)?;
         Some(StoreId::new(store_of(*peer).into()))
     }
 
     /// A leader that has not yet learned of its successor.
     fn stale_leader(&self) -> Option<StoreId> {
-        let leaders = || self.leaders.iter();
-        let ((_, peer), _) = leaders().find(|((group, _), term)| {
-            leaders().any(|((other, _), newer)| other == group && newer > *term)
+        let ((_, peer), _) = self.leaders.iter().find(|((group, _), term)| {
+            self.leaders.iter().any(|((other, _), other_term)| other == group && other_term > *term)
         })?;
         Some(StoreId::new(store_of(*peer).into()))
     }
@@ -178,39 +191,46 @@ impl Driver {
     /// The planned server if it has a peer of `region`, or else the next one that does. With
     /// `has_peer` unset, it looks for a server without a peer instead.
     fn nearest(&self, planned: StoreId, region: RegionId, has_peer: bool) -> Option<StoreId> {
-        let (planned, (_, stores)) = (self.server(planned)?, self.members.get(&region)?);
-        let servers = self.servers().filter(|it| stores.contains(&it.get()) == has_peer);
-        servers.min_by_key(|it| (*it < planned, *it))
+        let planned = self.server(planned)?;
+        let stores = &self.members.get(&region)?.stores;
+        self.servers()
+            .filter(|server| stores.contains(&server.get()) == has_peer)
+            .min_by_key(|server| (*server < planned, *server))
     }
 
     /// Replaces the placeholders in a step. Returns `None` if the step would have no effect.
     fn resolve(&mut self, mut action: Action) -> Option<Action> {
         match &mut action {
             Action::Crash { store } => {
-                let is_up = |it: &StoreId| !self.down.contains(it) && self.lost != Some(*it);
-                *store = self.server(*store).filter(is_up)?;
+                *store = self.server(*store)?;
+                if self.down.contains(store) || self.lost == Some(*store) {
+                    return None;
+                }
                 self.down.push(*store);
             }
             Action::Start { store } => {
                 // The matching crash may have hit the leader instead of this server.
                 let planned = self.server(*store);
-                let nth = self.down.iter().position(|it| Some(*it) == planned);
+                let nth = self.down.iter().position(|server| Some(*server) == planned);
                 *store = *self.down.get(nth.unwrap_or(0))?;
-                self.down.retain(|it| it != store);
+                self.down.retain(|server| server != store);
             }
             Action::Partition { groups } => {
                 let mut rest: Vec<StoreId> = self.servers().collect();
                 for group in groups.iter_mut() {
-                    let servers = group.iter().map(|it| self.server(*it));
-                    let servers: Vec<StoreId> = servers.collect::<Option<_>>()?;
-                    *group = rest.extract_if(.., |it| servers.contains(it)).collect();
+                    let servers: Vec<StoreId> =
+                        group.iter().map(|planned| self.server(*planned)).collect::<Option<_>>()?;
+                    *group = rest.extract_if(.., |server| servers.contains(server)).collect();
                 }
-                groups.extend((!rest.is_empty()).then_some(rest));
+                if !rest.is_empty() {
+                    groups.push(rest);
+                }
                 self.is_cut = true;
             }
             Action::Block { ways } if !ways.is_empty() => {
                 for (from, to) in ways {
-                    (*from, *to) = (self.server(*from)?, self.server(*to)?);
+                    *from = self.server(*from)?;
+                    *to = self.server(*to)?;
                 }
                 self.is_cut = true;
             }
@@ -219,7 +239,7 @@ impl Driver {
             }
             Action::Set { name, value } if name == LOST_SERVER => {
                 self.lost = Some(self.server(StoreId::new(*value))?);
-                self.down.retain(|it| Some(*it) != self.lost);
+                self.down.retain(|server| Some(*server) != self.lost);
             }
             Action::Operator {
                 request: OperatorRequest::AddPeer { .. } | OperatorRequest::RemovePeer { .. },
@@ -243,7 +263,7 @@ impl Driver {
 
     fn encode(&self, action: &Action) -> Option<String> {
         if let Action::Set { name, value } = action
-            && let Some((_, command)) = PLAN_COMMANDS.iter().find(|(it, _)| it == name)
+            && let Some((_, command)) = PLAN_COMMANDS.iter().find(|(setting, _)| setting == name)
         {
             return Some(format!("{command} {value}"));
         }
@@ -254,14 +274,18 @@ impl Driver {
 
     /// Ends all faults, and asks the kit to check that the cluster recovers.
     fn recovery_commands(&self) -> String {
-        let restarts = self.down.iter().map(|&store| Action::Start { store });
-        let actions = restarts.chain([Action::Heal]);
-        let mut lines: Vec<String> = actions.filter_map(|it| self.encode(&it)).collect();
-        let (delay, part) = (BASE_LATENCY_MS * US_PER_MS, self.story.plan.part);
-        let goal = match part {
+        let mut lines: Vec<String> = self
+            .down
+            .iter()
+            .map(|&store| Action::Start { store })
+            .chain([Action::Heal])
+            .filter_map(|action| self.encode(&action))
+            .collect();
+        let delay = BASE_LATENCY_MS * US_PER_MS;
+        let goal = match self.story.plan.part {
             Part::Election => String::new(),
-            _ if part.is_tinykv() => KEYS.join(" "),
-            _ => "log".to_owned(),
+            Part::Log | Part::Persistence | Part::Snapshots => "log".to_owned(),
+            Part::TinykvStore | Part::TinykvSnapshots | Part::TinykvRegions => KEYS.join(" "),
         };
         lines.push("unreliable 0\nlose-replies 0\nlate-replies 0\ndrop-kind 0".to_owned());
         lines.push(format!("delay {delay}\nfinish {goal}"));

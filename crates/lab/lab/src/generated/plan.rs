@@ -66,10 +66,12 @@ impl Plan {
     /// Generates the plan with this [`Schedule::number`](crate::Schedule::number).
     pub(crate) fn generate(part: Part, number: u32) -> Self {
         let mut rng = Rng::new(&("generated", part, number));
-        let servers = match part {
-            Part::TinykvRegions if rng.chance(200) => 4,
-            _ if rng.chance(300) => 5,
-            _ => 3,
+        let servers = if part == Part::TinykvRegions && rng.chance(200) {
+            4
+        } else if rng.chance(300) {
+            5
+        } else {
+            3
         };
         let mut script = random_faults(part, servers, &mut rng);
         script.extend(random_requests(part, &mut rng));
@@ -106,15 +108,16 @@ impl Plan {
             steps: self.steps.iter().take(needed).map(step).collect(),
             rest_us: None,
         };
-        let before = self.shrunk_from.or(Some(start.steps.len()));
-        let plan = |run: &Reproduction| Self::from_reproduction(self.part, run, before);
-        let budget = match self.part.is_tinykv() {
-            true => TINYKV_SHRINK_RUNS,
-            false => SHRINK_RUNS,
-        };
-        let size =
-            |run: &Reproduction| fails(&plan(run)).then(|| run.steps.len() as u64 + run.stores);
-        shrink_keeping_times(start, budget, size).map_or_else(|| self.clone(), |it| plan(&it.run))
+        let shrunk_from = self.shrunk_from.unwrap_or(start.steps.len());
+        let to_plan =
+            |run: &Reproduction| Self::from_reproduction(self.part, run, Some(shrunk_from));
+        let budget = if self.part.is_tinykv() { TINYKV_SHRINK_RUNS } else { SHRINK_RUNS };
+        let size_if_failing =
+            |run: &Reproduction| fails(&to_plan(run)).then(|| run.steps.len() as u64 + run.stores);
+        match shrink_keeping_times(start, budget, size_if_failing) {
+            Some(shrunk) => to_plan(&shrunk.run),
+            None => self.clone(),
+        }
     }
 }
 
@@ -137,13 +140,11 @@ fn random_faults(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, S
         latency_ms_max: BASE_LATENCY_MS,
         ..Settings::default()
     };
+    // Region operations take several rounds, so half of their plans have few other faults.
+    let has_few_faults = part == Part::TinykvRegions && rng.chance(500);
     let timing = FaultTiming {
         start_ms: START_MS,
-        // Region operations take several rounds, so half of their plans have few other faults.
-        interval_ms: match part == Part::TinykvRegions && rng.chance(500) {
-            true => (1_500, 4_000),
-            false => (100, 1_200),
-        },
+        interval_ms: if has_few_faults { (1_500, 4_000) } else { (100, 1_200) },
         duration_ms: (100, 2_500),
         // The limits of the delay profiles in `schedule.rs`.
         extra_latency_ms: if part.is_tinykv() { 10 } else { 98 },
@@ -157,8 +158,11 @@ fn random_faults(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTime, S
             ScriptStep::Act(Action::Crash { store }) if rng.chance(400) => *store = LEADER,
             ScriptStep::Act(Action::Partition { groups }) if rng.chance(500) => {
                 let ally = StoreId::new(rng.between(1, servers));
-                let ally = (servers > 3 && rng.chance(500)).then_some(ally);
-                *groups = vec![[LEADER].into_iter().chain(ally).collect()];
+                let mut minority = vec![LEADER];
+                if servers > 3 && rng.chance(500) {
+                    minority.push(ally);
+                }
+                *groups = vec![minority];
             }
             _ => {}
         }
@@ -178,10 +182,7 @@ fn random_requests(part: Part, rng: &mut Rng) -> Vec<(VirtualTime, ScriptStep)> 
         let command = random_command(part, (script.len() + 1).to_string(), rng);
         let via = rng.chance(300).then_some(LEADER);
         script.push(at(ms, Action::Submit { command, via }));
-        ms += match rng.chance(400) {
-            true => rng.between(1, 20),
-            false => rng.between(50, 500),
-        };
+        ms += if rng.chance(400) { rng.between(1, 20) } else { rng.between(50, 500) };
     }
     script
 }
@@ -191,17 +192,19 @@ fn at(ms: u64, action: Action) -> (VirtualTime, ScriptStep) {
 }
 
 fn set(name: &str, value: u64) -> Action {
-    let name = name.to_owned();
-    Action::Set { name, value }
+    Action::Set { name: name.to_owned(), value }
 }
 
 /// A 6.824 command is represented as a put without a value, as in manual control.
 fn random_command(part: Part, value: String, rng: &mut Rng) -> Command {
-    let (cf, key) = (ColumnFamily::Default, KEYS[rng.index(KEYS.len())].into());
-    let put = |key, value| Command::Put { cf, key, value };
-    match rng.below(10) {
-        _ if !part.is_tinykv() => put(value.into(), "".into()),
-        0..6 => put(key, value.into()),
+    let cf = ColumnFamily::Default;
+    let key = KEYS[rng.index(KEYS.len())].into();
+    let choice = rng.below(10);
+    if !part.is_tinykv() {
+        return Command::Put { cf, key: value.into(), value: "".into() };
+    }
+    match choice {
+        0..6 => Command::Put { cf, key, value: value.into() },
         6..9 => Command::Get { cf, key },
         _ => Command::Delete { cf, key },
     }
@@ -215,10 +218,10 @@ fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTim
     // A majority must make progress on its own. Membership changes could leave a region without
     // one, so the driver ignores them once a server is lost.
     if part == Part::TinykvRegions && rng.chance(200) {
-        let (region, to) = (RegionId::new(0), StoreId::new(rng.between(1, servers)));
-        script.push(at(START_MS, set(LOST_SERVER, to.get())));
+        let lost = StoreId::new(rng.between(1, servers));
+        script.push(at(START_MS, set(LOST_SERVER, lost.get())));
         // The scheduler does not notice at once, so its last operator may target that server.
-        let request = OperatorRequest::TransferLeader { region, to };
+        let request = OperatorRequest::TransferLeader { region: RegionId::new(0), to: lost };
         script.push(at(END_MS, Action::Operator { request }));
     }
     while matches!(part, Part::TinykvSnapshots | Part::TinykvRegions) && ms < END_MS {
@@ -230,10 +233,11 @@ fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTim
             script.push(at(ms - 1, set(DROPPED_KIND, kind.unwrap_or(any_kind))));
             script.push(at((next_ms - 2).min(END_MS), set(DROPPED_KIND, 0)));
         }
-        let copies = 1 + u64::from(rng.chance(250));
+        let copies = if rng.chance(250) { 2 } else { 1 };
         script.extend((0..copies).map(|nth| at(ms + 2 * nth, action.clone())));
         // The scheduler sends an operator with its next heartbeat response, within 100 ms.
-        for nth in 0..u64::from(rng.chance(400)) * 8 {
+        let burst = if rng.chance(400) { 8 } else { 0 };
+        for nth in 0..burst {
             let command = random_command(part, format!("{ms}.{nth}"), rng);
             script.push(at(ms + 3 + 15 * nth, Action::Submit { command, via: None }));
         }
@@ -246,12 +250,12 @@ fn random_operations(part: Part, servers: u64, rng: &mut Rng) -> Vec<(VirtualTim
 fn random_operation(part: Part, servers: u64, rng: &mut Rng) -> (Action, Option<u64>) {
     let region = RegionId::new(if rng.chance(700) { 0 } else { rng.below(3) });
     let store = StoreId::new(rng.between(1, servers));
-    let (request, critical_kind) = match rng.below(11) {
-        choice if choice < 2 || part != Part::TinykvRegions => {
-            let (store, command) = (LEADER, AdminCommand::CompactLog { keep: 0 });
-            let request = AdminRequest { region, command };
-            return (Action::Admin { store, request }, None);
-        }
+    let choice = rng.below(11);
+    if choice < 2 || part != Part::TinykvRegions {
+        let request = AdminRequest { region, command: AdminCommand::CompactLog { keep: 0 } };
+        return (Action::Admin { store: LEADER, request }, None);
+    }
+    let (request, critical_kind) = match choice {
         2..4 => {
             let key = Some(KEYS[1 + rng.index(KEYS.len() - 1)].into());
             (OperatorRequest::Split { region, key }, Some(COMMITS))

@@ -26,22 +26,22 @@ impl Story {
             Some(before) => Message::new("story-shrunk").with("before", before),
             None => Message::new("story-full"),
         };
-        let title = title.with("servers", u64::from(self.plan.servers));
-        title.with("count", self.steps().count())
+        title.with("servers", u64::from(self.plan.servers)).with("count", self.steps().count())
     }
 
     /// Describes each step, with its time in microseconds.
     pub fn steps(&self) -> impl Iterator<Item = (u64, Message)> {
-        let steps = self.steps.iter();
-        let steps = steps.filter_map(|(us, action)| Some((*us, describe(action)?)));
-        steps.chain(self.recovery_us.map(|us| (us, Message::new("story-recovery"))))
+        let recovery = self.recovery_us.map(|us| (us, Message::new("story-recovery")));
+        self.steps.iter().filter_map(|(us, action)| Some((*us, describe(action)?))).chain(recovery)
     }
 
     /// The steps as numbered lines of text.
     pub fn lines(&self) -> impl Iterator<Item = Message> {
         (1..).zip(self.steps()).map(|(number, (us, step))| {
-            let line = Message::new("story-line").with("number", Arg::Number(number));
-            line.with("time", format_seconds(us)).with("step", step)
+            Message::new("story-line")
+                .with("number", Arg::Number(number))
+                .with("time", format_seconds(us))
+                .with("step", step)
         })
     }
 }
@@ -58,13 +58,17 @@ fn describe(action: &Action) -> Option<Message> {
         Action::Start { store } => about("story-restart", store),
         Action::Heal => Message::new("story-heal"),
         Action::Partition { groups } => {
-            let names = |group: &Vec<StoreId>| Vec::from_iter(group.iter().map(StoreId::to_string));
-            let groups: Vec<String> = groups.iter().map(|it| names(it).join(" ")).collect();
+            let groups: Vec<String> = groups
+                .iter()
+                .map(|group| group.iter().map(StoreId::to_string).collect::<Vec<_>>().join(" "))
+                .collect();
             Message::new("story-partition").with("groups", groups.join(" | "))
         }
         Action::Block { ways } => {
-            let link = |(from, to): &(StoreId, StoreId)| format!("{from} → {to}");
-            let links: Vec<String> = ways.iter().map(link).collect();
+            let links: Vec<String> = ways
+                .iter()
+                .map(|(from, to): &(StoreId, StoreId)| format!("{from} → {to}"))
+                .collect();
             Message::new("story-block").with("links", links.join(", "))
         }
         Action::Set { name, value } => describe_setting(name, *value)?,
@@ -78,8 +82,10 @@ fn describe(action: &Action) -> Option<Message> {
                 Command::Delete { key, .. } => format!("Delete({})", text(key)),
                 _ => return None,
             };
-            let stale = via.as_ref().map(|via| about("story-request-stale", via));
-            let request = stale.unwrap_or_else(|| Message::new("story-request"));
+            let request = match via {
+                Some(server) => about("story-request-stale", server),
+                None => Message::new("story-request"),
+            };
             request.with("call", call)
         }
         Action::Admin { request, .. } => {
@@ -117,7 +123,7 @@ fn describe_setting(name: &str, value: u64) -> Option<Message> {
         (DROPPED_KIND, 0) => Message::new("story-drop-ends"),
         (DROPPED_KIND, COMMITS) => Message::new("story-drop-commits"),
         (DROPPED_KIND, _) => {
-            let (_, kind) = MESSAGE_KINDS.iter().find(|(it, _)| *it == value)?;
+            let (_, kind) = MESSAGE_KINDS.iter().find(|(number, _)| *number == value)?;
             Message::new("story-drop").with("kind", *kind)
         }
         (SNAPSHOT_INTERVAL, _) => counted("story-snapshots", value),

@@ -16,7 +16,7 @@ fn program(fields: &str) -> Program {
 
 fn generated_parts(fields: &str) -> Vec<String> {
     let tests = program(fields).tests;
-    let parts = tests.iter().filter_map(|it| it.strip_prefix(GENERATED_TEST_PREFIX));
+    let parts = tests.iter().filter_map(|test| test.strip_prefix(GENERATED_TEST_PREFIX));
     parts.map(str::to_owned).collect()
 }
 
@@ -87,7 +87,7 @@ impl Machine for FakeCluster {
     }
 
     fn send_orders(&mut self, lines: &str) -> Option<End> {
-        let has_command = self.orders.iter().any(|(_, it)| it.starts_with("command"));
+        let has_command = self.orders.iter().any(|(_, order)| order.starts_with("command"));
         if self.is_buggy && has_command && lines.contains("restart 2") {
             self.output += "panic: lost the log\n";
             self.end = Some(End::Exit(2));
@@ -118,8 +118,8 @@ fn execute(machine: &mut FakeCluster, request: ToRunner) -> RunResult {
 /// Runs 20 generated schedules of the persistence part.
 fn search(is_buggy: bool, earlier: Option<&Search>) -> Search {
     let program = program(MIT_TESTS);
-    let mut search = Search::new(&program, earlier.map(|it| (&program, it)));
-    search.skip_tests((0..8).filter(|it| *it != PERSISTENCE_TEST).collect());
+    let mut search = Search::new(&program, earlier.map(|search| (&program, search)));
+    search.skip_tests((0..8).filter(|test| *test != PERSISTENCE_TEST).collect());
     search.set_planned_runs(20);
     let mut machine = FakeCluster { is_buggy, ..FakeCluster::default() };
     while let Some(schedule) = search.next_run() {
@@ -136,7 +136,7 @@ fn search_shrinks_each_bug_without_counting_a_run() {
     assert_eq!((progress.runs, progress.planned, progress.bugs.len()), (20, 20, 1));
     let story = progress.bugs[0].story().expect("the bug should be shrunk");
     let locale = trace_check::locale(Lang::En);
-    let steps = Vec::from_iter(story.steps().map(|(_, it)| locale.translate(&it)));
+    let steps = Vec::from_iter(story.steps().map(|(_, step)| locale.translate(&step)));
     assert_eq!((steps.len(), story.plan.servers), (3, 3), "{steps:?}");
     assert!(steps.contains(&"S2 crashes.".to_owned()), "{steps:?}");
     let shown = search.request(progress.bugs[0].shortest.1, true);
@@ -154,7 +154,7 @@ fn next_build_reruns_shrunk_plan_and_then_full_plan() {
         let result = execute(&mut machine, new.request(schedule, false));
         (result.has_passed, result.story.map(|story| story.plan))
     };
-    assert_eq!(rerun(true), (false, bug.story().map(|it| it.plan.clone())));
+    assert_eq!(rerun(true), (false, bug.story().map(|story| story.plan.clone())));
     let full = Plan::generate(Part::Persistence, schedule.number);
     assert_eq!(rerun(false), (true, Some(full)));
     let fixed = search(false, Some(&old));
@@ -179,7 +179,8 @@ fn takeover_replays_the_plan_up_to_that_time() {
 
 #[test]
 fn every_step_of_a_plan_is_described() {
-    for (part, number) in (1..30).flat_map(|it| [(Part::Snapshots, it), (Part::TinykvRegions, it)])
+    for (part, number) in
+        (1..30).flat_map(|number| [(Part::Snapshots, number), (Part::TinykvRegions, number)])
     {
         let plan = Plan::generate(part, number);
         let (steps, recovery_us) = (plan.steps.clone(), None);
@@ -208,7 +209,7 @@ fn orders_for_region(steps: Vec<(u64, Action)>) -> String {
         let us = driver.act(&mut machine);
         machine.step(us);
     }
-    Vec::from_iter(machine.orders.into_iter().map(|(_, it)| it)).join("\n")
+    Vec::from_iter(machine.orders.into_iter().map(|(_, order)| order)).join("\n")
 }
 
 #[test]
@@ -221,7 +222,7 @@ fn membership_change_targets_server_on_which_it_has_effect() {
     ];
     let steps = requests.map(|request| (0, Action::Operator { request }));
     let orders = orders_for_region(steps.into());
-    let orders = orders.lines().filter_map(|it| Some(it.split_once(" 0 default")?.0));
+    let orders = orders.lines().filter_map(|order| Some(order.split_once(" 0 default")?.0));
     assert_eq!(
         Vec::from_iter(orders),
         ["operation add 7 3", "operation remove 7 2", "operation remove 7 1"]
@@ -239,7 +240,7 @@ fn lost_server_never_restarts_and_blocks_membership_changes() {
         Action::Start { store },
         Action::Operator { request },
     ];
-    let orders = orders_for_region(Vec::from(steps.map(|it| (0, it))));
-    let verbs = ["crash 2", "restart", "operation", "finish"].map(|it| orders.contains(it));
+    let orders = orders_for_region(Vec::from(steps.map(|action| (0, action))));
+    let verbs = ["crash 2", "restart", "operation", "finish"].map(|verb| orders.contains(verb));
     assert_eq!(verbs, [true, false, false, true], "{orders}");
 }

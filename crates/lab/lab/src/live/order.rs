@@ -72,9 +72,10 @@ pub(super) fn check_servers(
     is_up: &[bool],
 ) -> Result<(), Misuse> {
     let is_running = |store: StoreId| {
-        let known = usize::try_from(store.get()).ok();
-        let known = known.and_then(|nth| is_up.get(nth));
-        known.copied().ok_or(Misuse::NoSuchStore { store })
+        usize::try_from(store.get())
+            .ok()
+            .and_then(|nth| is_up.get(nth).copied())
+            .ok_or(Misuse::NoSuchStore { store })
     };
     match *action {
         Action::Start { store } if is_running(store)? => Err(Misuse::AlreadyRunning { store }),
@@ -83,9 +84,14 @@ pub(super) fn check_servers(
         Action::Submit { via: Some(store), .. } if !is_tinykv && !is_running(store)? => {
             Err(Misuse::NotRunning { store })
         }
-        _ => blocked_links(action)
-            .into_iter()
-            .try_for_each(|(from, to)| is_running(from).and(is_running(to)).map(drop)),
+        _ => {
+            for (from, to) in blocked_links(action) {
+                // Both servers must exist, but they may be down.
+                is_running(from)?;
+                is_running(to)?;
+            }
+            Ok(())
+        }
     }
 }
 
@@ -124,12 +130,12 @@ fn command_text(command: &Command) -> Result<String, Misuse> {
     let Command::Put { key, value, .. } = command else {
         return Err(Misuse::OwnServers);
     };
-    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
-    let text = match (key.is_empty(), value.is_empty()) {
-        (true, true) => return Err(Misuse::EmptyKey),
-        (false, true) => text(key),
-        (_, false) => format!("{}={}", text(key), text(value)),
-    };
+    if key.is_empty() && value.is_empty() {
+        return Err(Misuse::EmptyKey);
+    }
+    let key = String::from_utf8_lossy(key);
+    let value = String::from_utf8_lossy(value);
+    let text = if value.is_empty() { key.into_owned() } else { format!("{key}={value}") };
     if text.len() > MAX_COMMAND_LEN || text.contains(char::is_control) {
         return Err(too_long(text.len()));
     }
@@ -137,9 +143,8 @@ fn command_text(command: &Command) -> Result<String, Misuse> {
 }
 
 const fn delay_us(ms: u64) -> Result<u64, Misuse> {
-    let limit = MAX_DELAY_MS;
-    if ms > limit {
-        return Err(Misuse::BadDelay { ms, limit });
+    if ms > MAX_DELAY_MS {
+        return Err(Misuse::BadDelay { ms, limit: MAX_DELAY_MS });
     }
     Ok(ms * US_PER_MS)
 }

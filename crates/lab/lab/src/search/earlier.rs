@@ -2,7 +2,7 @@
 
 use trace_check::Code;
 
-use super::{Bug, BugTest, Progress, round_robin};
+use super::{Bug, BugTest, SearchProgress, round_robin};
 use crate::{Cause, Program, RunResult, Schedule};
 
 /// Number of lines on each side that are compared to distinguish identical lines.
@@ -83,8 +83,7 @@ impl EarlierBug {
     }
 
     fn schedules(&self, result: Rerun) -> impl Iterator<Item = Schedule> {
-        let reruns = self.reruns.iter().filter(move |(_, other)| *other == result);
-        reruns.map(|(schedule, _)| *schedule)
+        self.reruns.iter().filter(move |(_, other)| *other == result).map(|(schedule, _)| *schedule)
     }
 
     /// The schedules that have not been rerun yet.
@@ -99,17 +98,23 @@ impl EarlierBug {
             None if result.has_passed => Rerun::Passed,
             None => Rerun::Inconclusive,
         };
-        let mut reruns = self.reruns.iter_mut();
-        if let Some(rerun) = reruns.find(|(schedule, _)| *schedule == result.schedule) {
-            rerun.1 = outcome;
+        if let Some((_, rerun)) =
+            self.reruns.iter_mut().find(|(schedule, _)| *schedule == result.schedule)
+        {
+            *rerun = outcome;
         }
     }
 
     /// Translates the bug from the build `before` to the build `after`. Returns `None` if no
     /// schedule remains.
     fn into_build(mut self, before: &Program, after: &Program) -> Option<Self> {
-        let moved = |(run, result): (Schedule, _)| Some((run.into_build(before, after)?, result));
-        self.reruns = self.reruns.into_iter().filter_map(moved).collect();
+        self.reruns = self
+            .reruns
+            .into_iter()
+            .filter_map(|(run, result): (Schedule, _)| {
+                Some((run.into_build(before, after)?, result))
+            })
+            .collect();
         if let Some(code) = &mut self.code {
             code.line = moved_line(code, before, after).unwrap_or(0);
         }
@@ -117,8 +122,8 @@ impl EarlierBug {
     }
 }
 
-impl Progress {
-    /// The status of a bug in [`Progress::earlier`].
+impl SearchProgress {
+    /// The status of a bug in [`SearchProgress::earlier`].
     #[must_use]
     pub fn status(&self, bug: &EarlierBug) -> BugStatus {
         let count = |result| bug.schedules(result).count();
@@ -129,11 +134,17 @@ impl Progress {
         if bug.schedules(Rerun::Pending).any(is_selected) {
             return BugStatus::Pending(count(Rerun::Passed));
         }
-        match [Rerun::OtherBug, Rerun::Pending, Rerun::Inconclusive].map(count) {
-            [0, 0, 0] => BugStatus::Fixed,
-            [0, 0, runs] => BugStatus::Inconclusive(runs),
-            [0, runs, _] => BugStatus::Skipped(runs),
-            [runs, ..] => BugStatus::Hidden(runs),
+        let hidden = count(Rerun::OtherBug);
+        let skipped = count(Rerun::Pending);
+        let inconclusive = count(Rerun::Inconclusive);
+        if hidden > 0 {
+            BugStatus::Hidden(hidden)
+        } else if skipped > 0 {
+            BugStatus::Skipped(skipped)
+        } else if inconclusive > 0 {
+            BugStatus::Inconclusive(inconclusive)
+        } else {
+            BugStatus::Fixed
         }
     }
 
@@ -153,7 +164,9 @@ impl Progress {
         before: &Program,
         after: &Program,
     ) -> Option<Vec<EarlierBug>> {
-        before.tests.iter().find(|it| after.tests.contains(it))?;
+        if !before.tests.iter().any(|test| after.tests.contains(test)) {
+            return None;
+        }
         let mut bugs: Vec<EarlierBug> = self.bugs.iter().map(EarlierBug::new).collect();
         for old in self.earlier.iter().flatten() {
             let found = self.bugs.iter().position(|bug| old.matches(&bug.cause));
@@ -161,19 +174,19 @@ impl Progress {
                 bugs.push(EarlierBug { reruns: Vec::new(), ..old.clone() });
                 bugs.len() - 1
             });
-            let untested = [Rerun::Pending, Rerun::OtherBug].into_iter();
-            bugs[nth].add_reruns(untested.flat_map(|result| old.schedules(result)));
+            for result in [Rerun::Pending, Rerun::OtherBug] {
+                bugs[nth].add_reruns(old.schedules(result));
+            }
         }
-        let moved = |bug: EarlierBug| bug.into_build(before, after);
-        Some(bugs.into_iter().filter_map(moved).collect())
+        Some(bugs.into_iter().filter_map(|bug: EarlierBug| bug.into_build(before, after)).collect())
     }
 }
 
 /// Finds the line of `code` in the build `after`: the line with the same text in the same function
 /// whose neighbors have changed least. Returns `None` if the line was edited.
 fn moved_line(code: &Code, before: &Program, after: &Program) -> Option<u32> {
-    let (old, new) = (before.files.get(&code.file)?, after.files.get(&code.file)?);
-    let [old, new] = [old, new].map(|text| text.lines().map(str::trim).collect::<Vec<_>>());
+    let old: Vec<&str> = before.files.get(&code.file)?.lines().map(str::trim).collect();
+    let new: Vec<&str> = after.files.get(&code.file)?.lines().map(str::trim).collect();
     let at = usize::try_from(code.line).ok()?.checked_sub(1)?;
     let text = old.get(at)?;
     let header = function_header(&old[..=at]);
@@ -190,7 +203,7 @@ fn moved_line(code: &Code, before: &Program, after: &Program) -> Option<u32> {
 
 /// The first line of the last function that starts in `lines`.
 fn function_header<'a>(lines: &[&'a str]) -> Option<&'a str> {
-    lines.iter().copied().rfind(|it| it.starts_with("func "))
+    lines.iter().copied().rfind(|line| line.starts_with("func "))
 }
 
 #[cfg(test)]

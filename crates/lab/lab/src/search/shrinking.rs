@@ -28,20 +28,27 @@ impl Search {
 
     /// The shrunk plans, with the test indexes of the build `after`.
     pub(super) fn plans_for(&self, before: &Program, after: &Program) -> BTreeMap<Schedule, Plan> {
-        let moved =
-            |(run, plan): (&Schedule, &Plan)| Some((run.into_build(before, after)?, plan.clone()));
-        self.plans.iter().filter_map(moved).collect()
+        self.plans
+            .iter()
+            .filter_map(|(run, plan)| Some((run.into_build(before, after)?, plan.clone())))
+            .collect()
     }
 
     /// Queues `result` for shrinking if it is the first generated failure of its bug. This is a
     /// separate run, so that the bug is reported without waiting for it.
     pub(super) fn plan_shrinking(&mut self, result: &RunResult) {
-        let Some(cause) = result.cause.as_ref().filter(|_| result.story.is_some()) else {
+        let (Some(cause), Some(_)) = (&result.cause, &result.story) else {
             return;
         };
-        let shrunk = self.progress.bugs.iter().filter(|bug| bug.shrunk.is_some());
-        let mut known = shrunk.map(|bug| &bug.cause).chain(self.shrinking.values());
-        if !known.any(|other| other.is_same_bug(cause)) {
+        let is_known = self
+            .progress
+            .bugs
+            .iter()
+            .filter(|bug| bug.shrunk.is_some())
+            .map(|bug| &bug.cause)
+            .chain(self.shrinking.values())
+            .any(|other| other.is_same_bug(cause));
+        if !is_known {
             self.shrinking.insert(result.schedule, cause.clone());
             self.queue.push_back(result.schedule);
             self.progress.planned = self.progress.planned.saturating_add(1);
@@ -55,8 +62,7 @@ impl Search {
         let (Some(cause), Some(story)) = (&result.cause, &result.story) else {
             return;
         };
-        let mut bugs = self.progress.bugs.iter_mut();
-        if let Some(bug) = bugs.find(|bug| bug.cause.is_same_bug(cause)) {
+        if let Some(bug) = self.progress.bugs.iter_mut().find(|bug| bug.cause.is_same_bug(cause)) {
             self.plans.insert(result.schedule, story.plan.clone());
             bug.shortest = (result.length, result.schedule);
             bug.shrunk = Some(Box::new(result));

@@ -47,8 +47,11 @@ impl DiskHistory {
         };
         let keys = self.stores.entry(store).or_default();
         if is_whole {
-            let old = keys.iter_mut().filter(|((_, raft), _)| *raft == is_raft);
-            old.for_each(|(_, versions)| versions.push((timed.us, None)));
+            for ((_, is_raft_key), versions) in keys.iter_mut() {
+                if *is_raft_key == is_raft {
+                    versions.push((timed.us, None));
+                }
+            }
         }
         for row in rows {
             let versions = keys.entry((from_hex(row.0).into(), is_raft)).or_default();
@@ -60,10 +63,10 @@ impl DiskHistory {
     /// database. Returns `None` if the trace has no data for the store.
     #[must_use]
     pub fn rows_at(&self, store: u32, us: u64) -> Option<Vec<(&DiskRow, bool)>> {
-        let keys = self.stores.get(&store)?.iter();
-        let rows = keys.filter_map(|((_, is_raft), versions)| {
+        let rows = self.stores.get(&store)?.iter().filter_map(|((_, is_raft), versions)| {
             let past = versions.partition_point(|(since, _)| *since <= us);
-            Some((versions[..past].last()?.1.as_ref()?, *is_raft))
+            let (_, row) = versions[..past].last()?;
+            Some((row.as_ref()?, *is_raft))
         });
         Some(rows.collect())
     }

@@ -50,20 +50,27 @@ pub(crate) fn encode(action: &Action) -> Result<String, Misuse> {
     if matches!(fields.verb, "put" | "get" | "delete") && fields.key.is_empty() {
         return Err(Misuse::EmptyKey);
     }
-    let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
-    let (cf, key, value) = (fields.cf.name(), hex(fields.key), hex(fields.value));
-    Ok(format!("{verb} {region} {store} {other} {cf} {key} {value}"))
+    let Fields { verb, region, store, other, cf, key, value } = fields;
+    Ok(format!("{verb} {region} {store} {other} {} {} {}", cf.name(), hex(key), hex(value)))
 }
 
 fn client_fields(command: &Command) -> Result<Fields<'_>, Misuse> {
-    let (verb, cf, key, value, other): (_, _, _, &[u8], _) = match command {
-        Command::Put { cf, key, value } => ("put", cf, key, value, 0),
-        Command::Get { cf, key } => ("get", cf, key, &[], 0),
-        Command::Delete { cf, key } => ("delete", cf, key, &[], 0),
-        Command::Scan { cf, start, end, limit } => ("scan", cf, start, end, *limit),
+    Ok(match command {
+        Command::Put { cf, key, value } => {
+            Fields { verb: "put", cf: *cf, key, value, ..Fields::default() }
+        }
+        Command::Get { cf, key } => Fields { verb: "get", cf: *cf, key, ..Fields::default() },
+        Command::Delete { cf, key } => Fields { verb: "delete", cf: *cf, key, ..Fields::default() },
+        Command::Scan { cf, start, end, limit } => Fields {
+            verb: "scan",
+            other: (*limit).into(),
+            cf: *cf,
+            key: start,
+            value: end,
+            ..Fields::default()
+        },
         _ => return Err(Misuse::OwnServers),
-    };
-    Ok(Fields { verb, other: other.into(), cf: *cf, key, value, ..Fields::default() })
+    })
 }
 
 fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, Misuse> {
@@ -93,10 +100,12 @@ pub(super) fn decode(text: &str) -> Option<Action> {
         return None;
     };
     let number = |word: &str| word.parse().ok().filter(|number| *number <= MAX_SAFE);
-    let (region, store) = (RegionId::new(number(region)?), StoreId::new(number(store)?));
+    let region = RegionId::new(number(region)?);
+    let store = StoreId::new(number(store)?);
     let other: u64 = number(other)?;
     let cf = ColumnFamily::ALL.into_iter().find(|family| family.name() == cf)?;
-    let (key, value) = (from_hex(key).into(), from_hex(value).into());
+    let key = from_hex(key).into();
+    let value = from_hex(value).into();
     let via = Some(store).filter(|store| store.get() > 0);
     let client = |command| Action::Submit { command, via };
     let scheduler = |request| Action::Operator { request };

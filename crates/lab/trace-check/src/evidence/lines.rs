@@ -77,9 +77,9 @@ impl<'a> Lines<'a> {
         key: Key,
     ) -> impl Iterator<Item = (Position, Line<'a>)> {
         let wanted = (self.0[near].group, Some(key));
-        let places =
-            places.filter(move |place| (self.0[*place].group, self.0[*place].key) == wanted);
-        places.filter_map(|place| Some((place, self.line(place)?)))
+        places
+            .filter(move |place| (self.0[*place].group, self.0[*place].key) == wanted)
+            .filter_map(|place| Some((place, self.line(place)?)))
     }
 
     fn line_before(&self, place: Position, key: Key) -> Option<Line<'a>> {
@@ -141,20 +141,24 @@ impl<'a> Lines<'a> {
         server: u32,
         wanted: u64,
     ) -> impl Iterator<Item = Applied> {
-        let places = places.filter(move |place| self.0[*place].key == Some(Key::Applied(server)));
-        let messages = places.map_while(move |place| match self.line(place)? {
-            Line::Applied { incarnation, message, .. } if incarnation == wanted => Some(message),
-            _ => None,
-        });
-        messages.filter(|message| *message != Applied::Other)
+        places
+            .filter(move |place| self.0[*place].key == Some(Key::Applied(server)))
+            .map_while(move |place| match self.line(place)? {
+                Line::Applied { incarnation, message, .. } if incarnation == wanted => {
+                    Some(message)
+                }
+                _ => None,
+            })
+            .filter(|message| *message != Applied::Other)
     }
 
     /// Finds the request of RPC `id` before `place`, and returns it with its position.
     pub(super) fn find_request(&self, place: Position, id: u64) -> Option<(Position, Request<'a>)> {
-        let mut lines = self.lines_with_key((0..place).rev(), place, Key::Rpc(id));
-        lines.find_map(|(place, line)| match line {
-            Line::Request(request) => Some((place, request)),
-            _ => None,
+        self.lines_with_key((0..place).rev(), place, Key::Rpc(id)).find_map(|(place, line)| {
+            match line {
+                Line::Request(request) => Some((place, request)),
+                _ => None,
+            }
         })
     }
 
@@ -180,10 +184,12 @@ impl<'a> Lines<'a> {
         server: u32,
     ) -> Option<(Position, Line<'a>)> {
         let group = self.0[near].group;
-        let places = places.take(MAX_SEARCH_LINES).filter(|place| self.0[*place].group == group);
-        let own = places.filter(|place| self.acting_server(*place) == Some(server));
-        let mut own = own.filter_map(|place| Some((place, self.line(place)?)));
-        own.find(|(_, line)| !matches!(line, Line::Timer { .. }))
+        places
+            .take(MAX_SEARCH_LINES)
+            .filter(|place| self.0[*place].group == group)
+            .filter(|place| self.acting_server(*place) == Some(server))
+            .filter_map(|place| Some((place, self.line(place)?)))
+            .find(|(_, line)| !matches!(line, Line::Timer { .. }))
     }
 
     /// Returns the RPC that `server` responds to immediately after line `place`, if any.
@@ -191,7 +197,7 @@ impl<'a> Lines<'a> {
         let (at, line) = self.find_first_action(place + 1..self.end(), place, server)?;
         match line {
             Line::Progress { rpc, .. } => {
-                self.find_rpc(place, rpc).filter(|it| it.responded == Some(at))
+                self.find_rpc(place, rpc).filter(|rpc| rpc.responded == Some(at))
             }
             _ => None,
         }

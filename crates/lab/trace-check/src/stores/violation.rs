@@ -16,12 +16,10 @@ pub(crate) enum StoreViolation {
     /// Two stores disagree about the keys or the members of a region in the same epoch.
     RegionsDiffer { version: u64, conf: u64 },
     /// A region's epoch `(version, conf_ver)` decreases on a store.
-    #[serde(rename = "EpochFell")]
     EpochDecreased { from: (u64, u64), to: (u64, u64) },
     /// A store persists an applied index above the commit index.
     AppliedEarly { index: u64, commit: u64 },
     /// The persisted applied index decreases.
-    #[serde(rename = "IndexFell")]
     IndexDecreased { from: u64, to: u64 },
     /// An entry is marked as applied on disk before its data is written.
     DataAfterIndex { index: u64 },

@@ -34,7 +34,7 @@ fn append(trace: &mut Trace, previous: (u64, u64), count: u64, change: fn(&mut S
 fn deviation_after(mut trace: Trace, times: usize, step: impl Fn(&mut Trace)) -> String {
     (0..times).for_each(|_| step(&mut trace));
     let deviation = trace.outcome().deviation;
-    deviation.map(|it| en(&it.title())).unwrap_or_default()
+    deviation.map(|violation| en(&violation.title())).unwrap_or_default()
 }
 
 #[test]
@@ -58,30 +58,30 @@ fn conforming_cluster_has_no_deviation() {
 #[test]
 fn one_wrong_append_is_enough_if_it_damages_a_log() {
     let after = |previous, count, change| {
-        deviation_after(cluster(), 1, |it| append(it, previous, count, change, true))
+        deviation_after(cluster(), 1, |trace| append(trace, previous, count, change, true))
     };
-    assert_eq!(after((2, 1), 2, |it| it.log.extend([1, 1])), "");
+    assert_eq!(after((2, 1), 2, |server| server.log.extend([1, 1])), "");
     assert_eq!(
-        after((3, 1), 1, |it| it.log.push(1)),
+        after((3, 1), 1, |server| server.log.push(1)),
         "S1 stores entries from S0 although it lacks the preceding entry, 3 from term 1"
     );
     assert_eq!(
-        after((2, 1), 2, |it| it.log.push(1)),
+        after((2, 1), 2, |server| server.log.push(1)),
         "S1 acknowledges entry 4 from term 1 to S0 but does not store it"
     );
     assert_eq!(
-        after((2, 1), 1, |it| it.log.extend([1, 1])),
+        after((2, 1), 1, |server| server.log.extend([1, 1])),
         "S0 sends entries up to 3, but the log of S1 grows to 4"
     );
     assert_eq!(
-        after((2, 1), 3, |it| it.log.extend([1, 1, 1])),
+        after((2, 1), 3, |server| server.log.extend([1, 1, 1])),
         "S0 sends S1 entry 5 from term 1, but its own log has no such entry"
     );
 }
 
 #[test]
 fn append_below_commit_index_need_not_be_stored() {
-    assert_eq!(deviation_after(cluster(), 5, |it| append(it, (1, 1), 3, |_| {}, true)), "");
+    assert_eq!(deviation_after(cluster(), 5, |trace| append(trace, (1, 1), 3, |_| {}, true)), "");
 }
 
 #[test]
@@ -89,7 +89,13 @@ fn reports_entries_from_stale_leader() {
     let mut trace = cluster();
     trace.wait(500).campaign(1);
     assert_eq!(
-        deviation_after(trace, 1, |it| append(it, (2, 1), 1, |it| it.log.push(1), true)),
+        deviation_after(trace, 1, |trace| append(
+            trace,
+            (2, 1),
+            1,
+            |server| server.log.push(1),
+            true
+        )),
         "S1 is in term 2 but stores entries that S0 sent in term 1"
     );
 }
@@ -97,8 +103,8 @@ fn reports_entries_from_stale_leader() {
 #[test]
 fn rejections_are_blamed_on_the_side_that_is_wrong() {
     let after = |times, previous| {
-        deviation_after(cluster(), times, |it| {
-            append(it, previous, 1, |_| {}, false);
+        deviation_after(cluster(), times, |trace| {
+            append(trace, previous, 1, |_| {}, false);
         })
     };
     assert_eq!(after(2, (2, 1)), "", "two occurrences can be a race");
@@ -134,7 +140,7 @@ fn races_on_different_servers_do_not_add_up() {
 fn old_delays_do_not_explain_a_failure() {
     let mut trace = cluster();
     (0..8).for_each(|_| append(&mut trace, (3, 1), 1, |_| {}, false));
-    assert_eq!(deviation_after(trace, 1, |it| it.wait(4_000).exchange_append(0, 1)), "");
+    assert_eq!(deviation_after(trace, 1, |trace| trace.wait(4_000).exchange_append(0, 1)), "");
 }
 
 #[test]
@@ -154,14 +160,14 @@ fn reports_backoff_by_one_entry() {
 #[test]
 fn reports_heartbeats_that_change_nothing() {
     assert_eq!(
-        deviation_after(cluster(), 5, |it| append(it, (2, 1), 0, |_| {}, true)),
+        deviation_after(cluster(), 5, |trace| append(trace, (2, 1), 0, |_| {}, true)),
         "S0 sends S1 only heartbeats, although S1 lacks entry 3"
     );
     let mut trace = cluster();
     trace.exchange_append(0, 1);
     trace.set_commit(0, 4);
     assert_eq!(
-        deviation_after(trace, 5, |it| append(it, (4, 1), 0, |_| {}, true)),
+        deviation_after(trace, 5, |trace| append(trace, (4, 1), 0, |_| {}, true)),
         "S1 accepts an append in which S0 has committed entry 4, but its commit index stays at 2"
     );
 }
@@ -202,7 +208,7 @@ fn deviation_outranks_an_earlier_transient_violation_if_the_cluster_is_stuck() {
     let mut trace = new_cluster(3);
     trace.elect(0, &[2]);
     trace.elect(1, &[2]);
-    trace.update_server(0, HANDLER, |it| it.leads = true);
+    trace.update_server(0, HANDLER, |server| server.leads = true);
     trace.wait(5).send_append(0, 2, 0);
     // S2 adopts each term, so its recent leader is no reason to refuse.
     for _ in 0..3 {
@@ -233,7 +239,7 @@ fn reports_leader_that_ignores_higher_term_in_reply() {
     let mut trace = cluster();
     trace.wait(500).campaign(1);
     assert_eq!(
-        deviation_after(trace, 20, |it| append(it, (2, 1), 1, |_| {}, false)),
+        deviation_after(trace, 20, |trace| append(trace, (2, 1), 1, |_| {}, false)),
         "S0 receives term 2 from S1 but stays in term 1"
     );
 }
@@ -260,7 +266,7 @@ fn reports_needless_elections() {
 #[test]
 fn deviation_replaces_the_log_damage_that_follows() {
     let mut trace = cluster();
-    append(&mut trace, (2, 1), 2, |it| it.log.push(1), true);
+    append(&mut trace, (2, 1), 2, |server| server.log.push(1), true);
     trace.assert_no_violation();
     trace.set_commit(0, 4);
     let source = "func (rf *Raft) AppendEntries(args *Args, reply *Reply) {\n}\n";
@@ -286,12 +292,12 @@ fn old_election_violation_does_not_hide_later_failure() {
 fn deviation_that_began_before_a_violation_is_the_root_cause() {
     let mut trace = cluster();
     (0..4).for_each(|_| trace.wait(300).elect(0, &[1, 2]));
-    trace.update_server(1, HANDLER, |it| it.leads = true);
+    trace.update_server(1, HANDLER, |server| server.leads = true);
     trace.wait(5).send_append(1, 2, 0);
     let mut outcome = trace.outcome();
     outcome.blame_failure(None, false);
     let all = outcome.broken.iter().chain(&outcome.consequences);
-    let all: Vec<_> = all.map(|it| en(&it.summary())).collect();
+    let all: Vec<_> = all.map(|violation| en(&violation.summary())).collect();
     assert!(all.len() > 1 && all[0] == "A leader starts an election", "{all:?}");
 }
 
@@ -299,14 +305,17 @@ fn deviation_that_began_before_a_violation_is_the_root_cause() {
 #[test]
 fn rejected_heartbeats_without_a_mismatch_are_ignored() {
     for previous in [(0, 0), (2, 1)] {
-        assert_eq!(deviation_after(cluster(), 8, |it| append(it, previous, 0, |_| {}, false)), "");
+        assert_eq!(
+            deviation_after(cluster(), 8, |trace| append(trace, previous, 0, |_| {}, false)),
+            ""
+        );
     }
 }
 
 #[test]
 fn reports_snapshot_that_is_resent_after_its_reply() {
     let mut trace = cluster();
-    (0..2).for_each(|id| trace.update_server(id, HANDLER, |it| it.snapshot = 1));
+    (0..2).for_each(|id| trace.update_server(id, HANDLER, |server| server.snapshot = 1));
     let step = |trace: &mut Trace| {
         let rpc = trace.wait(50).send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
         trace.respond(rpc, r#""Term":1"#);
@@ -322,8 +331,8 @@ fn reports_snapshot_that_is_resent_after_its_reply() {
 fn leader_that_loses_an_entry_after_sending_it_sent_the_right_one() {
     let step = |trace: &mut Trace| {
         let rpc = trace.send_append(0, 1, 2);
-        trace.update_server(1, HANDLER, |it| it.log.extend([1, 1]));
-        trace.update_server(0, HANDLER, |it| it.log.truncate(3));
+        trace.update_server(1, HANDLER, |server| server.log.extend([1, 1]));
+        trace.update_server(0, HANDLER, |server| server.log.truncate(3));
         trace.respond(rpc, r#""Term":1,"Success":true"#);
     };
     assert_eq!(deviation_after(cluster(), 1, step), "");
@@ -332,7 +341,10 @@ fn leader_that_loses_an_entry_after_sending_it_sent_the_right_one() {
 #[test]
 fn leader_that_steps_down_with_its_old_vote_does_not_campaign() {
     let step = |trace: &mut Trace| {
-        trace.wait(50).update_server(0, HANDLER, |it| (it.term, it.leads) = (it.term + 1, false));
+        trace.wait(50).update_server(0, HANDLER, |server| {
+            server.term += 1;
+            server.leads = false;
+        });
         trace.wait(300).elect(0, &[1, 2]);
     };
     assert_eq!(deviation_after(cluster(), 5, step), "");

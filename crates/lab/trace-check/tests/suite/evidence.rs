@@ -22,7 +22,7 @@ fn format_message(message: Option<&TracedMessage>) -> String {
 
 fn format_changes(evidence: &Evidence) -> Vec<String> {
     let changes = evidence.changes.iter();
-    changes.map(|it| format!("{} {}>{}", it.name, it.from, it.to)).collect()
+    changes.map(|change| format!("{} {}>{}", change.name, change.from, change.to)).collect()
 }
 
 #[test]
@@ -100,7 +100,8 @@ fn shows_persisted_vote_only_while_it_differs_from_memory() {
     let all = collect_evidence(&trace);
     assert!(all.iter().all(|moment| moment.saved == on_disk));
     // Both events refer to the same RPC, so the request and the response are each shown only once.
-    let messages = all.iter().map(|it| (it.received.is_some(), it.sent.is_some()));
+    let messages =
+        all.iter().map(|evidence| (evidence.received.is_some(), evidence.sent.is_some()));
     assert_eq!(messages.collect::<Vec<_>>(), [(true, false), (false, true)]);
 }
 

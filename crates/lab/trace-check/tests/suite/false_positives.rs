@@ -582,7 +582,7 @@ fn storing_restarted_leader_in_vote_field_is_not_a_violation() {
     let lost = trace.send_vote_request(0, 2);
     trace.emit_event(&format!(r#""rpc":{lost},"is":"lost""#));
     trace.restart(0, |_| {});
-    trace.update_server(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
+    trace.update_server(2, ("raft.go:240", "AppendEntries"), |server| server.vote = 0);
     trace.wait(5).assert_no_violation();
 }
 
@@ -593,14 +593,14 @@ fn delayed_vote_request_is_not_checked_against_newer_log() {
     trace.exchange_append(0, 1);
     trace.exchange_append(0, 2);
     trace.campaign(2);
-    trace.update_server(2, ("raft.go:240", "AppendEntries"), |it| {
-        it.term = 3;
-        it.log.truncate(2);
+    trace.update_server(2, ("raft.go:240", "AppendEntries"), |server| {
+        server.term = 3;
+        server.log.truncate(2);
     });
     let args = r#""Term":2,"CandidateId":2,"LastLogIndex":3,"LastLogTerm":1"#;
     let rpc = trace.send_request((2, 1), "RequestVote", args);
-    trace.update_server(1, ("raft.go:187", "RequestVote"), |it| {
-        (it.term, it.vote) = (2, 2);
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |server| {
+        (server.term, server.vote) = (2, 2);
     });
     trace.respond(rpc, r#""Term":2,"VoteGranted":true"#);
     trace.assert_no_violation();
@@ -616,7 +616,7 @@ fn truncation_is_not_reported_as_unpersisted_entry() {
         r#""saved":1,"life":{incarnation},"term":1,"vote":0,"last":3,"of":1"#
     ));
     let rpc = trace.send_append(0, 1, 2);
-    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |server| server.log.truncate(2));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.assert_no_violation();
 }

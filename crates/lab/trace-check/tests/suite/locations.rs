@@ -29,7 +29,7 @@ fn lossy_restart(is_saved: bool, members: Option<Vec<usize>>, lose: fn(&mut Serv
     trace.elect(2, &[0, 1]);
     // A vote in a term that the voter had already entered must be persisted on its own.
     trace.campaign(2);
-    trace.update_server(1, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (2, -1));
+    trace.update_server(1, ("raft.go:9", "Step"), |server| (server.term, server.vote) = (2, -1));
     trace.request_vote(2, 1, true);
     trace.become_leader(2);
     trace.commit_new_entry(2, &[0, 1]);
@@ -44,9 +44,9 @@ fn lossy_restart(is_saved: bool, members: Option<Vec<usize>>, lose: fn(&mut Serv
 type Loss = (&'static str, fn(&mut Server));
 
 const LOSSES: [Loss; 3] = [
-    ("e.Encode(rf.currentTerm)", |it| it.term = 0),
-    ("e.Encode(rf.votedFor)", |it| it.vote = -1),
-    ("e.Encode(rf.log)", |it| it.log.clear()),
+    ("e.Encode(rf.currentTerm)", |server| server.term = 0),
+    ("e.Encode(rf.votedFor)", |server| server.vote = -1),
+    ("e.Encode(rf.log)", |server| server.log.clear()),
 ];
 
 #[test]
@@ -69,23 +69,23 @@ fn state_that_is_never_saved_blames_empty_persist() {
 
 #[test]
 fn missing_call_to_persist_blames_the_assignment() {
-    let trace = lossy_restart(false, None, |it| it.vote = -1);
+    let trace = lossy_restart(false, None, |server| server.vote = -1);
     let violation = trace.diagnose(PERSISTENCE, None).broken;
-    assert_eq!(violation.and_then(|it| Some(it.location()?.line)), Some(187));
+    assert_eq!(violation.and_then(|violation| Some(violation.location()?.line)), Some(187));
 }
 
 #[test]
 fn persist_that_encodes_a_struct_is_not_blamed() {
     let fields = LOSSES.map(|(encode, _)| encode).join("\n    ");
     let source = PERSISTENCE.replace(&fields, "e.Encode(rf.durable)");
-    let trace = lossy_restart(true, None, |it| it.vote = -1);
+    let trace = lossy_restart(true, None, |server| server.vote = -1);
     assert!(trace.blamed_line(&source).contains(") readPersist("));
 }
 
 #[test]
 fn state_overwritten_after_restore_blames_the_assignment() {
     let source = PERSISTENCE.replace("go rf.ticker()", "rf.votedFor = none");
-    let trace = lossy_restart(true, None, |it| it.vote = -1);
+    let trace = lossy_restart(true, None, |server| server.vote = -1);
     assert_eq!(trace.blamed_line(&source), "rf.votedFor = none");
 }
 
@@ -94,9 +94,9 @@ fn lost_tinykv_state_blames_the_store_or_the_constructor() {
     let source = "func newRaft() {\n}\nfunc newLog() {\n}\nfunc SaveReadyState() {\n}\n";
     let blamed =
         |is_saved, lose| lossy_restart(is_saved, Some(vec![0, 1, 2]), lose).blamed_line(source);
-    assert_eq!(blamed(false, |it| it.term = 0), "func SaveReadyState() {");
-    assert_eq!(blamed(true, |it| it.term = 0), "func newRaft() {");
-    assert_eq!(blamed(true, |it| it.log.clear()), "func newLog() {");
+    assert_eq!(blamed(false, |server| server.term = 0), "func SaveReadyState() {");
+    assert_eq!(blamed(true, |server| server.term = 0), "func newRaft() {");
+    assert_eq!(blamed(true, |server| server.log.clear()), "func newLog() {");
 }
 
 const SENDERS: &str = "func (r *Raft) send(m pb.Message) {
@@ -127,7 +127,7 @@ fn append_from_follower(source: &str, stack: &[&str]) -> Trace {
     trace.wait(5).emit_event(&format!(
         r#""rpc":99,"from":1,"to":2,{request},"at":"{at}","via":{{"at":"{via}"}}"#
     ));
-    trace.update_server(1, ("raft.go:100", "tick"), |it| it.term = 2);
+    trace.update_server(1, ("raft.go:100", "tick"), |server| server.term = 2);
     trace
 }
 
@@ -213,12 +213,12 @@ fn unrecorded_vote_has_a_hint_in_the_vote_handler() {
     let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(1);
-    trace.update_server(2, ("raft.go:1", "RequestVote"), |it| it.term = 1);
+    trace.update_server(2, ("raft.go:1", "RequestVote"), |server| server.term = 1);
     for candidate in [0, 1] {
         let rpc = trace.send_vote_request(candidate, 2);
         trace.respond(rpc, r#""Term":1,"VoteGranted":true"#);
     }
     let files = source_files("func Make() {\n}\nfunc (rf *Raft) RequestVote() {\n}\n");
-    let hint = trace.violation().and_then(|it| it.find_hint(&files));
+    let hint = trace.violation().and_then(|violation| violation.find_hint(&files));
     assert_eq!(hint.expect("expected a hint").function, "RequestVote");
 }

@@ -49,7 +49,7 @@ fn contract_keys() -> Vec<String> {
     let read = |name| read_recursively(&repo_path("crates/lab/raftkit/contract").join(name));
     let code = ["contract.go", "rules.go"].map(read).concat();
     let literals = code.split("(\"").filter_map(|rest| rest.split('"').next());
-    let names = literals.filter(|it| it.contains('-') && !it.contains(' '));
+    let names = literals.filter(|literal| literal.contains('-') && !literal.contains(' '));
     names.map(|name| format!("contract-{name}")).collect()
 }
 

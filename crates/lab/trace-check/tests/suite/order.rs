@@ -25,7 +25,7 @@ const OUT_OF_ORDER_MESSAGE: &str = "server 0 apply out of order, expected index 
 fn snapshot_installed_after_newer_entries_is_stale() {
     let mut trace = trace_with_applied_entries(3);
     trace.wait(5).apply_snapshot(0, 2);
-    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 2);
     trace.print_output(OUT_OF_ORDER_MESSAGE);
     let (title, line, _) = trace.explanation();
     assert_eq!((title.as_str(), line.as_str()), (STALE_SNAPSHOT_TITLE, "InstallSnapshot"));
@@ -34,7 +34,7 @@ fn snapshot_installed_after_newer_entries_is_stale() {
 #[test]
 fn snapshot_reapplied_after_newer_entry_is_stale() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.update_server(0, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 2);
     trace.apply_snapshot(0, 2);
     trace.apply_command(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
@@ -63,7 +63,7 @@ fn old_entry_applied_after_snapshot_blames_snapshot_handler() {
 #[test]
 fn reordered_entry_after_restart_is_not_a_duplicate() {
     let mut trace = trace_with_applied_entries(1);
-    trace.restart(0, |it| it.snapshot = 1);
+    trace.restart(0, |server| server.snapshot = 1);
     trace.apply_snapshot(0, 3);
     trace.apply_command(0, 2, 100);
     trace.print_output("server 0 apply out of order, expected index 4, got 2");
@@ -74,10 +74,10 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
 #[test]
 fn commit_decrease_by_append_is_not_blamed_on_snapshot() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
+    trace.update_server(1, ("raft.go:250", "AppendEntries"), |server| server.commit = 3);
     trace.wait(5).apply_snapshot(1, 2);
     let rpc = trace.send_append(0, 1, 3);
-    trace.update_server(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
+    trace.update_server(1, ("raft.go:250", "AppendEntries"), |server| server.commit = 2);
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
 }
@@ -85,9 +85,9 @@ fn commit_decrease_by_append_is_not_blamed_on_snapshot() {
 #[test]
 fn delayed_snapshot_delivery_is_not_stale() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
-    trace.update_server(1, ("raft.go:865", "applier"), |it| it.commit = 2);
+    trace.update_server(1, ("raft.go:865", "applier"), |server| server.commit = 2);
     assert_eq!(trace.explanation().0, "the commit index of S1 decreases from 3 to 2");
 }
 
@@ -98,7 +98,7 @@ fn rejected_candidate_in_vote_field_is_not_a_vote() {
     trace.request_vote(0, 2, true);
     trace.campaign(1);
     trace.request_vote(1, 0, false);
-    trace.update_server(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
+    trace.update_server(0, ("raft.go:177", "setVotedFor"), |server| server.vote = 1);
     trace.assert_no_violation();
 }
 
@@ -108,8 +108,8 @@ fn double_vote_is_reported_in_order_despite_delayed_response() {
     trace.campaign(0);
     trace.campaign(2);
     let slow = trace.send_vote_request(0, 1);
-    trace.update_server(1, ("raft.go:187", "RequestVote"), |it| {
-        (it.term, it.vote) = (1, 0);
+    trace.update_server(1, ("raft.go:187", "RequestVote"), |server| {
+        (server.term, server.vote) = (1, 0);
     });
     trace.emit_event(&format!(r#""rpc":{slow},"is":"answered""#));
     trace.request_vote(2, 1, true);
@@ -127,7 +127,7 @@ fn term_lost_in_restart_is_not_reported_as_lost_vote() {
     let mut trace = trace_with_applied_entries(0);
     let incarnation = trace.servers[1].incarnation;
     trace.emit_event(&format!(r#""saved":1,"life":{incarnation},"term":1,"vote":0"#));
-    trace.restart(1, |it| it.term = 0);
+    trace.restart(1, |server| server.term = 0);
     let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarted in term 0";
     assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
@@ -137,7 +137,7 @@ fn term_lost_in_restart_is_not_reported_as_lost_vote() {
 fn server_that_never_led_is_not_described_as_deposed() {
     let mut trace = trace_with_applied_entries(0);
     trace.wait(5).send_append(1, 2, 3);
-    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 2);
+    trace.update_server(1, ("raft.go:100", "ticker"), |server| server.term = 2);
     let (_, _, moments) = trace.explanation();
     let expected =
         ["A vote request from S0 sets the term to 1", "S1 sends a message as the leader of term 1"];
@@ -155,7 +155,7 @@ fn blames_only_the_follower_that_lost_the_entry() {
     trace.exchange_append(0, 1);
     trace.exchange_append(0, 2);
     let rpc = trace.send_append(0, 1, 1);
-    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |server| server.log.truncate(1));
     trace.respond(rpc, r#""Term":3,"Success":true"#);
     // Neither the old leader S4, which has conflicting entries, nor S2, which keeps the entry,
     // should be blamed.
@@ -173,24 +173,24 @@ fn blames_only_the_follower_that_lost_the_entry() {
 #[test]
 fn term_decrease_blames_term_assignment() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 5);
+    trace.update_server(1, ("raft.go:100", "ticker"), |server| server.term = 5);
     trace.wait(5);
-    trace.update_server(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
-    trace.update_server(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    trace.update_server(1, ("raft.go:643", "AppendEntries"), |server| server.term = 4);
+    trace.update_server(1, ("raft.go:177", "setVote"), |server| server.vote = 2);
     assert_eq!(trace.explanation().1, "raft.go:643 AppendEntries");
 }
 
 #[test]
 fn blames_later_append_if_term_starts_at_two_indexes() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(2, ("raft.go:100", "ticker"), |it| it.term = 3);
-    trace.update_server(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
+    trace.update_server(2, ("raft.go:100", "ticker"), |server| server.term = 3);
+    trace.update_server(2, ("raft.go:660", "AppendEntries"), |server| server.log.push(2));
     trace.wait(5);
-    trace.update_server(1, ("raft.go:100", "ticker"), |it| it.term = 3);
-    trace.update_server(1, ("raft.go:673", "AppendEntries"), |it| {
-        it.log.extend([1, 2]);
+    trace.update_server(1, ("raft.go:100", "ticker"), |server| server.term = 3);
+    trace.update_server(1, ("raft.go:673", "AppendEntries"), |server| {
+        server.log.extend([1, 2]);
     });
-    trace.update_server(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
+    trace.update_server(1, ("raft.go:177", "setVote"), |server| server.vote = 2);
     assert_eq!(trace.explanation().1, "raft.go:673 AppendEntries");
 }
 
@@ -198,7 +198,7 @@ fn blames_later_append_if_term_starts_at_two_indexes() {
 fn reports_truncation_even_if_server_becomes_leader() {
     let mut trace = trace_with_applied_entries(0);
     let rpc = trace.send_append(0, 1, 1);
-    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |server| server.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.wait(5).campaign(1);
     trace.become_leader(1);
@@ -213,7 +213,7 @@ fn truncation_is_not_blamed_once_entry_is_restored() {
     trace.propose(0);
     trace.exchange_append(0, 1);
     let rpc = trace.send_append(0, 1, 1);
-    trace.update_server(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
+    trace.update_server(1, ("raft.go:94", "AppendEntries"), |server| server.log.truncate(1));
     trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.exchange_append(0, 1);
     trace.set_commit(0, 2);
@@ -223,7 +223,7 @@ fn truncation_is_not_blamed_once_entry_is_restored() {
 #[test]
 fn reordered_snapshots_blame_snapshot_handler() {
     let mut trace = trace_with_applied_entries(0);
-    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
+    trace.update_server(1, ("raft.go:520", "InstallSnapshot"), |server| server.snapshot = 3);
     trace.send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
     trace.apply_snapshot(1, 3);
     trace.apply_snapshot(1, 2);
@@ -253,9 +253,9 @@ fn unrecorded_votes_are_listed_in_send_order() {
     trace.campaign(0);
     trace.campaign(2);
     let slow = trace.send_vote_request(0, 1);
-    trace.update_server(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
+    trace.update_server(1, ("raft.go:180", "RequestVote"), |server| server.term = 1);
     trace.emit_event(&format!(r#""rpc":{slow},"is":"answered""#));
-    trace.update_server(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
+    trace.update_server(1, ("raft.go:240", "AppendEntries"), |server| server.log.push(1));
     let quick = trace.wait(5).send_vote_request(2, 1);
     trace.respond(quick, granted);
     trace.emit_event(&format!(r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#));
@@ -265,7 +265,7 @@ fn unrecorded_votes_are_listed_in_send_order() {
 #[test]
 fn blames_vote_when_leader_votes_for_another_server() {
     let mut trace = new_cluster(5);
-    trace.update_server(0, ("raft.go:210", "startElection"), |it| it.term = 1);
+    trace.update_server(0, ("raft.go:210", "startElection"), |server| server.term = 1);
     trace.campaign(4);
     (1..=2).for_each(|voter| trace.request_vote(0, voter, true));
     trace.become_leader(0);

@@ -514,7 +514,7 @@ fn unpersisted_vote_blames_save_ready_state() {
     trace.campaign(1);
     let rpc = trace.send_vote_request(1, 2);
     trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"there\""));
-    trace.update_server(2, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (1, 1));
+    trace.update_server(2, ("raft.go:9", "Step"), |server| (server.term, server.vote) = (1, 1));
     trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
     trace.emit_event(&format!("\"rpc\":{rpc},\"is\":\"unsaved\""));
     trace.emit_event(&format!(

@@ -1,6 +1,6 @@
 //! Tests for the choice of the root cause, and for rollbacks of the applied index.
 
-use trace_check::{Code, Outcome};
+use trace_check::{Code, TraceOutcome};
 
 use crate::support::en;
 use crate::support::{Trace, line_number, new_cluster, source_files};
@@ -35,7 +35,7 @@ func (d *peerMsgHandler) HandleRaftReady() {
 ";
 
 /// Returns the summaries of the root cause and its consequences.
-fn summaries(outcome: &Outcome) -> Vec<String> {
+fn summaries(outcome: &TraceOutcome) -> Vec<String> {
     let all = outcome.broken.iter().chain(&outcome.consequences);
     all.map(|violation| en(&violation.summary())).collect()
 }
@@ -46,7 +46,7 @@ fn five_applied_entries() -> Trace {
     trace.elect(0, &[1, 2]);
     for index in 1..=5 {
         trace.commit_new_entry(0, &[1, 2]);
-        trace.update_server(1, ("raft.go:4", "applier"), |it| it.applied = Some(index));
+        trace.update_server(1, ("raft.go:4", "applier"), |server| server.applied = Some(index));
         trace.apply_command(1, index, 100);
     }
     trace
@@ -57,10 +57,10 @@ fn restart_after_snapshot(applied: usize) -> Trace {
     let mut trace = five_applied_entries();
     trace.emit_event(r#""snapshot":3,"by":1"#);
     for id in 0..3 {
-        trace.update_server(id, ("raft.go:400", "Snapshot"), |it| it.snapshot = 3);
+        trace.update_server(id, ("raft.go:400", "Snapshot"), |server| server.snapshot = 3);
     }
     trace.commit_new_entry(0, &[1, 2]);
-    trace.restart(1, |it| it.applied = Some(applied));
+    trace.restart(1, |server| server.applied = Some(applied));
     trace.exchange_append(0, 1);
     trace
 }
@@ -96,7 +96,7 @@ fn allows_applied_index_to_be_raised_late() {
 fn allows_replay_of_entries_that_are_still_in_the_log() {
     let mut trace = five_applied_entries();
     trace.emit_event(r#""snapshot":3,"by":1"#);
-    trace.restart(1, |it| it.applied = Some(0));
+    trace.restart(1, |server| server.applied = Some(0));
     trace.exchange_append(0, 1);
     trace.apply_command(1, 1, 100);
     trace.assert_no_violation();
@@ -129,8 +129,8 @@ fn only_a_crash_while_applying_is_blamed_on_the_restart() {
 fn stale_install(function: &str, applied: usize) -> Trace {
     let mut trace = five_applied_entries();
     let rpc = trace.send_request((0, 1), "InstallSnapshot", r#""Term":1"#);
-    trace.update_server(1, ("raft.go:520", function), |it| {
-        (it.snapshot, it.applied) = (2, Some(applied));
+    trace.update_server(1, ("raft.go:520", function), |server| {
+        (server.snapshot, server.applied) = (2, Some(applied));
     });
     trace.respond(rpc, r#""Term":1"#);
     trace
@@ -200,7 +200,7 @@ fn earliest_violation_is_reported_with_each_later_kind_once() {
     let mut trace = five_applied_entries();
     trace.wait(5).apply_command(1, 5, 100);
     for id in [1, 2] {
-        trace.wait(5).update_server(id, ("raft.go:9", "ticker"), |it| it.term = 0);
+        trace.wait(5).update_server(id, ("raft.go:9", "ticker"), |server| server.term = 0);
     }
     add_stale_read(&mut trace);
     let expected =
@@ -240,7 +240,7 @@ fn store_with_five_entries() -> Trace {
 
 fn restarted_store(applied: usize) -> Trace {
     let mut trace = store_with_five_entries();
-    trace.restart(1, |it| (it.commit, it.applied) = (5, Some(applied)));
+    trace.restart(1, |server| (server.commit, server.applied) = (5, Some(applied)));
     trace
 }
 
@@ -275,7 +275,7 @@ fn replayed_membership_change_blames_the_restart() {
         let mut trace = store_with_five_entries();
         let region = r#""version":1,"conf":5,"members":[1,2],"stores":[1,2],"removed":false"#;
         trace.emit_event(&format!(r#""region":1,"life":1,{region}"#));
-        trace.restart(1, |it| (it.commit, it.applied) = (5, Some(applied)));
+        trace.restart(1, |server| (server.commit, server.applied) = (5, Some(applied)));
         trace.members = Some(vec![1]);
         trace.campaign(1);
         trace.wait(3_000).campaign(1);
@@ -318,7 +318,7 @@ fn advice_mentions_locks_only_in_the_mit_labs() {
         let mut trace = new_cluster(3);
         trace.members = members;
         trace.campaign(1);
-        trace.wait(5).update_server(1, ("raft.go:9", "Step"), |it| it.term = 0);
+        trace.wait(5).update_server(1, ("raft.go:9", "Step"), |server| server.term = 0);
         en(&trace.violation().expect("expected a violation").advice())
     };
     assert!(advice(None).contains("lock"));

@@ -1,6 +1,6 @@
 //! Tests of the sharding labs: separate Raft groups, configurations and shard ownership.
 
-use trace_check::Outcome;
+use trace_check::TraceOutcome;
 
 use crate::support::{Trace, assert_explanation, check_trace, new_cluster};
 use crate::support::{en, zh};
@@ -161,7 +161,7 @@ fn configuration_must_not_differ_between_queries() {
 }
 
 /// Checks the traces as the groups 100, 101 and so on of one run.
-fn check_groups(traces: &[&Trace]) -> Outcome {
+fn check_groups(traces: &[&Trace]) -> TraceOutcome {
     let mut lines = Vec::new();
     for (group, trace) in (100..).zip(traces) {
         let start = format!(r#"{{"group":{group},"#);

@@ -1,7 +1,7 @@
 //! A builder for traces of small clusters in raftkit's format.
 
 use i18n::{Lang, Message};
-use trace_check::{Code, Outcome, SourceFiles, TraceChecker, TraceViolation};
+use trace_check::{Code, SourceFiles, TraceChecker, TraceOutcome, TraceViolation};
 
 /// Translates a message to English.
 pub(crate) fn en(message: &Message) -> String {
@@ -127,7 +127,8 @@ impl Trace {
         let Server { incarnation, term, vote, leads, commit, .. } = server;
         let members = self.members.as_ref();
         let members = members.map_or(String::new(), |members| format!("\"peers\":{members:?},"));
-        let applied = server.applied.map_or(String::new(), |it| format!("\"applied\":{it},"));
+        let applied =
+            server.applied.map_or(String::new(), |applied| format!("\"applied\":{applied},"));
         let (last, log) = (server.log.len(), log.join(","));
         let state = format!(
             "\"id\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
@@ -307,7 +308,7 @@ impl Trace {
         ));
     }
 
-    pub(crate) fn outcome(&self) -> Outcome {
+    pub(crate) fn outcome(&self) -> TraceOutcome {
         check_trace(&self.lines)
     }
 
@@ -317,7 +318,7 @@ impl Trace {
 
     /// Returns the outcome for a solution whose `raft.go` is `source`, and which crashed at the
     /// line that contains `crash`, if that is given.
-    pub(crate) fn diagnose(&self, source: &str, crash: Option<&str>) -> Outcome {
+    pub(crate) fn diagnose(&self, source: &str, crash: Option<&str>) -> TraceOutcome {
         let crash = crash.map(|text| Code {
             file: "raft.go".to_owned(),
             line: line_number(source, text),
@@ -384,7 +385,7 @@ pub(crate) fn line_number(source: &str, text: &str) -> u32 {
     found.unwrap_or_else(|| panic!("`{text}` is not in the source")).0
 }
 
-pub(crate) fn check_trace(lines: &[String]) -> Outcome {
+pub(crate) fn check_trace(lines: &[String]) -> TraceOutcome {
     let mut checker = TraceChecker::new();
     for line in lines {
         checker.check_line(line.as_bytes());

@@ -266,10 +266,10 @@ fn read_iovecs(memory: &impl Memory, list: [u32; 2]) -> Result<Vec<[u32; 2]>> {
     let part = |nth| [memory.read_u32(address(nth)), memory.read_u32(address(nth).wrapping_add(4))];
     let parts: Vec<[u32; 2]> = (0..count).map(part).collect();
     let size: u64 = parts.iter().map(|[_, size]| u64::from(*size)).sum();
-    match size > memory.size() {
-        true => Err(FileError::Invalid),
-        false => Ok(parts),
+    if size > memory.size() {
+        return Err(FileError::Invalid);
     }
+    Ok(parts)
 }
 
 /// Copies `bytes` into the buffers and stores the byte count at address `result_ptr`.

@@ -16,7 +16,8 @@ const POLL_DELAY_MS: u32 = 50;
 /// Never returns.
 pub(super) async fn follow(link: KitLink, report: impl Fn(Kit, Option<(File, Vec<u8>)>)) {
     report(Kit::Connecting, None);
-    let (mut version, mut program_id) = (0, None);
+    let mut version = 0;
+    let mut program_id = None;
     loop {
         let Some((status, bytes)) = poll(&link, version, program_id.as_deref()).await else {
             version = 0;
@@ -27,13 +28,12 @@ pub(super) async fn follow(link: KitLink, report: impl Fn(Kit, Option<(File, Vec
         version = status.version;
         let program = status.program.zip(bytes).map(|(program, bytes)| {
             program_id = Some(program.id);
-            let (name, time) = (program.name, program.time);
-            (File { name, time }, bytes)
+            (File { name: program.name, time: program.time }, bytes)
         });
-        let kit = match status.error {
-            _ if status.is_building => Kit::Building,
-            Some(output) => Kit::Failed(output),
-            None => Kit::Ready,
+        let kit = if status.is_building {
+            Kit::Building
+        } else {
+            status.error.map_or(Kit::Ready, Kit::Failed)
         };
         report(kit, program);
         TimeoutFuture::new(POLL_DELAY_MS).await;

@@ -69,8 +69,10 @@ impl WasmMachine {
     /// Validates the module's imports and prepares it to run.
     fn new(module: Module) -> Result<Self, ImportError> {
         let text = |object: &JsValue, name: &str| {
-            let value = Reflect::get(object, &JsValue::from_str(name)).ok();
-            value.and_then(|value| value.as_string()).unwrap_or_default()
+            Reflect::get(object, &JsValue::from_str(name))
+                .ok()
+                .and_then(|value| value.as_string())
+                .unwrap_or_default()
         };
         let import = |object: JsValue| (text(&object, "module"), text(&object, "name"));
         let all: Vec<_> = Module::imports(&module).iter().map(import).collect();
@@ -95,8 +97,9 @@ impl WasmMachine {
     }
 
     fn call_export(&self, function: impl Fn(&Exports) -> Result<JsValue, JsValue>) -> Option<End> {
-        let exports = self.exports.as_ref().filter(|_| self.system().end_reason().is_none());
-        if let Some(exports) = exports {
+        if let Some(exports) = &self.exports
+            && self.system().end_reason().is_none()
+        {
             // The program calls back into the host, so `self.host` must not be borrowed here.
             let result = function(exports);
             let host = &mut *self.host.borrow_mut();
@@ -151,8 +154,8 @@ fn trap_from_error(error: &JsValue) -> End {
         return End::Trap(format!("{error:?}"));
     };
     let stack = Reflect::get(error, &JsValue::from_str("stack")).unwrap_or_default();
-    let (message, stack) = (String::from(js_error.message()), stack.as_string());
-    End::Trap(format!("{message}\n{}", stack.unwrap_or_default()))
+    let message = String::from(js_error.message());
+    End::Trap(format!("{message}\n{}", stack.as_string().unwrap_or_default()))
 }
 
 /// Builds the import object for a module.
@@ -225,8 +228,7 @@ impl Memory for GuestMemory {
     }
 
     fn read_u32(&self, at: u32) -> u32 {
-        let view = self.view_if_in_bounds(at, 4);
-        view.map_or(0, |view| view.get_uint32_endian(at as usize, true))
+        self.view_if_in_bounds(at, 4).map_or(0, |view| view.get_uint32_endian(at as usize, true))
     }
 
     fn write_u32(&mut self, at: u32, value: u32) {

@@ -186,8 +186,9 @@ impl State {
     /// Terminates and requeues the search's matching runs. A run that the page requested continues,
     /// because the page is still waiting for it.
     fn cancel_runs(&mut self, matches: impl Fn(Schedule) -> bool) {
-        let is_canceled =
-            |worker: &mut Worker| worker.run.is_some_and(|it| !it.is_shown && matches(it.schedule));
+        let is_canceled = |worker: &mut Worker| {
+            worker.run.is_some_and(|run| !run.is_shown && matches(run.schedule))
+        };
         for worker in self.workers.extract_if(.., is_canceled) {
             if let (Some(run), Some(search)) = (worker.run, &mut self.search) {
                 search.requeue(run.schedule);
@@ -211,10 +212,7 @@ impl State {
         let (Some(search), Some(program)) = (&mut self.search, &self.program) else {
             return false;
         };
-        let slow_ms = match program.is_tinykv() {
-            true => SLOW_TINYKV_RUN_MS,
-            false => SLOW_RUN_MS,
-        };
+        let slow_ms = if program.is_tinykv() { SLOW_TINYKV_RUN_MS } else { SLOW_RUN_MS };
         let before = search.extra_workers();
         for run in self.workers.iter().filter_map(|worker| worker.run) {
             if !run.is_shown && Date::now() - run.started_ms > slow_ms {
@@ -235,8 +233,10 @@ impl Inner {
 
     /// Assigns work to all idle workers.
     fn assign_runs(&self) {
-        let ids: Vec<u32> = self.state.borrow().workers.iter().map(|it| it.id).collect();
-        ids.into_iter().for_each(|id| self.assign_run(id));
+        let ids: Vec<u32> = self.state.borrow().workers.iter().map(|worker| worker.id).collect();
+        for id in ids {
+            self.assign_run(id);
+        }
     }
 
     /// Spawns a worker and returns whether that succeeded.
@@ -262,18 +262,24 @@ impl Inner {
         client.send_value(&module);
         state.workers.push(Worker { client, id, run: None });
         if state.watchdog.is_none() {
-            let inner = Rc::downgrade(self);
-            state.watchdog = Some(Interval::new(WATCHDOG_INTERVAL_MS, move || {
-                if let Some(inner) = inner.upgrade() {
-                    inner.terminate_hung_workers();
-                    let needs_workers = inner.state.borrow_mut().mark_slow_runs();
-                    if needs_workers {
-                        inner.dispatch_runs();
-                    }
-                }
-            }));
+            state.watchdog = Some(self.start_watchdog());
         }
         true
+    }
+
+    /// Starts the periodic check for hung workers and slow runs.
+    fn start_watchdog(self: &Rc<Self>) -> Interval {
+        let inner = Rc::downgrade(self);
+        Interval::new(WATCHDOG_INTERVAL_MS, move || {
+            let Some(inner) = inner.upgrade() else {
+                return;
+            };
+            inner.terminate_hung_workers();
+            let needs_workers = inner.state.borrow_mut().mark_slow_runs();
+            if needs_workers {
+                inner.dispatch_runs();
+            }
+        })
     }
 
     fn on_message(self: &Rc<Self>, id: u32, message: Result<FromRunner, port::Error>) {
@@ -287,7 +293,8 @@ impl Inner {
                 let mut state = self.state.borrow_mut();
                 let worker = state.workers.iter_mut().find(|worker| worker.id == id);
                 if let Some(run) = worker.and_then(|worker| worker.run.as_mut()) {
-                    (run.missed_checks, run.virtual_ms) = (0, virtual_ms);
+                    run.missed_checks = 0;
+                    run.virtual_ms = virtual_ms;
                 }
             }
             Ok(FromRunner::Done(result)) => self.on_run_finished(id, *result),
@@ -303,8 +310,7 @@ impl Inner {
             return self.assign_run(id);
         };
         let earlier = state.earlier.take().and_then(|pool| pool.close());
-        let earlier = earlier.as_ref();
-        let earlier = earlier.map(|(program, search)| (&**program, search));
+        let earlier = earlier.as_ref().map(|(program, search)| (&**program, search));
         state.search = Some(Search::new(&program, earlier));
         let program = Rc::clone(state.program.insert(Rc::new(program)));
         drop(state);
@@ -315,7 +321,7 @@ impl Inner {
     fn assign_run(&self, id: u32) {
         let state = &mut *self.state.borrow_mut();
         if state.wanted.is_none() && state.workers.len() > state.worker_limit() {
-            return state.workers.retain(|it| it.id != id || it.run.is_some());
+            return state.workers.retain(|worker| worker.id != id || worker.run.is_some());
         }
         let Some(search) = state.search.as_mut() else {
             return;
@@ -325,11 +331,13 @@ impl Inner {
             return;
         };
         let wanted = state.wanted.take();
-        let next = || (!state.is_stopped).then(|| search.next_run()).flatten();
-        let Some(schedule) = wanted.or_else(next) else {
+        let is_shown = wanted.is_some();
+        if !is_shown && state.is_stopped {
+            return;
+        }
+        let Some(schedule) = wanted.or_else(|| search.next_run()) else {
             return;
         };
-        let is_shown = wanted.is_some();
         worker.client.send(&search.request(schedule, is_shown));
         worker.run = Some(Running {
             schedule,
@@ -349,9 +357,10 @@ impl Inner {
         let event = state.finish_run(run, result);
         let has_more_runs = state.search.as_mut().is_some_and(Search::plan_shorter_runs);
         drop(state);
-        match has_more_runs {
-            true => self.dispatch_runs(),
-            false => self.assign_run(id),
+        if has_more_runs {
+            self.dispatch_runs();
+        } else {
+            self.assign_run(id);
         }
         (self.emit)(event);
     }

@@ -17,7 +17,10 @@ pub(crate) fn run() {
     let mut opened = None;
     port::listen(move |data| {
         if let Some(module) = data.dyn_ref::<Module>() {
-            let result = open(module).map(|both| opened.insert(both).1.clone());
+            let result = open(module).map(|(machine, program)| {
+                opened = Some((machine, program.clone()));
+                program
+            });
             PARENT_PORT.send(&FromRunner::Opened(result));
         } else {
             let request = PARENT_PORT.decode(data)?;

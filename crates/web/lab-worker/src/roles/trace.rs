@@ -84,13 +84,11 @@ pub(super) async fn download(url: &str, options: &JsValue) -> Option<Vec<u8>> {
 
 /// The URL of a file of the site.
 fn site_url(name: &str) -> String {
-    let url = Url::new_with_base(name, &port::script_url());
-    url.map(|url| url.href()).unwrap_or_default()
+    Url::new_with_base(name, &port::script_url()).map(|url| url.href()).unwrap_or_default()
 }
 
 async fn fetch_from_site(name: &str) -> Vec<u8> {
-    let bytes = download(&site_url(name), &JsValue::UNDEFINED).await;
-    bytes.unwrap_or_default()
+    download(&site_url(name), &JsValue::UNDEFINED).await.unwrap_or_default()
 }
 
 async fn fetch_kit() {
@@ -161,7 +159,11 @@ impl Worker {
         let load = self.load;
         spawn_local(async move {
             let bytes = bytes.await;
-            WORKER.with_borrow_mut(|worker| (worker.load == load).then(|| then(worker, bytes)));
+            WORKER.with_borrow_mut(|worker| {
+                if worker.load == load {
+                    then(worker, bytes);
+                }
+            });
         });
     }
 
@@ -197,7 +199,9 @@ impl Worker {
         let load = self.load;
         // Defer each event, because the pool may emit it while `WORKER` is already borrowed.
         let emit = move |event| {
-            spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool_event(load, event)) });
+            spawn_local(async move {
+                WORKER.with_borrow_mut(|worker| worker.on_pool_event(load, event));
+            });
         };
         let earlier = self.pool.as_ref().map(|(pool, _)| pool);
         self.opening = Some(Pool::open(bytes, earlier, emit));
@@ -205,8 +209,10 @@ impl Worker {
 
     fn on_pool_event(&mut self, load: u32, event: PoolEvent) {
         let is_shown = self.pool.as_ref().is_some_and(|(_, pool_load)| *pool_load == load);
+        if load != self.load && !is_shown {
+            return;
+        }
         match event {
-            _ if load != self.load && !is_shown => {}
             PoolEvent::Opened(program, module) => {
                 if let Some(pool) = self.opening.take() {
                     self.pool = Some((pool, load));
@@ -227,7 +233,8 @@ impl Worker {
             }
             PoolEvent::Shown(result) => self.handle(Event::Ran(result)),
             PoolEvent::Progress => {
-                if !std::mem::replace(&mut self.is_progress_due, true) {
+                if !self.is_progress_due {
+                    self.is_progress_due = true;
                     let report = || WORKER.with_borrow_mut(Self::report_progress);
                     Timeout::new(PROGRESS_INTERVAL_MS, report).forget();
                 }

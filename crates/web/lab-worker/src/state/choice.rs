@@ -24,9 +24,10 @@ impl Choice {
     pub(crate) fn options(program: &Program) -> Vec<Self> {
         let mut options = vec![Self::Started, Self::All];
         for Part { name, tests, .. } in group_tests_by_part(program) {
-            options.extend((!name.is_empty() && tests.len() > 1).then_some(Self::Part(name)));
-            let names = tests.iter().map(|test| program.tests[*test].clone());
-            options.extend(names.map(Self::Test));
+            if !name.is_empty() && tests.len() > 1 {
+                options.push(Self::Part(name));
+            }
+            options.extend(tests.iter().map(|test| program.tests[*test].clone()).map(Self::Test));
         }
         options
     }
@@ -40,8 +41,7 @@ impl Choice {
             Self::Part(name) => part_name(test) != name,
             Self::Test(name) => *test != name,
         };
-        let tests = (0..).zip(&program.tests);
-        tests.filter(is_skipped).map(|(nth, _)| nth).collect()
+        (0..).zip(&program.tests).filter(is_skipped).map(|(nth, _)| nth).collect()
     }
 
     /// The stored form. Test names start with `Test`, and part names do not.
@@ -63,15 +63,16 @@ impl Choices {
     pub(crate) fn get(&self, program: &Program) -> Choice {
         let prefix = format!("{}/", program.dir);
         let key = self.0.lines().find_map(|line| line.strip_prefix(&prefix));
-        let mut options = Choice::options(program).into_iter();
-        let choice = options.find(|choice| Some(choice.key()) == key);
-        choice.unwrap_or(Choice::Started)
+        Choice::options(program)
+            .into_iter()
+            .find(|choice| Some(choice.key()) == key)
+            .unwrap_or(Choice::Started)
     }
 
     pub(crate) fn set(&mut self, program: &Program, choice: &Choice) {
         let prefix = format!("{}/", program.dir);
-        let others = self.0.lines().filter(|line| !line.starts_with(&prefix));
-        let others: Vec<&str> = others.take(MAX_LABS - 1).collect();
+        let others: Vec<&str> =
+            self.0.lines().filter(|line| !line.starts_with(&prefix)).take(MAX_LABS - 1).collect();
         self.0 = format!("{prefix}{}\n{}", choice.key(), others.join("\n"));
     }
 }

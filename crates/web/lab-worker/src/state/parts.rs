@@ -29,32 +29,15 @@ pub(crate) fn short_test_name(test: &str) -> &str {
 
 /// The parts of the lab, ordered by their first test. Tests without a part come last.
 pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
-    let tests = &program.tests;
     let added = program.kit_test_index().map(usize::from);
-    let is_raft = tests.iter().any(|test| test.starts_with(FIRST_RAFT_TEST));
-    let snapshots = tests.iter().find(|test| test.starts_with(SNAPSHOT_TEST));
-    let snapshots = snapshots.map(|test| part_name(test));
     let mut parts: Vec<Part> = Vec::new();
-    let indexed = tests.iter().enumerate();
-    for (nth, test) in indexed.filter(|(nth, _)| Some(*nth) != added) {
+    for (nth, test) in program.tests.iter().enumerate().filter(|(nth, _)| Some(*nth) != added) {
         let name = part_name(test);
         if let Some(part) = parts.iter_mut().find(|part| part.name == name) {
             part.tests.push(nth);
             continue;
         }
-        let title = match name.chars().last() {
-            None => Some("part-other"),
-            _ if program.is_tinykv() => project_title_key(name),
-            _ if !is_raft => snapshots.map(|part| match part == name {
-                true => "part-snapshots",
-                false => "part-service",
-            }),
-            Some('A') => Some("part-election"),
-            Some('B') => Some("part-log"),
-            Some('C') => Some("part-persistence"),
-            Some('D') => Some("part-snapshots"),
-            _ => None,
-        };
+        let title = title_key(program, name);
         parts.push(Part { name: name.to_owned(), title, tests: vec![nth] });
     }
     parts.sort_by_key(|part| part.name.is_empty());
@@ -62,6 +45,28 @@ pub(crate) fn group_tests_by_part(program: &Program) -> Vec<Part> {
         parts.push(Part { name: "+".to_owned(), title: Some("part-beyond"), tests: vec![added] });
     }
     parts
+}
+
+/// The locale key of the title of the part with this name, if the part is known.
+fn title_key(program: &Program, name: &str) -> Option<&'static str> {
+    let Some(letter) = name.chars().last() else {
+        return Some("part-other");
+    };
+    if program.is_tinykv() {
+        return project_title_key(name);
+    }
+    let find_test = |prefix| program.tests.iter().find(|test| test.starts_with(prefix));
+    if find_test(FIRST_RAFT_TEST).is_none() {
+        let is_snapshot_part = part_name(find_test(SNAPSHOT_TEST)?) == name;
+        return Some(if is_snapshot_part { "part-snapshots" } else { "part-service" });
+    }
+    match letter {
+        'A' => Some("part-election"),
+        'B' => Some("part-log"),
+        'C' => Some("part-persistence"),
+        'D' => Some("part-snapshots"),
+        _ => None,
+    }
 }
 
 /// The locale key of a TinyKV project's title.

@@ -73,7 +73,7 @@ fn skeleton_part_is_skipped_with_note() {
     assert_eq!(locale.format_arg(&page.title), "No bugs in 300 schedules");
     let note = locale.format_arg(&page.selection.notes[0]);
     assert!(note.starts_with("Skipping 3B,"), "{note}");
-    let states: Vec<&str> = page.parts.iter().map(|it| &*it.status.state).collect();
+    let states: Vec<&str> = page.parts.iter().map(|part| &*part.status.state).collect();
     assert_eq!(states, ["passed", "skipped"]);
 }
 

@@ -4,7 +4,7 @@ use i18n::{
     Arg,
     format::{display_bytes, format_seconds, truncate},
 };
-use lab::{DiskRow, MAX_COMMAND_LEN, Operation, OperationEnd, Outcome, Program};
+use lab::{DiskRow, MAX_COMMAND_LEN, Operation, OperationEnd, OperationOutcome, Program};
 use lab_protocol::view::{self, Client, Panel, Text};
 use types::{action::Action, store::Command};
 
@@ -20,50 +20,66 @@ const PANIC_SEARCH_LINES: usize = 300;
 /// Builds the client panel. Returns `None` unless the run has stores that the user can control.
 pub(super) fn client_panel(program: &Program, shown: &ShownRun) -> Option<Panel> {
     let stores = shown.stores.stores();
-    let can_act = program.is_interactive && !stores.is_empty();
-    let now = shown.stage_us.filter(|_| can_act)?;
-    let all = shown.stores.operations.iter().rev();
-    let started = all.filter(|op| op.started_us <= now).take(MAX_OPERATIONS_SHOWN);
+    if !program.is_interactive || stores.is_empty() {
+        return None;
+    }
+    let now = shown.stage_us?;
+    let operations = shown
+        .stores
+        .operations
+        .iter()
+        .rev()
+        .filter(|operation| operation.started_us <= now)
+        .take(MAX_OPERATIONS_SHOWN)
+        .map(|operation| operation_view(operation, now))
+        .collect();
     Some(Panel::Client(Client {
         panic: panic_line(shown, now),
         stores,
         max_input_len: MAX_COMMAND_LEN as u32,
-        operations: started.map(|op| operation_view(op, now)).collect(),
+        operations,
     }))
 }
 
 /// The panic or fatal error line, if the program crashed after the user's actions.
 fn panic_line(shown: &ShownRun, now: u64) -> Option<String> {
-    let is_end = |line: &str| line.starts_with("panic: ") || line.starts_with("fatal error: ");
-    let lines = shown.output.iter().rev().take(PANIC_SEARCH_LINES);
-    let mut lines = lines.filter(|(us, _)| shown.is_taken_over && *us <= now);
-    lines.find_map(|(_, line)| is_end(line).then(|| line.clone()))
+    if !shown.is_taken_over {
+        return None;
+    }
+    shown
+        .output
+        .iter()
+        .rev()
+        .take(PANIC_SEARCH_LINES)
+        .filter(|(us, _)| *us <= now)
+        .find(|(_, line)| line.starts_with("panic: ") || line.starts_with("fatal error: "))
+        .map(|(_, line)| line.clone())
 }
 
 /// Builds the view of an operation as of time `now`.
-fn operation_view(op: &Operation, now: u64) -> view::Operation {
-    let end = op.end.as_ref().filter(|end| end.us <= now);
+fn operation_view(operation: &Operation, now: u64) -> view::Operation {
+    let end = operation.end.as_ref().filter(|end| end.us <= now);
     let (state, key) = match end.map(|end| end.outcome) {
         None => ("open", "stores-open"),
-        Some(Outcome::Done) => ("done", "stores-done"),
-        Some(Outcome::Unknown) => ("unknown", "stores-unknown"),
+        Some(OperationOutcome::Done) => ("done", "stores-done"),
+        Some(OperationOutcome::Unknown) => ("unknown", "stores-unknown"),
         Some(_) => ("failed", "stores-failed"),
     };
-    let mut details: Vec<Text> = vec![format!("{} s", format_seconds(op.started_us)).into()];
-    let sent = op.attempts.partition_point(|(us, _)| *us <= now);
-    if let Some((_, store)) = op.attempts[..sent].last() {
+    let mut details: Vec<Text> = vec![format!("{} s", format_seconds(operation.started_us)).into()];
+    let sent = operation.attempts.partition_point(|(us, _)| *us <= now);
+    if let Some((_, store)) = operation.attempts[..sent].last() {
         let store = server_name(*store).into();
         details.push(tr("stores-sent", [("store", store), ("count", sent.into())]));
     }
     details.push(match end {
-        Some(end) => format!("{} ms", end.us.saturating_sub(op.started_us) / 1_000).into(),
+        Some(end) => format!("{} ms", end.us.saturating_sub(operation.started_us) / 1_000).into(),
         None => t("stores-needs-time"),
     });
     view::Operation {
-        action: op.action.clone(),
+        action: operation.action.clone(),
         state: state.into(),
         state_label: t(key),
-        result: end.and_then(|end| format_result(&op.action, end)),
+        result: end.and_then(|end| format_result(&operation.action, end)),
         has_value: end.is_some_and(|end| !end.rows.is_empty()),
         details: Arg::join("pair-dot", details),
     }
@@ -77,24 +93,27 @@ fn format_result(action: &Action, end: &OperationEnd) -> Option<Text> {
         _ => None,
     };
     let clipped = |text: &str| Text::from(truncate(text, MAX_RESULT_CHARS));
-    let rows = |show: fn(&DiskRow) -> String| match end.rows.is_empty() {
-        true => t("stores-no-value"),
-        false => clipped(&end.rows.iter().map(show).collect::<Vec<_>>().join(", ")),
+    let rows = |show: fn(&DiskRow) -> String| {
+        if end.rows.is_empty() {
+            t("stores-no-value")
+        } else {
+            clipped(&end.rows.iter().map(show).collect::<Vec<_>>().join(", "))
+        }
     };
     Some(match (end.outcome, command) {
-        (Outcome::Done, Some(Command::Get { .. })) => rows(format_value),
-        (Outcome::Done, Some(Command::Scan { .. })) => {
+        (OperationOutcome::Done, Some(Command::Get { .. })) => rows(format_value),
+        (OperationOutcome::Done, Some(Command::Scan { .. })) => {
             rows(|row| format!("{} = {}", display_bytes(&row.key), format_value(row)))
         }
-        (Outcome::Done, _) => return None,
-        (Outcome::Refused, _) => tr("stores-refused", [("error", clipped(&end.error))]),
-        (Outcome::Unknown, Some(_)) => t("stores-no-reply"),
-        (Outcome::Unknown, None) => t("stores-no-effect"),
-        (Outcome::Malformed, _) => t("stores-malformed"),
-        (Outcome::NoPeer, _) => t("stores-no-peer"),
-        (Outcome::Down, _) => t("stores-down"),
-        (Outcome::NoLeader, _) => t("stores-no-leader"),
-        (Outcome::NoKeys, _) => t("stores-no-keys"),
-        (Outcome::NoEntries, _) => t("stores-no-entries"),
+        (OperationOutcome::Done, _) => return None,
+        (OperationOutcome::Refused, _) => tr("stores-refused", [("error", clipped(&end.error))]),
+        (OperationOutcome::Unknown, Some(_)) => t("stores-no-reply"),
+        (OperationOutcome::Unknown, None) => t("stores-no-effect"),
+        (OperationOutcome::Malformed, _) => t("stores-malformed"),
+        (OperationOutcome::NoPeer, _) => t("stores-no-peer"),
+        (OperationOutcome::Down, _) => t("stores-down"),
+        (OperationOutcome::NoLeader, _) => t("stores-no-leader"),
+        (OperationOutcome::NoKeys, _) => t("stores-no-keys"),
+        (OperationOutcome::NoEntries, _) => t("stores-no-entries"),
     })
 }

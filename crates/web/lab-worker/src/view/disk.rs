@@ -31,14 +31,19 @@ pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
 /// Decodes the Raft state, apply state and region state rows, ordered by region ID. Each result is
 /// a description of the row and its `(field, value)` pairs.
 fn state_rows(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
-    let with_region =
-        |(row, _): &Row<'_>| Some((RowKind::from_key(&row.key).state_region_id()?, decode(row)));
-    let mut found: Vec<_> = rows.iter().filter_map(with_region).collect();
+    let mut found: Vec<_> = rows
+        .iter()
+        .filter_map(|(row, _): &Row<'_>| {
+            Some((RowKind::from_key(&row.key).state_region_id()?, decode(row)))
+        })
+        .collect();
     found.sort_by_key(|(region, _)| *region);
     let field = |(name, value): (&str, String)| (name.to_owned(), value);
-    let states = found.into_iter().map(|(_, state)| state);
-    let states = states.map(|state| (state.meaning, state.fields.into_iter().map(field).collect()));
-    states.collect()
+    found
+        .into_iter()
+        .map(|(_, state)| state)
+        .map(|state| (state.meaning, state.fields.into_iter().map(field).collect()))
+        .collect()
 }
 
 fn row_view(&(row, is_raft): &Row<'_>) -> view::DiskRow {

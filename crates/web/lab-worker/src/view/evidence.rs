@@ -34,16 +34,34 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
             });
         }
     };
-    if let Some(item) = &evidence.received {
-        let spans = message_spans(item, "fact-from", us);
+    if let Some(message) = &evidence.received {
+        let spans = message_spans(message, "fact-from", us);
         add("fact-gets", &[Subject::Received], spans);
     }
     let new_role = |(led, leads)| Span::Role(role_label(led), role_label(leads));
-    let changes = evidence.leads.map(new_role).into_iter();
-    let changes = changes.chain(evidence.changes.iter().map(change_span));
+    let changes =
+        evidence.leads.map(new_role).into_iter().chain(evidence.changes.iter().map(change_span));
     let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
     add("fact-changes", &subjects, changes.collect());
-    let log = match (&evidence.old_log, &evidence.log) {
+    add("fact-log", &[Subject::Log, Subject::VoteAndLog], log_spans(evidence));
+    add("fact-saved", &[], evidence.saved.iter().map(persisted_span).collect());
+    let subjects = [Subject::Effect];
+    match &evidence.effect {
+        Some(Effect::Applies(all, nth)) => {
+            add("fact-applies", &subjects, apply_msg_spans(all, *nth));
+        }
+        Some(effect) => add("fact-does", &subjects, vec![Span::Plain(effect_label(effect))]),
+        None => {}
+    }
+    if let Some(message) = &evidence.sent {
+        add("fact-sends", &[Subject::Sent], message_spans(message, "fact-to", us));
+    }
+    facts
+}
+
+/// Builds the spans for the server's log, or for its change if the step has changed it.
+fn log_spans(evidence: &Evidence) -> Vec<Span> {
+    match (&evidence.old_log, &evidence.log) {
         (Some(old), Some(new)) => {
             let arrow = Span::Plain("→".into());
             vec![entries_span(old, MAX_TERMS_SHOWN), arrow, entries_span(new, MAX_TERMS_SHOWN)]
@@ -52,22 +70,7 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
             vec![entries_span(log, MAX_TERMS_SHOWN)]
         }
         _ => Vec::new(),
-    };
-    add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
-    let persisted = evidence.saved.iter().map(persisted_span);
-    add("fact-saved", &[], persisted.collect());
-    let subjects = [Subject::Effect];
-    match &evidence.effect {
-        Some(Effect::Applies(all, nth)) => {
-            add("fact-applies", &subjects, apply_msg_spans(all, *nth));
-        }
-        Some(item) => add("fact-does", &subjects, vec![Span::Plain(effect_label(item))]),
-        None => {}
     }
-    if let Some(item) = &evidence.sent {
-        add("fact-sends", &[Subject::Sent], message_spans(item, "fact-to", us));
-    }
-    facts
 }
 
 /// Prefixes `text` with the label that has the locale key `key`.
@@ -77,14 +80,13 @@ fn with_label_prefix(key: &'static str, text: Text) -> Text {
 
 /// Returns a short summary of the step's main fact.
 fn main_fact_label(evidence: &Evidence) -> Option<Text> {
-    let name = |message: &TracedMessage| match message.is_response {
-        true => t("fact-answer"),
-        false => message.call.as_str().into(),
+    let name = |message: &TracedMessage| {
+        if message.is_response { t("fact-answer") } else { message.call.as_str().into() }
     };
     Some(match evidence.subject {
         Subject::Change | Subject::VoteAndLog => {
-            let item = evidence.changes.iter().find(|change| change.is_subject)?;
-            format!("{} {} → {}", item.name, item.from, item.to).into()
+            let change = evidence.changes.iter().find(|change| change.is_subject)?;
+            format!("{} {} → {}", change.name, change.from, change.to).into()
         }
         Subject::Role => match evidence.leads? {
             (_, true) => t("fact-wins"),
@@ -106,10 +108,7 @@ fn main_fact_label(evidence: &Evidence) -> Option<Text> {
 
 /// Returns the label for a role. The trace reports only whether a server is the leader.
 fn role_label(leads: bool) -> Text {
-    match leads {
-        true => t("fact-leader"),
-        false => t("fact-no-leader"),
-    }
+    if leads { t("fact-leader") } else { t("fact-no-leader") }
 }
 
 fn field_span(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
@@ -143,11 +142,9 @@ fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) 
     if now_us.saturating_sub(message.requested_us) >= LATE_MESSAGE_US {
         spans.push(time("fact-asked", message.requested_us));
     }
-    let responded = message.responded_us;
-    let responded = responded.filter(|us| format_seconds(*us) != format_seconds(now_us));
+    let responded = message.responded_us.filter(|us| format_seconds(*us) != format_seconds(now_us));
     spans.extend(responded.map(|us| time("fact-left", us)));
-    let fields = message.fields.iter();
-    spans.extend(fields.map(|(name, value)| field_span(name, None, value, false)));
+    spans.extend(message.fields.iter().map(|(name, value)| field_span(name, None, value, false)));
     spans.extend(message.entries.iter().map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)));
     spans
 }
@@ -162,9 +159,8 @@ fn entries_span(log: &TermRuns, terms: usize) -> Span {
     } else {
         log.runs.is_empty().then(|| t("fact-no-entries"))
     };
-    let range = |&(first, last, term): &(u64, u64, u64)| match first == last {
-        true => (first.to_string(), term),
-        false => (format!("{first}–{last}"), term),
+    let range = |&(first, last, term): &(u64, u64, u64)| {
+        if first == last { (first.to_string(), term) } else { (format!("{first}–{last}"), term) }
     };
     Span::Entries(before, log.runs[older..].iter().map(range).collect())
 }
@@ -186,9 +182,9 @@ fn apply_msg_label(message: Option<&Applied>) -> Text {
 
 /// Builds the spans for the `ApplyMsg` at `all[now]`, and for the messages before and after it.
 fn apply_msg_spans(all: &[Applied], now: usize) -> Vec<Span> {
-    let group = |key, some: Option<&[Applied]>| {
-        let names = some.filter(|some| !some.is_empty())?.iter();
-        let names = Arg::join("pair-comma", names.map(Some).map(apply_msg_label));
+    let group = |key, messages: Option<&[Applied]>| {
+        let messages = messages.filter(|messages| !messages.is_empty())?;
+        let names = Arg::join("pair-comma", messages.iter().map(Some).map(apply_msg_label));
         Some(Span::Plain(tr(key, [("messages", names)])))
     };
     let spans = [

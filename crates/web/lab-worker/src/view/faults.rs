@@ -18,8 +18,9 @@ pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel>
         quote: action.code.as_ref().map(|code| quote_source(program, code, "", 0)),
         ..new_step(describe_fault(&action.fault), Some(action.us), None)
     };
-    let newest = all[all.len().saturating_sub(MAX_FAULTS_SHOWN)..].iter();
-    (!all.is_empty()).then(|| Panel::Faults(newest.map(step).collect()))
+    (!all.is_empty()).then(|| {
+        Panel::Faults(all[all.len().saturating_sub(MAX_FAULTS_SHOWN)..].iter().map(step).collect())
+    })
 }
 
 fn describe_fault(fault: &Fault) -> Text {
@@ -42,7 +43,8 @@ fn format_servers(servers: impl Iterator<Item = u32>) -> String {
 /// Formats links compactly, starting with the server that has the most links: `S1 – S0 S2, S3 –
 /// S4`.
 fn format_links(links: &BTreeSet<(u32, u32)>) -> String {
-    let (mut links, mut parts) = (links.clone(), Vec::new());
+    let mut links = links.clone();
+    let mut parts = Vec::new();
     let has = |link: &(u32, u32), server: u32| link.0 == server || link.1 == server;
     loop {
         let count = |server: &u32| links.iter().filter(|link| has(link, *server)).count();
@@ -50,8 +52,10 @@ fn format_links(links: &BTreeSet<(u32, u32)>) -> String {
         let Some(server) = ends.rev().max_by_key(count) else {
             return parts.join(", ");
         };
-        let own = links.iter().filter(|link| has(link, server));
-        let others = own.map(|link| if link.0 == server { link.1 } else { link.0 });
+        let others = links
+            .iter()
+            .filter(|link| has(link, server))
+            .map(|link| if link.0 == server { link.1 } else { link.0 });
         parts.push(format!("S{server} – {}", format_servers(others)));
         links.retain(|link| !has(link, server));
     }

@@ -32,13 +32,17 @@ fn guess_feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Gue
         Guess::Missed => (("missed", "info"), "find-missed", "find-missed-more"),
     };
     let is_found = guess == Guess::Found;
-    let done = || new_button("own-lesson-done", "play", t("start-title"), Command::Back);
-    let reveal = |line| new_button("own-answer", "help", t("find-answer"), Command::Guess(line));
-    let answer =
-        lesson::buggy_line(program).filter(|_| lesson.guesses.len() >= GUESSES_BEFORE_REVEAL);
+    let button = if is_found {
+        Some(new_button("own-lesson-done", "play", t("start-title"), Command::Back))
+    } else if lesson.guesses.len() >= GUESSES_BEFORE_REVEAL {
+        lesson::buggy_line(program)
+            .map(|line| new_button("own-answer", "help", t("find-answer"), Command::Guess(line)))
+    } else {
+        None
+    };
     view::Guess {
         status: new_status(style, t(title), t(more)),
         correction: is_found.then(|| lesson::CORRECTED_LINE.to_owned()),
-        button: is_found.then(done).or_else(|| answer.map(reveal)),
+        button,
     }
 }

@@ -88,8 +88,9 @@ fn t(key: &'static str) -> Text {
 
 /// Returns the translatable text with the locale key `key` and the named arguments `args`.
 fn tr<const N: usize>(key: &'static str, args: [(&'static str, Arg); N]) -> Text {
-    let with = |message: Message, (name, value)| message.with(name, value);
-    args.into_iter().fold(Message::new(key), with).into()
+    args.into_iter()
+        .fold(Message::new(key), |message: Message, (name, value)| message.with(name, value))
+        .into()
 }
 
 fn count_arg(count: u32) -> Arg {

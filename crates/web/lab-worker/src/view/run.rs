@@ -1,7 +1,7 @@
 //! The view of one run: the first failure, the responsible source lines, and the program's output.
 
 use i18n::{Arg, Message};
-use lab::{Cause, Crash, FailureContext, Program};
+use lab::{Cause, Crash, Program, RunResult};
 use lab_protocol::{
     Command,
     view::{Button, Card, Output, Panel, Remark, Run, RunKind, Step, Text},
@@ -84,8 +84,7 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
     let selected = card.steps.iter().find(|step| step.is_selected);
     let at = shown.stage_us.or_else(|| selected?.us);
     let is_own = shown.saved.is_none();
-    let story = shown.story();
-    let story = story.map(|story| story_panel(shown, story, card.label.clone()));
+    let story = shown.story().map(|story| story_panel(shown, story, card.label.clone()));
     let faults = faults_panel(shown, program).filter(|_| story.is_none());
     let panels = vec![
         story,
@@ -109,11 +108,19 @@ fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
 /// Names the Raft group that the diagram shows, and adds a button for each of the others.
 fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
     let name = |group| Text::from(group_name(group));
-    let label = card.label.take().into_iter().chain([name(sharded.shown)]);
-    card.label = label.reduce(|test, group| Arg::join("pair-dot", [test, group]));
-    let others = sharded.groups.iter().filter(|it| **it != sharded.shown);
-    let button = |it: &u32| new_button("own-group", "chevron", name(*it), Command::ShowGroup(*it));
-    card.buttons.extend(others.map(button));
+    let shown_name = name(sharded.shown);
+    card.label = Some(match card.label.take() {
+        Some(test) => Arg::join("pair-dot", [test, shown_name]),
+        None => shown_name,
+    });
+    for &group in sharded.groups.iter().filter(|group| **group != sharded.shown) {
+        card.buttons.push(new_button(
+            "own-group",
+            "chevron",
+            name(group),
+            Command::ShowGroup(group),
+        ));
+    }
     card.notes.push(t("run-one-group"));
     if sharded.shown != sharded.initial {
         for step in &mut card.steps {
@@ -136,16 +143,21 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         (None, None) => (t("run-again"), None),
     };
     let mut steps = explanation_steps(shown, Some(program));
-    let context = shown.result.as_ref().map(|result| &result.context);
-    let fallback = cause.zip(context).and_then(|(cause, context)| {
-        let (code, label) = context.fallback_location(cause, program, shown.schedule)?;
-        let quote = quote_source(program, &code, label, CONTEXT_LINES);
-        Some(Step { quote: Some(quote), ..new_step(t("run-related-code"), None, None) })
-    });
-    steps.extend(fallback);
-    let consequences = context.into_iter().flat_map(FailureContext::describe_consequences);
-    let last_us = steps.iter().rev().find_map(|step| step.us);
+    let mut notes: Vec<Text> = Vec::new();
+    if let Some(RunResult { context, .. }) = shown.result.as_deref() {
+        if let Some(cause) = cause
+            && let Some((code, label)) = context.fallback_location(cause, program, shown.schedule)
+        {
+            let quote = quote_source(program, &code, label, CONTEXT_LINES);
+            steps.push(Step { quote: Some(quote), ..new_step(t("run-related-code"), None, None) });
+        }
+        notes.extend(context.describe_consequences().map(Text::from));
+    }
     let is_staged = shown.stage_us.is_some();
+    if is_staged && !shown.schedule.has_delays() && shown.story().is_none() {
+        notes.push(t("run-no-time"));
+    }
+    let last_us = steps.iter().rev().find_map(|step| step.us);
     let advice = match cause {
         // The steps already show the blocked goroutines and the panic's message.
         None | Some(Cause::Crash(Crash::Timeout(_)) | Cause::Blocked(_)) => None,
@@ -159,13 +171,7 @@ fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
         is_taken_over: shown.is_taken_over,
         advice,
         steps,
-        notes: consequences
-            .map(Into::into)
-            .chain(
-                (is_staged && !shown.schedule.has_delays() && shown.story().is_none())
-                    .then(|| t("run-no-time")),
-            )
-            .collect(),
+        notes,
         ..new_card(tone, Some(tr("run-of", name)), title)
     }
 }
@@ -217,33 +223,31 @@ fn run_navigation_buttons(state: &State) -> Vec<Button> {
         let show = Command::Show(schedule_id(schedule));
         new_button("own-shorter", "earlier", tr("run-shorter", length), show)
     });
-    let next = state.next_failed_run();
-    let next = next.map(|_| new_button("own-next", "chevron", t("run-next"), Command::Next));
+    let next = state
+        .next_failed_run()
+        .map(|_| new_button("own-next", "chevron", t("run-next"), Command::Next));
     shorter.into_iter().chain(next).collect()
 }
 
 /// Describes how the test ended. For a failed test, this includes the time between the last
 /// explanation step (`last_us`) and the failure.
 fn describe_test_outcome(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
-    let (text, output) = match &shown.result {
+    let Some(result) = &shown.result else {
         // Until the rerun finishes, use the message that the search stored for the bug's first run.
-        None => {
-            let bug = state.find_bug(shown.schedule);
-            let bug = bug.filter(|bug| bug.first == shown.schedule)?;
-            (None, Some(bug.reason.clone()?))
-        }
-        Some(result) if result.has_passed => {
-            (Some(shown.cause.as_ref().map(|_| t("run-passes"))?), None)
-        }
-        Some(result) => {
-            let later = last_us.map(|us| result.virtual_ms.saturating_sub(us / 1_000));
-            let stops =
-                later.map(|ms| tr("run-stops", [("time", format_short_duration(ms).into())]));
-            let text = stops.unwrap_or_else(|| t("run-fails"));
-            (Some(text), Some(result.reason.clone()?))
-        }
+        let bug = state.find_bug(shown.schedule).filter(|bug| bug.first == shown.schedule)?;
+        return Some(Remark { text: None, output: Some(bug.reason.clone()?) });
     };
-    Some(Remark { text, output })
+    if result.has_passed {
+        return shown.cause.is_some().then(|| Remark { text: Some(t("run-passes")), output: None });
+    }
+    let text = match last_us {
+        Some(us) => {
+            let later_ms = result.virtual_ms.saturating_sub(us / 1_000);
+            tr("run-stops", [("time", format_short_duration(later_ms).into())])
+        }
+        None => t("run-fails"),
+    };
+    Some(Remark { text: Some(text), output: Some(result.reason.clone()?) })
 }
 
 fn format_short_duration(ms: u64) -> Message {
@@ -265,9 +269,10 @@ fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
 
 /// Builds the view of an interactive session without a test.
 fn session_view(build: &Build, shown: &ShownRun) -> Run {
-    let (title, more) = match build.program.is_tinykv() {
-        true => ("stores-title", "stores-title-more"),
-        false => ("hand-title", "hand-title-more"),
+    let (title, more) = if build.program.is_tinykv() {
+        ("stores-title", "stores-title-more")
+    } else {
+        ("hand-title", "hand-title-more")
     };
     let card = Card {
         ending: Some(Remark { text: Some(t(more)), output: None }),
@@ -288,8 +293,8 @@ fn session_view(build: &Build, shown: &ShownRun) -> Run {
 /// Builds the view of the lesson *Find the line*. It omits the source excerpts that would reveal
 /// the answer.
 fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
-    let title = shown.cause.as_ref().map(|cause| cause.title().into());
-    let title = title.unwrap_or_else(|| t("run-plain"));
+    let title =
+        shown.cause.as_ref().map(|cause| cause.title().into()).unwrap_or_else(|| t("run-plain"));
     let card = Card {
         can_play: true,
         advice: Some(t("find-task")),

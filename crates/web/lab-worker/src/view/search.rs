@@ -1,7 +1,7 @@
 //! The view of the search: its progress, the bugs found, and the results of all tests.
 
 use i18n::{Arg, Message};
-use lab::{Bug, BugStatus, BugTest, Cause, Crash, Progress, TestCount, Verdict, Waiting};
+use lab::{Bug, BugStatus, BugTest, Cause, Crash, SearchProgress, TestCount, Verdict, Waiting};
 use lab_protocol::{
     Command, Fold,
     view::{self, Button, Remark, Status, Tests, Text},
@@ -35,7 +35,6 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     ];
     let file =
         [("file", build.file.name.as_str().into()), ("time", build.file.time.as_str().into())];
-    let bugs = progress.bugs.iter().map(|one| bug_view(state, build, one));
     Tests {
         title: search_title(search).into(),
         subtitle: (progress.virtual_ms > 0)
@@ -46,10 +45,10 @@ pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
         is_memory_full: search.is_memory_full,
         selection: selection_view(state, program),
         earlier: changes_since_last_build(progress),
-        bugs: bugs.collect(),
+        bugs: progress.bugs.iter().map(|bug| bug_view(state, build, bug)).collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
         notes: notes.into_iter().flatten().collect(),
-        parts: group_tests_by_part(program).iter().map(|one| part_view(build, one)).collect(),
+        parts: group_tests_by_part(program).iter().map(|part| part_view(build, part)).collect(),
         can_start_servers: program.is_interactive,
         file: tr("file-built", file),
     }
@@ -70,12 +69,14 @@ pub(crate) fn format_duration(ms: u64) -> Message {
 pub(crate) fn search_title(search: &Search) -> Message {
     let progress = &search.progress;
     let counted = |key, count: usize| Message::new(key).with("count", count);
+    if !progress.bugs.is_empty() {
+        return counted("tests-bugs", progress.bugs.len());
+    }
+    if !progress.skipped.is_empty() && progress.selected_tests().next().is_none() {
+        return Message::new("tests-all-skipped");
+    }
     let not_run = progress.count(Verdict::NotRun);
     match progress.verdict() {
-        _ if !progress.bugs.is_empty() => counted("tests-bugs", progress.bugs.len()),
-        _ if !progress.skipped.is_empty() && progress.selected_tests().next().is_none() => {
-            Message::new("tests-all-skipped")
-        }
         Verdict::Inconclusive => {
             counted("tests-inconclusive", progress.count(Verdict::Inconclusive))
         }
@@ -91,12 +92,16 @@ pub(crate) fn search_title(search: &Search) -> Message {
 
 /// Describes the remaining time, or says that the search is stopped. Empty before the first result.
 pub(super) fn describe_remaining_time(search: &Search) -> Text {
-    match search.remaining_ms() {
-        _ if search.is_done() => "".into(),
-        _ if !search.is_running => t("tests-stopped"),
-        _ if search.progress.is_shortening => t("tests-shorter"),
-        Some(ms) => tr("tests-left", [("time", format_duration(ms).into())]),
-        None => "".into(),
+    if search.is_done() {
+        "".into()
+    } else if !search.is_running {
+        t("tests-stopped")
+    } else if search.progress.is_shortening {
+        t("tests-shorter")
+    } else if let Some(ms) = search.remaining_ms() {
+        tr("tests-left", [("time", format_duration(ms).into())])
+    } else {
+        "".into()
     }
 }
 
@@ -112,7 +117,7 @@ fn search_control_button(search: &Search) -> Button {
 }
 
 /// The status of each bug of earlier builds, followed by the new bugs.
-fn changes_since_last_build(progress: &Progress) -> Vec<Status> {
+fn changes_since_last_build(progress: &SearchProgress) -> Vec<Status> {
     let name = |cause: &Cause, code: Option<&Code>| match code {
         Some(code) => {
             let place = code.known_place().unwrap_or_else(|| code.function.clone());
@@ -122,8 +127,9 @@ fn changes_since_last_build(progress: &Progress) -> Vec<Status> {
     };
     let old = progress.earlier.iter().flatten().map(|bug| {
         let of_all =
-            |key, some: usize| tr(key, [("count", some.into()), ("all", bug.runs().into())]);
-        let (waiting, unclear) = (("open", "hourglass"), ("inconclusive", "help"));
+            |key, count: usize| tr(key, [("count", count.into()), ("all", bug.runs().into())]);
+        let waiting = ("open", "hourglass");
+        let unclear = ("inconclusive", "help");
         let (style, summary) = match progress.status(bug) {
             BugStatus::Failing(0) => (("stays", "x"), t("earlier-elsewhere")),
             BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
@@ -160,12 +166,13 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (cause, program) = (&bug.cause, &build.program);
     let line = match bug.context.fallback_location(cause, program, bug.first) {
         Some((code, label)) => Some(quote_source(program, &code, label, 0)),
-        None => (cause.code()).map(|code| quote_source(program, code, function_label(code), 0)),
+        None => cause.code().map(|code| quote_source(program, code, function_label(code), 0)),
     };
     let related = bug.related_failures(&build.search.progress.bugs);
     let (quotes, detail) = match cause {
         Cause::Crash(Crash::Timeout(waiting)) | Cause::Blocked(waiting) if !waiting.is_empty() => {
-            let waits = |one: &Waiting| quote_source(program, &one.code, one.title(), 0);
+            let waits =
+                |blocked: &Waiting| quote_source(program, &blocked.code, blocked.title(), 0);
             (waiting.iter().take(MAX_GOROUTINES_SHOWN).map(waits).collect(), None)
         }
         // Omit the cause's detail text, because the view already shows the failure message from the
@@ -182,7 +189,6 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         output: Some(reason),
     });
     let (tests, more) = visible_items(state, Fold::Tests(schedule_id(bug.first)), &bug.tests);
-    let tests = tests.iter().map(|bug_test| bug_test_view(state, build, bug, bug_test));
     view::Bug {
         key: format!("{}-{}", bug.first.test, bug.first.number),
         title: cause.kind().into(),
@@ -191,14 +197,13 @@ fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         detail,
         related: related.into_iter().map(Into::into).collect(),
         reason,
-        tests: tests.collect(),
+        tests: tests.iter().map(|bug_test| bug_test_view(state, build, bug, bug_test)).collect(),
         more,
     }
 }
 
 fn run_counts_for_test(build: &Build, test: usize) -> TestCount {
-    let counts = &build.search.progress.tests;
-    counts.get(test).copied().unwrap_or_default()
+    build.search.progress.tests.get(test).copied().unwrap_or_default()
 }
 
 fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) -> view::BugTest {
@@ -238,23 +243,23 @@ fn part_view(build: &Build, part: &Part) -> view::Part {
         Verdict::Inconclusive => "part-inconclusive",
         Verdict::Failed => "part-fails",
     };
-    let matching = counts().filter(|one| one.verdict() == verdict).count();
-    let (name, all) = (part.name.as_str().into(), part.tests.len());
-    let of_all = |key| tr(key, [("count", matching.into()), ("all", all.into())]);
-    let status = match verdict {
-        _ if matching == 0 => new_status(SKIPPED_STYLE, name, t("test-skipped")),
-        Verdict::Passed if matching < all => {
-            new_status(verdict_style(verdict), name, of_all("part-passes-partly"))
-        }
-        _ => new_status(verdict_style(verdict), name, of_all(key)),
+    let matching = counts().filter(|count| count.verdict() == verdict).count();
+    let name = part.name.as_str().into();
+    let all = part.tests.len();
+    let status = if matching == 0 {
+        new_status(SKIPPED_STYLE, name, t("test-skipped"))
+    } else {
+        let is_partial = verdict == Verdict::Passed && matching < all;
+        let key = if is_partial { "part-passes-partly" } else { key };
+        let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
+        new_status(verdict_style(verdict), name, summary)
     };
     let test = |test: &usize| test_view(&build.program.tests[*test], shown_counts(test));
-    let tests = part.tests.iter().map(test);
     view::Part {
         status,
         title: part.title.map(t),
         needs_attention: verdict >= Verdict::Inconclusive,
-        tests: tests.collect(),
+        tests: part.tests.iter().map(test).collect(),
     }
 }
 
@@ -270,11 +275,14 @@ const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
 
 /// The row of a test. `runs` is `None` if the test is skipped.
 fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
-    let (is_skipped, runs) = (runs.is_none(), runs.unwrap_or_default());
+    let name = short_test_name(name).into();
+    let Some(runs) = runs else {
+        let status = new_status(SKIPPED_STYLE, name, t("test-skipped"));
+        return view::Test { status, icon_suffices: false, passed: 0 };
+    };
     let counted = |key, runs| tr(key, [("count", count_arg(runs))]);
     let verdict = runs.verdict();
     let summary = match verdict {
-        _ if is_skipped => t("test-skipped"),
         Verdict::NotRun => t("test-waits"),
         Verdict::Inconclusive => t("test-inconclusive"),
         Verdict::Passed if runs.inconclusive > 0 => {
@@ -284,12 +292,8 @@ fn test_view(name: &str, runs: Option<TestCount>) -> view::Test {
         Verdict::Failed if runs.failed == 0 => counted("test-breaks", runs.broken),
         Verdict::Failed => counted("test-fails", runs.failed),
     };
-    let style = match is_skipped {
-        true => SKIPPED_STYLE,
-        false => verdict_style(verdict),
-    };
     view::Test {
-        status: new_status(style, short_test_name(name).into(), summary),
+        status: new_status(verdict_style(verdict), name, summary),
         icon_suffices: verdict == Verdict::Passed && runs.inconclusive == 0,
         passed: runs.passed,
     }
