@@ -66,13 +66,13 @@ fn lesson_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for (id, scenario) in load_lessons() {
         let lesson = scenario.lesson.expect("not a lesson");
-        let Lesson { title, idea, paper, alone, .. } = &lesson;
+        let Lesson { title, summary, reading, follow_up, .. } = &lesson;
         let mut check = |what: String, text: &Text, (words, characters)| {
             if let Some(problem) = find_style_problem(text, words, characters) {
                 problems.push(format!("{id}, {what}: {problem}: {} {}", text.en, text.zh));
             }
         };
-        for (text, words) in [(title, 8), (idea, 20), (paper, 15), (alone, 25)] {
+        for (text, words) in [(title, 8), (summary, 20), (reading, 15), (follow_up, 25)] {
             check("about it".to_owned(), text, (words, 60));
         }
         for (nth, step) in (1..).zip(&scenario.steps) {
