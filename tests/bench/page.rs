@@ -34,7 +34,7 @@ const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
 const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
 /// Script that waits until the cluster has a leader. Returns [`LoadTimings`].
 const WAIT_FOR_LEADER: &str = "
-    const leads = (store) => store.role === 'Leader' && store.life === 'Up';
+    const leads = (store) => store.role === 'Leader' && store.status === 'Up';
     const seen = {};
     for (;;) {
         const now = performance.now();
@@ -52,7 +52,7 @@ const RESTART_STORE: &str = "
     await window.playground.act(JSON.stringify({ Start: { store: a[0] } }));
     for (;;) {
         const frame = JSON.parse(window.playground.frame());
-        if (frame.stores.find((store) => store.id === a[0]).life === 'Up') break;
+        if (frame.stores.find((store) => store.id === a[0]).status === 'Up') break;
         if (performance.now() > started + 30000) throw new Error('restart timed out');
         await new Promise((resolve) => setTimeout(resolve, 4));
     }

@@ -116,7 +116,7 @@ async fn wait_for_admin_success(page: &mut Page) {
 }
 
 async fn wait_for_status(page: &mut Page, id: StoreId, status: ProcessStatus) {
-    page.wait_for_store(id, |store| store.life == status).await;
+    page.wait_for_store(id, |store| store.status == status).await;
 }
 
 /// Runs until the store `id` reaches a term that is later than every current term.

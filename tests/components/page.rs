@@ -348,7 +348,7 @@ impl Page {
     /// Runs until the shown region has a leader that has committed its log.
     pub(crate) async fn wait_for_leader(&mut self) -> StoreId {
         self.run_until(|frame| {
-            let running = frame.stores.iter().filter(|store| store.life == ProcessStatus::Up);
+            let running = frame.stores.iter().filter(|store| store.status == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)

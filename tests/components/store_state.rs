@@ -50,7 +50,7 @@ async fn shortcuts_isolate_two_stores_and_restart_one() {
         page.press(key).await;
     }
     let restarted = StoreId::new(5);
-    page.wait_for_store(restarted, |store| store.life == ProcessStatus::Up).await;
+    page.wait_for_store(restarted, |store| store.status == ProcessStatus::Up).await;
     assert_eq!(page.frame().stores[4].incarnation.get(), 2);
     for stores in ["1 2 3", "4", "5"] {
         let group = format!("{}[data-stores='{stores}']", by("island"));
@@ -74,7 +74,7 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() {
     page.act(Action::Crash { store: wiped }).await;
     page.act(Action::Wipe { store: wiped, identity: Identity::New }).await;
     let replacement = StoreId::new(6);
-    page.wait_for_store(replacement, |store| store.life == ProcessStatus::Up).await;
+    page.wait_for_store(replacement, |store| store.status == ProcessStatus::Up).await;
     let ids = ids.map(|id| if id == wiped { replacement } else { id });
     assert_eq!(ids.map(|id| position(&page, id)), before);
     let lost_voter = page.data_attr(&by("gone-voter"), "store");

@@ -52,7 +52,7 @@ pub(crate) async fn wait_until_saved(page: &Page, now: VirtualTime) -> Result<()
 
 /// Starts an election on `store` once all stores are up, and returns the elected leader.
 pub(crate) async fn elect_leader(page: &Page, store: StoreId) -> Result<StoreFrame> {
-    let is_ready = |store: &StoreFrame| store.life == ProcessStatus::Up && store.peer.is_some();
+    let is_ready = |store: &StoreFrame| store.status == ProcessStatus::Up && store.peer.is_some();
     let region = page.wait_for_frame("all stores are up", |frame| {
         frame.stores.iter().all(is_ready).then_some(frame.region.id)
     });

@@ -233,7 +233,7 @@ async fn crash_while_running(page: &Page, is_leader: bool, round: usize) -> Resu
 /// that store.
 async fn crash_during_transaction(page: &Page, is_leader: bool) -> Result<StoreId> {
     let is_eligible = |store: &&StoreFrame| {
-        store.life == ProcessStatus::Up
+        store.status == ProcessStatus::Up
             && store.writing.is_some()
             && (store.role == Role::Leader) == is_leader
     };

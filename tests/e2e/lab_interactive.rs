@@ -121,7 +121,7 @@ impl LabWorker {
 /// The running leader with the highest term.
 fn find_leader(frame: &Frame) -> Result<StoreId> {
     let is_leader = |store: &&types::frame::StoreFrame| {
-        store.role == Role::Leader && store.life == ProcessStatus::Up
+        store.role == Role::Leader && store.status == ProcessStatus::Up
     };
     let leaders = frame.stores.iter().filter(is_leader);
     let newest = leaders.max_by_key(|store| store.term);
@@ -175,7 +175,7 @@ async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
     let all_caught_up = recovered
         .stores
         .iter()
-        .all(|store| store.life == ProcessStatus::Up && store.commit.get() >= 2);
+        .all(|store| store.status == ProcessStatus::Up && store.commit.get() >= 2);
     ensure!(all_caught_up, "{:#?}", recovered.stores);
     Ok(vec![initial, partitioned, written, crashed, recovered])
 }
@@ -229,7 +229,7 @@ async fn interactive_session_is_deterministic() -> Result<()> {
         let (other, _) = worker.seek(5_000).await?;
         ensure!(
             other.blocked.is_empty()
-                && other.stores.iter().all(|store| store.life == ProcessStatus::Up)
+                && other.stores.iter().all(|store| store.status == ProcessStatus::Up)
         );
         check_crash_during_test(&mut worker, &program, dir.path()).await
     })

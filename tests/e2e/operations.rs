@@ -45,7 +45,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         wait_until(page, "a peer is removed", |frame| frame.region.peers.len() == 4).await?;
 
         let all_up =
-            |frame: &Frame| frame.stores.iter().all(|store| store.life == ProcessStatus::Up);
+            |frame: &Frame| frame.stores.iter().all(|store| store.status == ProcessStatus::Up);
         click_operation(page, "crash", "Crash").await?;
         wait_until(page, "a store is down", |frame| !all_up(frame)).await?;
         click_operation(page, "start", "Restart").await?;

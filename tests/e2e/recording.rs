@@ -134,7 +134,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         page.step().await?;
         // A late response would change the conductor's state during the pause.
         let is_idle =
-            |store: &StoreFrame| store.life == ProcessStatus::Up && store.writing.is_none();
+            |store: &StoreFrame| store.status == ProcessStatus::Up && store.writing.is_none();
         page.step_until("no store response or write is outstanding", |frame| {
             frame.stores.iter().all(is_idle).then_some(())
         })

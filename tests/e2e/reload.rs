@@ -64,7 +64,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         ensure!(after.cut == before.cut && !after.cut.is_empty(), "cut: {:?}", after.cut);
         ensure!(after.settings == before.settings, "settings: {:?}", after.settings);
         let store = after.stores.iter().find(|store| store.id == crashed);
-        let status = &store.context("the store is missing")?.life;
+        let status = &store.context("the store is missing")?.status;
         ensure!(*status == ProcessStatus::Crashed, "{crashed} is {status:?}");
         page.wait_for_leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));

@@ -20,7 +20,7 @@ pub(crate) const SPLIT_KEY: &str = "m";
 /// Returns the running leader of the shown region that has the highest term, if any.
 pub(crate) fn find_leader(frame: &Frame) -> Option<StoreId> {
     let is_leader = |store: &&types::frame::StoreFrame| {
-        store.peer.is_some() && store.role == Role::Leader && store.life == ProcessStatus::Up
+        store.peer.is_some() && store.role == Role::Leader && store.status == ProcessStatus::Up
     };
     let newest = frame.stores.iter().filter(is_leader);
     newest.max_by_key(|store| store.term).map(|store| store.id)
@@ -179,7 +179,7 @@ pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 pub(crate) fn find_stable_leader(frame: &Frame) -> Option<StoreFrame> {
     let members = || frame.stores.iter().filter(|store| store.peer.is_some());
     let newest = members().map(|store| store.term).max()?;
-    let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
+    let is_up = |store: &&StoreFrame| store.status == ProcessStatus::Up && store.term == newest;
     let is_leader = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
     let leader = members().find(is_leader)?;
     let follows = |store: &StoreFrame| store.leader == Some(leader.id);
@@ -197,7 +197,7 @@ pub(crate) async fn wait_for_stable_leader(page: &Page) -> Result<StoreFrame> {
 pub(crate) async fn running_members(page: &Page, excluded: &[StoreId]) -> Result<Vec<StoreId>> {
     let frame = page.frame().await?;
     let is_running =
-        |store: &StoreFrame| matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
+        |store: &StoreFrame| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late);
     let is_member = |store: &&StoreFrame| is_running(store) && store.peer.is_some();
     let ids = frame.stores.iter().filter(is_member).map(|store| store.id);
     Ok(ids.filter(|store| !excluded.contains(store)).collect())
@@ -207,7 +207,7 @@ pub(crate) async fn running_members(page: &Page, excluded: &[StoreId]) -> Result
 pub(crate) async fn store_without_peer(page: &Page) -> Result<StoreId> {
     page.wait_for_frame("a store has no peer", |frame| {
         let mut stores = frame.stores.iter();
-        let free = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.peer.is_none();
+        let free = |store: &&StoreFrame| store.status == ProcessStatus::Up && store.peer.is_none();
         stores.find(free).map(|store| store.id)
     })
     .await

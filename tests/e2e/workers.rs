@@ -119,7 +119,7 @@ async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
         until("the busy loop has started", TIMEOUT, || async {
             let mut stores = page.frame().await?.stores.into_iter();
             let is_late =
-                stores.any(|shown| shown.id == store && shown.life == ProcessStatus::Late);
+                stores.any(|shown| shown.id == store && shown.status == ProcessStatus::Late);
             Ok((is_late || database.has_marker_row(&page).await?).then_some(()))
         })
         .await?;

@@ -257,7 +257,7 @@ impl LiveCluster {
     /// store.
     pub(crate) async fn wait_for_leader(&self) -> StoreId {
         let leader = |frame: &Frame| {
-            let running = frame.stores.iter().filter(|store| store.life == ProcessStatus::Up);
+            let running = frame.stores.iter().filter(|store| store.status == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)
@@ -289,7 +289,7 @@ impl LiveCluster {
         self.act(Action::Start { store }).await;
         let is_up = |frame: &Frame| {
             let found = frame.stores.iter().find(|found| found.id == store)?;
-            (found.life == ProcessStatus::Up).then_some(())
+            (found.status == ProcessStatus::Up).then_some(())
         };
         self.wait_for_frame("restart", is_up).await;
     }
@@ -301,7 +301,7 @@ fn is_converged(frame: &Frame) -> bool {
         return false;
     };
     let is_caught_up = |store: &StoreFrame| {
-        store.life == ProcessStatus::Up
+        store.status == ProcessStatus::Up
             && store.term == leader.term
             && store.flushed == leader.last.index
             && store.writing.is_none()

@@ -102,7 +102,7 @@ async fn panicked_leader_stops_with_message_and_restarts() {
     assert!(format!("{stop:?}").contains("a test asked"), "{stop:?}");
     let is_stopped = |frame: &Frame| {
         let found = frame.stores.iter().find(|found| found.id == store)?;
-        matches!(found.life, ProcessStatus::Stopped(_)).then_some(())
+        matches!(found.status, ProcessStatus::Stopped(_)).then_some(())
     };
     cluster.wait_for_frame("stopped store", is_stopped).await;
     cluster.wait_for_leader().await;
@@ -132,7 +132,7 @@ async fn scheduled_crash_before_vote_leaves_hard_state_unchanged() {
     cluster.play().await;
     let is_crashed = |frame: &Frame| {
         let found = frame.stores.iter().find(|found| found.id == store)?;
-        (found.life == ProcessStatus::Crashed).then_some(())
+        (found.status == ProcessStatus::Crashed).then_some(())
     };
     cluster.wait_for_frame("crash", is_crashed).await;
     let after = cluster.rows(store).await.raft_state().hard_state;

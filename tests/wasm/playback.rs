@@ -29,7 +29,7 @@ async fn pause_during_write(live: &LiveCluster) -> Frame {
     live.act(Action::Submit { command, via }).await;
     for _ in 0..1_000 {
         frame = step(live, &frame).await;
-        let are_up = frame.stores.iter().all(|store| store.life == ProcessStatus::Up);
+        let are_up = frame.stores.iter().all(|store| store.status == ProcessStatus::Up);
         let is_writing = frame.stores.iter().any(|store| store.writing.is_some());
         if are_up && is_writing && !frame.messages.is_empty() {
             return frame;
@@ -107,7 +107,7 @@ async fn step_waits_for_slow_store() {
             }));
         }
         let first = step(&live, &settled).await;
-        assert!(first.stores.iter().all(|store| store.life == ProcessStatus::Up));
+        assert!(first.stores.iter().all(|store| store.status == ProcessStatus::Up));
 
         TimeoutFuture::new(STORE_DELAY_MS).await;
         let is_newer = |frame: &Frame| frame.pace.real_ms > first.pace.real_ms;

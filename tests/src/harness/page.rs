@@ -571,7 +571,7 @@ impl Page {
         let description = format!("{store} is {expected:?}");
         self.wait_for_frame(&description, |frame| {
             let found = frame.stores.iter().find(|candidate| candidate.id == store)?;
-            (found.life == *expected).then(|| found.clone())
+            (found.status == *expected).then(|| found.clone())
         })
         .await
     }
@@ -590,7 +590,7 @@ impl Page {
 fn converged_frame(frame: &Frame) -> Option<Frame> {
     let leader = majority_leader(frame)?;
     let is_caught_up = |store: &StoreFrame| {
-        let is_in_term = store.life == ProcessStatus::Up && store.term == leader.term;
+        let is_in_term = store.status == ProcessStatus::Up && store.term == leader.term;
         let has_log = store.last == leader.last && store.commit == leader.last.index;
         let is_flushed = store.flushed == leader.last.index && store.writing.is_none();
         is_in_term && has_log && is_flushed
@@ -601,10 +601,10 @@ fn converged_frame(frame: &Frame) -> Option<Frame> {
 /// Returns the running leader with the highest term if a majority of the stores follow it.
 fn majority_leader(frame: &Frame) -> Option<StoreFrame> {
     let is_leader =
-        |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
+        |store: &&StoreFrame| store.role == Role::Leader && store.status == ProcessStatus::Up;
     let newest = frame.stores.iter().filter(is_leader).max_by_key(|store| store.term)?;
     let is_follower = |store: &&StoreFrame| {
-        store.life == ProcessStatus::Up
+        store.status == ProcessStatus::Up
             && store.term == newest.term
             && store.leader == Some(newest.id)
     };

@@ -156,7 +156,7 @@ pub struct StoreFrame {
     pub id: StoreId,
     /// The state of the store's process. While the store is down, the fields below hold their last
     /// known values.
-    pub life: ProcessStatus,
+    pub status: ProcessStatus,
     pub incarnation: Incarnation,
     /// The name of the bug that the user injected into this store, or `None` if there is none.
     pub rules: Option<String>,

@@ -35,7 +35,6 @@ pub mod recovery;
 pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
-pub mod sort;
 pub mod sorted;
 pub mod store;
 pub mod time;

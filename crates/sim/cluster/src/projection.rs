@@ -555,7 +555,7 @@ fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
         received_at: frame.received_at.clone(),
         roles: Vec::new(),
         members: None,
-        life: frame.life.clone(),
+        status: frame.status.clone(),
         rules: frame.rules.clone(),
         rules_in_force: frame.rules_in_force.clone(),
         ..*frame

@@ -39,7 +39,7 @@ fn run_simulation(bug: Option<&InjectedBug>, seed: u64) -> RunEnd {
     let violation = sim.conductor().violation();
     let violated = violation.map(|violation| violation.invariant.number());
     let stores = sim.conductor_mut().frame().stores.into_iter();
-    let panic = stores.into_iter().find_map(|store| match store.life {
+    let panic = stores.into_iter().find_map(|store| match store.status {
         ProcessStatus::Stopped(Stop::Panic { message }) => Some(message),
         _ => None,
     });

@@ -46,7 +46,7 @@ fn print_frame(place: Section, frame: &Frame) {
         println!(
             "    {} {:?} {:?} term {} commit {} applied {} log {}",
             store.id,
-            store.life,
+            store.status,
             store.role,
             store.term.get(),
             store.commit.get(),

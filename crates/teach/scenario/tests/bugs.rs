@@ -62,8 +62,8 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
     let commit = frame.stores.iter().map(|store| store.commit).max().unwrap_or_default();
     for store in &frame.stores {
         let is_member = frame.region.peer_on(store.id).is_some();
-        let is_running = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
-        if matches!(store.life, ProcessStatus::Stopped(_)) {
+        let is_running = matches!(store.status, ProcessStatus::Up | ProcessStatus::Late);
+        if matches!(store.status, ProcessStatus::Stopped(_)) {
             seen.insert("a store stopped".to_owned());
         } else if is_running && store.peer.is_some() != is_member {
             seen.insert("extra or missing peer".to_owned());

@@ -347,7 +347,7 @@ impl Player<'_> {
         let leaders = frame
             .stores
             .iter()
-            .filter(|store| store.role == Role::Leader && store.life == ProcessStatus::Up)
+            .filter(|store| store.role == Role::Leader && store.status == ProcessStatus::Up)
             .map(|store| Leader { store: store.id, term: store.term })
             .collect();
         let inputs: Vec<&RecordedInput> = self.actions.iter().map(|action| &action.input).collect();

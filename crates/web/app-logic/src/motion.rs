@@ -166,7 +166,7 @@ impl Motion {
         let speed = u64::from(frame.pace.requested_permille);
         let is_timer_visible = |store: &StoreFrame| {
             let is_old = |(started, _): Timer| frame.now.since(started) > VISIBLE_TIMER_MS * speed;
-            matches!(store.life, ProcessStatus::Up) && store.timer.is_some_and(is_old)
+            matches!(store.status, ProcessStatus::Up) && store.timer.is_some_and(is_old)
         };
         // Wait for a flash's delivery, so that heartbeats to a crashed store do not count.
         let is_delivered_alone = |message| !self.is_in_flow(message);

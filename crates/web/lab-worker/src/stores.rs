@@ -41,8 +41,8 @@ impl TraceRun {
                 continue;
             };
             let status = if is_up { ProcessStatus::Up } else { ProcessStatus::Crashed };
-            if shown.life != status {
-                shown.life = status;
+            if shown.status != status {
+                shown.status = status;
                 shown.peer = None;
             }
         }

@@ -59,7 +59,7 @@ fn frame_shows_roles_votes_logs_and_links() {
     let late = seek(&mut player, Goal::Time(VirtualTime::new(800_000)));
     assert_eq!(roles_and_terms(&late), [(leader, 1), (leader, 2), (follower, 2)]);
     assert_eq!(late.regions[0].leader, Some(StoreId::new(1)));
-    assert_eq!(late.stores[2].life, ProcessStatus::Crashed);
+    assert_eq!(late.stores[2].status, ProcessStatus::Crashed);
     assert_eq!(late.blocked.len(), 4);
     let terms = late.stores[1].entries.iter().map(|entry| entry.term.get());
     assert_eq!(terms.collect::<Vec<_>>(), [1, 1, 2]);
@@ -235,7 +235,7 @@ fn store_status_is_independent_of_peers() {
     assert_eq!(names, ["operator", "crash", "crash"]);
     let mut second = |us| {
         let frame = seek(&mut player, Goal::Time(VirtualTime::new(us)));
-        (frame.stores[1].life.clone(), frame.stores[1].peer)
+        (frame.stores[1].status.clone(), frame.stores[1].peer)
     };
     assert_eq!(second(12_500), (ProcessStatus::Up, None));
     assert_eq!(second(13_000), (ProcessStatus::Crashed, None));

@@ -329,7 +329,7 @@ fn skip_runs_step_even_after_reader_action() {
     page.wait_for_step(1);
     let frame = page.run.frame();
     assert_eq!(frame.cut.len(), 2, "the skipped step should partition the network");
-    assert!(frame.stores.iter().all(|store| store.life == ProcessStatus::Up));
+    assert!(frame.stores.iter().all(|store| store.status == ProcessStatus::Up));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use types::{
 
 use crate::harness::{R1, TestEnv, config, get, peer, request, to_bytes};
 
-type Outcome = Result<CommandResult, ReplyError>;
+type ReadResult = Result<CommandResult, ReplyError>;
 
 fn follower_get(key: &str) -> Command {
     get(key).with_consistency(Consistency::Linearizable)
@@ -26,12 +26,12 @@ fn found(value: &str) -> CommandResult {
     CommandResult::Get { value }
 }
 
-const fn not_ready(reason: NotReady) -> Outcome {
+const fn not_ready(reason: NotReady) -> ReadResult {
     Err(ReplyError::ReplicaNotReady { reason })
 }
 
 /// Waits longer than a follower read may take, and returns the only reply.
-fn wait_for_reply(env: &mut TestEnv, id: RequestId) -> Outcome {
+fn wait_for_reply(env: &mut TestEnv, id: RequestId) -> ReadResult {
     env.run_ms(5_000);
     let replies = env.replies_to(id);
     assert_eq!(replies.len(), 1, "{replies:?}");

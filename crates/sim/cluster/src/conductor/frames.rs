@@ -89,7 +89,7 @@ impl Conductor {
         let projected = self.projection.store_frame(id, self.now);
         let slot = &self.slots[&id];
         StoreFrame {
-            life: process_status(slot),
+            status: process_status(slot),
             incarnation: slot.incarnation,
             disk_full: slot.is_full,
             clock_rate: slot.clock.rate(),

@@ -85,7 +85,7 @@ impl Causes {
         match topic {
             WhyTopic::Role(store) => {
                 let is_down =
-                    find_store(store).is_some_and(|store| store.life == ProcessStatus::Crashed);
+                    find_store(store).is_some_and(|store| store.status == ProcessStatus::Crashed);
                 let stop = self.find_stop_action(store);
                 let planned = self.find_planned_crash(0, self.happenings.len(), store);
                 if is_down

@@ -36,7 +36,7 @@ fn frame_matches_store_state() {
 fn assert_frame_matches(seed: u64, shown: &StoreFrame, view: &PeerView) {
     let name = format!("seed {seed}: {}", shown.id);
     let store = |peer: types::id::PeerId| StoreId::new(peer.get());
-    assert_eq!(shown.life, ProcessStatus::Up, "{name}");
+    assert_eq!(shown.status, ProcessStatus::Up, "{name}");
     assert_eq!(shown.role, view.role, "{name}");
     assert_eq!(shown.term, view.hard_state.term, "{name}");
     assert_eq!(shown.vote, view.hard_state.vote.map(store), "{name}");
@@ -122,7 +122,7 @@ fn crashed_store_shows_last_known_state() {
     sim.run_ms(100);
     let frame = sim.conductor_mut().frame();
     let shown = frame.stores.iter().find(|store| store.id == leader).expect("no store");
-    assert_eq!((&shown.life, shown.last, shown.timer), (&ProcessStatus::Crashed, last, None));
+    assert_eq!((&shown.status, shown.last, shown.timer), (&ProcessStatus::Crashed, last, None));
     assert_eq!(frame.stores.len(), store_ids(&sim).len());
 }
 

@@ -42,7 +42,7 @@ fn any_follower(sim: &Sim) -> StoreId {
 fn paused_leader_steps_down_after_resume() {
     let (mut sim, old) = cluster_with_leader(1);
     act(&mut sim, Action::Pause { store: old });
-    assert_eq!(store_frame(&mut sim, old).map(|store| store.life), Some(ProcessStatus::Paused));
+    assert_eq!(store_frame(&mut sim, old).map(|store| store.status), Some(ProcessStatus::Paused));
     let new = wait_for_leader(&mut sim, &[old]);
     write(&mut sim, "key", "value");
     assert_eq!(peer(&sim, old).role, Role::Leader, "paused leader changed role");
@@ -221,7 +221,7 @@ fn corrupt_row_prevents_start_until_wipe() {
         for _ in 0..2 {
             start_store(&mut sim, store);
             sim.run_ms(500);
-            let status = store_frame(&mut sim, store).map(|store| store.life);
+            let status = store_frame(&mut sim, store).map(|store| store.status);
             assert!(
                 matches!(status, Some(ProcessStatus::Stopped(Stop::CorruptRow { .. }))),
                 "row {nth}: {status:?}"
@@ -234,7 +234,7 @@ fn corrupt_row_prevents_start_until_wipe() {
         sim.run_ms(500);
         assert_eq!(store_frame(&mut sim, store), None, "old ID was reused");
         assert_eq!(
-            store_frame(&mut sim, replacement).map(|store| store.life),
+            store_frame(&mut sim, replacement).map(|store| store.status),
             Some(ProcessStatus::Up)
         );
         assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
@@ -261,7 +261,7 @@ fn replacement_store_keeps_id_and_faults_after_reload() {
     let cut = frame(&mut sim).cut;
     assert_eq!(cut[0], vec![replacement]);
     let shown = store_frame(&mut sim, replacement).expect("store not in frame");
-    assert!(shown.disk_full && shown.life == ProcessStatus::Up, "{shown:?}");
+    assert!(shown.disk_full && shown.status == ProcessStatus::Up, "{shown:?}");
     write(&mut sim, "key", "value");
     check_replay(&mut sim);
 }
@@ -429,7 +429,7 @@ fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     sim.reload();
     sim.run_ms(200);
     let stores = sim.conductor_mut().frame().stores;
-    assert!(stores.iter().all(|store| store.life != ProcessStatus::Paused));
+    assert!(stores.iter().all(|store| store.status != ProcessStatus::Paused));
     let after = sim.node(store).expect("node is down").store().expect("no store").view().now;
     assert!(after > before, "{before} {after}");
     check_replay(&mut sim);

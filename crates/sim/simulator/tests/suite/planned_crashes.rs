@@ -19,7 +19,7 @@ fn schedule_crash(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
 fn crash_status(sim: &mut Sim, id: StoreId) -> (ProcessStatus, Option<CrashMoment>) {
     let mut stores = frame(sim).stores.into_iter();
     let store = stores.find(|store| store.id == id).expect("no store");
-    (store.life, store.crashes_at)
+    (store.status, store.crashes_at)
 }
 
 /// Restarts a crashed store in isolation, so that its state comes only from disk.

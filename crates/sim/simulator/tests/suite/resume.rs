@@ -121,7 +121,7 @@ fn resumed_run_keeps_leader_and_crashed_stores() {
     let after = host.conductor.frame();
     let store_states = |frame: &types::frame::Frame| -> Vec<_> {
         let stores = frame.stores.iter();
-        stores.map(|store| (store.life.clone(), store.role, store.term)).collect()
+        stores.map(|store| (store.status.clone(), store.role, store.term)).collect()
     };
     assert_eq!(store_states(&after), store_states(&before));
     assert!(after.stores.iter().any(|store| store.role == Role::Leader));

@@ -11,7 +11,7 @@ use crate::support::{
 fn process_status(sim: &mut Sim, id: StoreId) -> ProcessStatus {
     let frame = frame(sim);
     let store = frame.stores.into_iter().find(|store| store.id == id);
-    store.expect("store not in frame").life
+    store.expect("store not in frame").status
 }
 
 #[test]

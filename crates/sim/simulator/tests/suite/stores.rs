@@ -33,7 +33,7 @@ fn wait_for_live_leader(sim: &mut Sim) -> StoreId {
     let leads = |sim: &mut Sim| {
         let mut stores = frame(sim).stores.into_iter();
         let found =
-            stores.find(|store| store.role == Role::Leader && store.life == ProcessStatus::Up);
+            stores.find(|store| store.role == Role::Leader && store.status == ProcessStatus::Up);
         found.map(|store| store.id)
     };
     assert!(sim.run_until_condition(10_000, |sim| leads(sim).is_some()));
@@ -138,7 +138,7 @@ fn partition_groups_track_added_and_removed_stores() {
     assert_eq!(shown.blocked, [(store(2), store(3))]);
     sim.run_ms(500);
     let last_store =
-        |sim: &mut Sim| frame(sim).stores.last().map(|store| (store.id, store.life.clone()));
+        |sim: &mut Sim| frame(sim).stores.last().map(|store| (store.id, store.status.clone()));
     assert_eq!(last_store(&mut sim), Some((added, ProcessStatus::Up)));
     sim.reload();
     sim.run_ms(500);

@@ -275,7 +275,7 @@ pub(super) fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<St
 }
 
 const fn is_running(store: &StoreFrame) -> bool {
-    matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+    matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
 }
 
 /// Returns whether the store is running and in the leader role.
@@ -284,11 +284,11 @@ pub(crate) fn is_leading(store: &StoreFrame) -> bool {
 }
 
 const fn is_stopped(store: &StoreFrame) -> bool {
-    matches!(store.life, ProcessStatus::Stopped(_))
+    matches!(store.status, ProcessStatus::Stopped(_))
 }
 
 fn is_down(store: &StoreFrame) -> bool {
-    store.life == ProcessStatus::Crashed || is_stopped(store)
+    store.status == ProcessStatus::Crashed || is_stopped(store)
 }
 
 fn is_held(message: &MessageFrame) -> bool {

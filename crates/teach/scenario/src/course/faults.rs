@@ -100,7 +100,7 @@ impl Runner {
         self.frame()
             .stores
             .iter()
-            .any(|store| store.id == id && store.life == ProcessStatus::Crashed)
+            .any(|store| store.id == id && store.status == ProcessStatus::Crashed)
     }
 
     fn start_if_crashed(&mut self, store: StoreId) -> LineResult {
@@ -198,7 +198,7 @@ impl Runner {
             .frame()
             .stores
             .iter()
-            .filter(|store| store.life != ProcessStatus::Crashed && !isolated.contains(&store.id))
+            .filter(|store| store.status != ProcessStatus::Crashed && !isolated.contains(&store.id))
             .count();
         let store = self.random_store();
         if available >= FIGURE_8_QUORUM {

@@ -192,7 +192,7 @@ impl Runner {
         }
         self.last_poll_at = now;
         for store in self.frame().stores {
-            if let ProcessStatus::Stopped(stop) = store.life {
+            if let ProcessStatus::Stopped(stop) = store.status {
                 return Err(Failure::StoreStopped { store: store.id, stop });
             }
         }
@@ -253,7 +253,7 @@ impl Runner {
     pub(super) fn heal_and_restart_all(&mut self) -> LineResult {
         self.set_disconnected_stores(Vec::new())?;
         for store in self.frame().stores {
-            if store.life == ProcessStatus::Crashed {
+            if store.status == ProcessStatus::Crashed {
                 self.act(Action::Start { store: store.id })?;
             }
         }

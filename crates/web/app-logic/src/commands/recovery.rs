@@ -70,8 +70,8 @@ mod tests {
 
     fn page(recovery: RecoveryFrame) -> State {
         let mut frame = frame(1);
-        frame.stores[0].life = ProcessStatus::Crashed;
-        frame.stores[1].life = ProcessStatus::Crashed;
+        frame.stores[0].status = ProcessStatus::Crashed;
+        frame.stores[1].status = ProcessStatus::Crashed;
         frame.recovery = recovery;
         open_page(frame)
     }

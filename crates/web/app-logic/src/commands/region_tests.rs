@@ -155,7 +155,7 @@ fn move_peer_requires_target_store() {
     assert!(matches!(moves(&frame, S2), Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))));
     assert!(moves(&frame, S4).is_err());
     for store in &mut frame.stores[3..] {
-        store.life = ProcessStatus::Crashed;
+        store.status = ProcessStatus::Crashed;
     }
     assert!(moves(&frame, S2).is_err());
 }
@@ -214,7 +214,7 @@ fn single_peer_commands_bypass_scheduler() {
 #[test]
 fn disabled_region_commands_have_reasons() {
     let mut frame = frame_with_two_regions();
-    frame.stores[1].life = ProcessStatus::Crashed;
+    frame.stores[1].status = ProcessStatus::Crashed;
     let state = open_page(frame);
     for (command, reason) in [
         (commands::ADD_PEER.on(S1), DisabledReason::HasPeer),
@@ -229,7 +229,7 @@ fn disabled_region_commands_have_reasons() {
         assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
-    frame.stores[2].life = ProcessStatus::Crashed;
+    frame.stores[2].status = ProcessStatus::Crashed;
     frame.regions[1].learners = vec![PeerId::new(13)];
     frame.settings.fixed_membership = types::settings::Override::On;
     let state = open_page(frame);
@@ -246,7 +246,7 @@ fn disabled_region_commands_have_reasons() {
     assert_eq!(state.move_peer_action(S2, S4), Err(DisabledReason::FixedMembers));
     assert!(dispatched_action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
     let mut frame = frame_with_two_regions();
-    frame.stores[1].life = ProcessStatus::Paused;
+    frame.stores[1].status = ProcessStatus::Paused;
     let state = open_page(frame);
     for (command, reason) in [
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Paused),
@@ -256,7 +256,7 @@ fn disabled_region_commands_have_reasons() {
         assert_eq!(dispatched_action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = frame_with_two_regions();
-    frame.stores[0].life = ProcessStatus::Crashed;
+    frame.stores[0].status = ProcessStatus::Crashed;
     let state = open_page(frame);
     let refused = dispatched_action(&state, commands::COMPACT.command());
     assert_eq!(refused, Err(DisabledReason::NoLeader));
@@ -290,7 +290,7 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
         let mut frame = frame_with_two_regions();
         assert!(open_page(frame.clone()).has_quorum(&[S1, S2]));
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
-        store.expect("S2 should exist").life = status;
+        store.expect("S2 should exist").status = status;
         let state = open_page(frame);
         assert!(!state.has_quorum(&[S1, S2]));
         assert_eq!((state.count_running_voters(&[S1, S2]), state.voter_count()), (1, 3));
@@ -429,8 +429,8 @@ fn disabled_reason_refers_to_command_target() {
     let mut frame = frame_with_two_regions();
     frame.stores[1].peer = None;
     frame.stores[1].regions = 0;
-    frame.stores[3].life = ProcessStatus::Starting;
-    frame.stores[4].life = ProcessStatus::Crashed;
+    frame.stores[3].status = ProcessStatus::Starting;
+    frame.stores[4].status = ProcessStatus::Crashed;
     (frame.stores[2].role, frame.stores[2].term) = (Role::Leader, Term::new(5));
     let state = open_page(frame);
     for (command, reason) in [

@@ -147,7 +147,7 @@ impl State {
         let max_replicas = frame.settings.scheduler_options().max_replicas;
         let is_target = |other: &StoreFrame| {
             other.id != store
-                && is_alive(&other.life)
+                && is_alive(&other.status)
                 && !self.requests.draining.contains(&other.id)
         };
         let is_stuck = |region: &Region| {

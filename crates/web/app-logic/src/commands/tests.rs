@@ -65,7 +65,7 @@ pub(crate) fn actions(effects: &[Effect]) -> Vec<Action> {
 #[test]
 fn disabled_store_commands_have_reasons() {
     let mut frame = frame_with_scheduler();
-    frame.stores[1].life = ProcessStatus::Crashed;
+    frame.stores[1].status = ProcessStatus::Crashed;
     let state = open_page(frame);
     for (command, reason) in [
         (commands::CRASH.on(S2), DisabledReason::Down),
@@ -97,7 +97,7 @@ fn disabled_store_commands_have_reasons() {
 #[test]
 fn destructive_commands_require_confirmation() {
     let mut frame = frame_with_scheduler();
-    frame.stores[0].life = ProcessStatus::Crashed;
+    frame.stores[0].status = ProcessStatus::Crashed;
     frame.region.peers.retain(|peer| peer.store != S2);
     let mut state = open_page(frame);
     let (store, identity) = (S1, Identity::New);
@@ -121,7 +121,7 @@ fn destructive_commands_require_confirmation() {
 #[test]
 fn student_server_0_is_not_treated_as_scheduler() {
     let (mut frame, store) = (frame(1_000), StoreId::new(0));
-    (frame.stores[0].id, frame.stores[0].life) = (store, ProcessStatus::Crashed);
+    (frame.stores[0].id, frame.stores[0].status) = (store, ProcessStatus::Crashed);
     let start = open_page(frame).availability(commands::START.on(store));
     assert!(start.is_ok(), "{start:?}");
     let message = variants::describe_student_cluster_action(&Action::Crash { store });
@@ -133,7 +133,7 @@ fn pause_toggles_to_resume() {
     let mut frame = frame_with_scheduler();
     let pause = open_page(frame.clone()).availability(commands::PAUSE.on(S1));
     assert_eq!(pause, Ok(Msg::Act(Action::Pause { store: S1 })));
-    frame.stores[0].life = ProcessStatus::Paused;
+    frame.stores[0].status = ProcessStatus::Paused;
     let resume = open_page(frame).availability(commands::PAUSE.on(S1));
     assert_eq!(resume, Ok(Msg::Act(Action::Resume { store: S1 })));
 }
@@ -441,7 +441,7 @@ fn details_are_shown_if_enabled_or_partially_replicated() {
 #[test]
 fn store_commands_are_searchable_and_have_text_and_permission() {
     let mut frame = frame_with_scheduler();
-    frame.stores[1].life = ProcessStatus::Crashed;
+    frame.stores[1].status = ProcessStatus::Crashed;
     let state = open_page(frame);
     let (mut found, locale) = (BTreeSet::new(), english());
     for command in state.commands(&[S1, S2]) {

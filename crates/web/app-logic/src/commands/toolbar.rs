@@ -144,7 +144,7 @@ mod tests {
         let mut frame = fresh_frame();
         let group = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
         frame.cut = vec![group(&[2]), group(&[1, 3, 4, 5])];
-        frame.stores[2].life = ProcessStatus::Crashed;
+        frame.stores[2].status = ProcessStatus::Crashed;
         assert_eq!(targets(&open_page(frame))[2], 4);
     }
 
@@ -161,7 +161,7 @@ mod tests {
     #[test]
     fn partition_tool_does_not_default_to_crashed_store() {
         let mut frame = fresh_frame();
-        frame.stores[4].life = ProcessStatus::Crashed;
+        frame.stores[4].status = ProcessStatus::Crashed;
         let mut state = open_page(frame);
         state.stage.selected = Some(StoreId::new(5));
         assert_eq!(state.default_isolated_store(), Some(StoreId::new(1)));

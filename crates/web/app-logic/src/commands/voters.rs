@@ -172,7 +172,7 @@ mod tests {
         assert_eq!(chosen(whole.clone(), &[4, 5]), None);
         assert_eq!(chosen(whole.clone(), &[]), Some(DisabledReason::NoVoters));
         let mut down = whole.clone();
-        down.stores[2].life = ProcessStatus::Crashed;
+        down.stores[2].status = ProcessStatus::Crashed;
         assert_eq!(chosen(down.clone(), &[1, 4]), None);
         assert_eq!(chosen(down, &[3, 4]), Some(DisabledReason::TooFewLeft));
         let [old, new] = [store_ids([1, 2, 3]), store_ids([3, 4, 5])].map(Vec::from);

@@ -78,7 +78,7 @@ impl State {
         peer: &PeerView,
     ) -> Option<(&StoreFrame, PeerView)> {
         // The last response of a store that is down can be older than the action.
-        let report = self.report_to_compare().filter(|_| is_alive(&store.life))?;
+        let report = self.report_to_compare().filter(|_| is_alive(&store.status))?;
         let old = report.peer_in(&report.before, store.id);
         let old = old.filter(|old| old.peer == Some(peer.peer))?;
         // A frame has only the newest version of the region. The disk shows whether this peer had

@@ -94,7 +94,7 @@ impl ComparedRun {
         store: StoreId,
     ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
         let store = self.state.store(store)?;
-        Some((&store.life, store.role, store.term, store.last, store.commit))
+        Some((&store.status, store.role, store.term, store.last, store.commit))
     }
 
     fn new(frames: Vec<Frame>, page: &State) -> Self {

@@ -197,7 +197,7 @@ fn violation_label(frame: &Frame) -> Option<String> {
 fn store_json(store: &StoreFrame) -> Value {
     json!({
         "id": store.id.get(),
-        "runs": is_alive(&store.life),
+        "runs": is_alive(&store.status),
         "role": role_name(store.role),
         "term": store.term.get(),
         "commit": store.commit.get(),

@@ -383,7 +383,7 @@ impl State {
             .stores
             .iter()
             .filter(|store| store.peer.is_some())
-            .filter(|store| store.role == Role::Leader && is_alive(&store.life))
+            .filter(|store| store.role == Role::Leader && is_alive(&store.status))
             .max_by_key(|store| store.term)
     }
 
@@ -497,7 +497,7 @@ pub(crate) mod tests {
     pub(crate) fn store(id: u64) -> StoreFrame {
         StoreFrame {
             id: StoreId::new(id),
-            life: ProcessStatus::Up,
+            status: ProcessStatus::Up,
             disk_full: false,
             clock_rate: ClockRate::NORMAL,
             crashes_at: None,

@@ -100,7 +100,7 @@ impl State {
     pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
         // In a student's cluster, the first server has the same id as the scheduler.
         let status = match self.store(machine) {
-            Some(store) => &store.life,
+            Some(store) => &store.status,
             None => self.scheduler_status().filter(|_| machine == StoreId::SCHEDULER)?,
         };
         let is_late = self.history.late_stores.get(&machine).is_some_and(|late| late.is_shown);

@@ -75,7 +75,7 @@ mod tests {
     fn command_permission_matches_its_actions() {
         let mut frame = frame(1_000);
         frame.scheduler = Some(types::frame::ProcessStatus::Up);
-        frame.stores[1].life = types::frame::ProcessStatus::Crashed;
+        frame.stores[1].status = types::frame::ProcessStatus::Crashed;
         let state = open_page(frame);
         let mut count = 0;
         for command in state.commands(&[STORE, StoreId::new(2)]) {

@@ -230,7 +230,7 @@ impl Report {
     pub(crate) fn deposed_leader(&self) -> Option<StoreId> {
         let has_role = |frame: &Frame, store, role| {
             let peer = self.peer_in(frame, store);
-            peer.is_some_and(|peer| peer.role == role && is_alive(&peer.life))
+            peer.is_some_and(|peer| peer.role == role && is_alive(&peer.status))
         };
         let after = self.after.as_ref()?;
         self.before.stores.iter().map(|it| it.id).find(|store| {

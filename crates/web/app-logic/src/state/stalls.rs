@@ -90,7 +90,7 @@ impl Stalls {
 }
 
 fn is_up(store: &StoreFrame) -> bool {
-    matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+    matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
 }
 
 /// Whether neither a partition nor a blocked link separates two stores.
@@ -173,7 +173,7 @@ mod tests {
         };
         assert_eq!(reported(&|_| {}), Some(Need::Entries));
         assert_eq!(reported(&|frame| frame.stores[3].peer = None), Some(Need::Peer));
-        assert_eq!(reported(&|frame| frame.stores[3].life = ProcessStatus::Crashed), None);
+        assert_eq!(reported(&|frame| frame.stores[3].status = ProcessStatus::Crashed), None);
         assert_eq!(reported(&|frame| frame.blocked = vec![(S4, StoreId::new(1))]), None);
         let catch_up = |frame: &mut Frame| frame.stores[3].last.index = LogIndex::new(30);
         assert_eq!(reported(&catch_up), None);

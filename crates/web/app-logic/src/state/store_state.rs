@@ -46,7 +46,7 @@ impl State {
         let regions = self.frame.iter().flat_map(|frame| &frame.regions);
         let own = regions.filter_map(|entry| {
             let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
-            Some((*id, *role == Role::Leader && is_alive(&store.life)))
+            Some((*id, *role == Role::Leader && is_alive(&store.status)))
         });
         own.collect()
     }
@@ -114,7 +114,7 @@ mod tests {
     fn store_lists_only_its_own_peers_and_roles() {
         let mut frame = two_region_frame();
         frame.stores[0].roles = vec![(R1, Role::Leader), (R2, Role::Leader)];
-        frame.stores[0].life = ProcessStatus::Crashed;
+        frame.stores[0].status = ProcessStatus::Crashed;
         frame.stores[4].roles = vec![(R1, Role::Leader)];
         let state = open_page(frame.clone());
         let crashed = state.regions_on(&frame.stores[0]);

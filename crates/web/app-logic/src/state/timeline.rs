@@ -154,7 +154,7 @@ impl Timeline {
         }
         for store in &frame.stores {
             let process = self.processes.entry(store.id).or_default();
-            process.set(frame.now, process_state(&store.life));
+            process.set(frame.now, process_state(&store.status));
             let track = self.roles.entry((frame.region.id, store.id)).or_default();
             track.set(frame.now, role_of(store));
         }
@@ -456,7 +456,7 @@ mod tests {
         let (mut timeline, mut feed) = (Timeline::default(), Feed::default());
         timeline.record(&frame(1_000));
         let mut next = frame(90_000);
-        next.stores[0].life = ProcessStatus::Crashed;
+        next.stores[0].status = ProcessStatus::Crashed;
         next.facts = vec![role_change_fact(S1, 20_000, Role::Leader, 6)];
         next.facts[0].fact.body = FactBody::Crashed(CrashMoment::AfterAppend);
         feed.record(&next);
@@ -473,7 +473,7 @@ mod tests {
         for (now, region) in [(1_000, 2), (5_000, 1)] {
             let mut next = frame(now);
             next.region.id = RegionId::new(region);
-            next.stores[0].life = ProcessStatus::Crashed;
+            next.stores[0].status = ProcessStatus::Crashed;
             timeline.record(&next);
         }
         let elected = timeline.last_elected_at(R1, S1).expect("S1 should have been leader");

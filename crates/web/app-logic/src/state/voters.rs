@@ -100,7 +100,7 @@ impl State {
         self.joint()?;
         let frame = self.frame.as_ref()?;
         let is_candidate = |store: &&StoreFrame| {
-            is_alive(&store.life)
+            is_alive(&store.status)
                 && matches!(store.role, Role::Candidate | Role::PreCandidate)
                 && store_state::joint(store).is_some()
         };
@@ -154,6 +154,6 @@ fn has_persisted(store: &StoreFrame, leader: &StoreFrame, index: LogIndex) -> bo
     let is_present = slot(store, index) == Slot::Compacted || term(store) == term(leader);
     is_present
         && store.durable >= index
-        && store.life != ProcessStatus::Starting
+        && store.status != ProcessStatus::Starting
         && store.peer.is_some()
 }

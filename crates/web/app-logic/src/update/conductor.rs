@@ -322,7 +322,7 @@ impl State {
     fn track_late_stores(&mut self, frame: &Frame, real_ms: f64) {
         let (now, settings) = (frame.now, frame.settings);
         let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
-        let is_late = |store: &&StoreFrame| store.life == ProcessStatus::Late;
+        let is_late = |store: &&StoreFrame| store.status == ProcessStatus::Late;
         let late = || frame.stores.iter().filter(is_late).map(|store| store.id);
         for store in late() {
             self.history.late_stores.entry(store).or_insert(Lateness {

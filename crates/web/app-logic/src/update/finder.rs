@@ -160,7 +160,7 @@ impl State {
             return Ok(leader);
         }
         let is_follower = |store: &StoreId| {
-            let is_running = self.store(*store).is_some_and(|store| is_alive(&store.life));
+            let is_running = self.store(*store).is_some_and(|store| is_alive(&store.status));
             *store != leader && is_running
         };
         let voting = self.voting_stores();

@@ -116,7 +116,7 @@ impl State {
         }
         let alive = |status: &ProcessStatus| u64::from(is_alive(status));
         let process =
-            self.store(store).map_or(0, |store| 2 * store.incarnation.get() + alive(&store.life));
+            self.store(store).map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
         let version = (frame.event, process);
         let due = self.inspector.due_queries(store, version, real_ms);
         let send = |query| {

@@ -197,7 +197,7 @@ fn crash_or_start_toggles_store() {
     let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Crash { store }));
     let mut down = frame(2_000);
-    down.stores[1].life = ProcessStatus::Crashed;
+    down.stores[1].status = ProcessStatus::Crashed;
     receive_frame(&mut state, down);
     let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(sent_action(&effects), Some(&Action::Start { store }));
@@ -373,7 +373,7 @@ fn enabling_repair_shortens_default_store_down_timeout() {
 fn store_is_shown_as_late_only_after_threshold() {
     let mut state = opened_page();
     let mut late = frame(2_000);
-    late.stores[1].life = ProcessStatus::Late;
+    late.stores[1].status = ProcessStatus::Late;
     let mut state_after = |frame: &Frame, real_ms: f64| {
         let message = FromConductor::Frame(Box::new(frame.clone()));
         state.update(Event::Conductor(Box::new(message)), real_ms);
@@ -409,7 +409,7 @@ fn feed_reports_store_lag_exceeding_election_timeout() {
     ] {
         let mut frame = frame(now_ms * 1_000);
         if is_late {
-            frame.stores[0].life = ProcessStatus::Late;
+            frame.stores[0].status = ProcessStatus::Late;
         }
         receive_frame(&mut state, frame);
         assert_eq!(lateness(&state), expected, "at {now_ms} ms");

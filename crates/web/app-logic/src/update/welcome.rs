@@ -73,7 +73,7 @@ mod tests {
         assert_eq!(first_visit_page(paused).suggested_first_step(), FirstStep::Play);
         let mut lost = frame(1_000);
         for store in &mut lost.stores[..3] {
-            store.life = ProcessStatus::Crashed;
+            store.status = ProcessStatus::Crashed;
         }
         assert_eq!(first_visit_page(lost).suggested_first_step(), FirstStep::Restart(S1));
     }

@@ -61,12 +61,12 @@ fn render_bug_group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str
 
 /// Whether the store is running but has not applied the `chosen` bug yet.
 fn is_bug_change_pending(store: &StoreFrame, chosen: Option<&str>) -> bool {
-    is_alive(&store.life) && chosen != store.rules_in_force.as_deref()
+    is_alive(&store.status) && chosen != store.rules_in_force.as_deref()
 }
 
 /// Renders the badge that marks a store with an injected bug.
 pub fn render_bug_badge(cx: Ui<'_>, store: &StoreFrame) -> Html {
-    let Some(name) = store.rules_in_force.as_ref().filter(|_| is_alive(&store.life)) else {
+    let Some(name) = store.rules_in_force.as_ref().filter(|_| is_alive(&store.status)) else {
         return Html::default();
     };
     let sentence = Message::new("bugs-broken").with("rule", injected_bugs::title(name));

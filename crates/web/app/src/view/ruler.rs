@@ -305,7 +305,7 @@ fn render_merge_button(cx: Ui<'_>, item: &RegionSegment) -> Html {
 /// Whether the store that hosts a region's last known leader is still running.
 pub(super) fn is_leader_alive(cx: ViewContext<'_>, leader: StoreId) -> bool {
     let store = cx.state.store(leader);
-    store.is_some_and(|store| is_alive(&store.life))
+    store.is_some_and(|store| is_alive(&store.status))
 }
 
 /// Renders the scheduler and its current status.

@@ -106,8 +106,8 @@ fn format_question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
         (WhyTopic::Vote(_), _) => "why-no-vote",
         (WhyTopic::Entry(_, index), _) if index <= store.commit => "why-committed",
         (WhyTopic::Entry(..), _) => "why-not-committed",
-        _ if !is_alive(&store.life) => "why-down",
-        _ if store.life == ProcessStatus::Paused => "why-store-paused",
+        _ if !is_alive(&store.status) => "why-down",
+        _ if store.status == ProcessStatus::Paused => "why-store-paused",
         _ if store.peer.is_none() => "why-no-replica",
         (_, Role::Leader) => "why-leader",
         (_, Role::Candidate | Role::PreCandidate) => "why-candidate",
@@ -139,7 +139,7 @@ fn describe_topic_status(
 ) -> Option<String> {
     let (store, index) = match why.topic {
         WhyTopic::Role(_) => {
-            let store = why.store.as_ref().filter(|store| is_alive(&store.life))?;
+            let store = why.store.as_ref().filter(|store| is_alive(&store.status))?;
             let is_member = frame.region.peer_on(store.id).is_some();
             return match store.peer {
                 None if is_member => Some(cx.t("why-replica-comes")),

@@ -105,7 +105,7 @@ impl Session {
         }
         self.check_history()?;
         for store in &self.frame().stores {
-            if let ProcessStatus::Stopped(stop) = &store.life
+            if let ProcessStatus::Stopped(stop) = &store.status
                 && !(matches!(stop, Stop::CorruptRow { .. }) && self.has_corrupted(store.id))
             {
                 bail!("{} stopped: {stop}", store.id);
@@ -202,16 +202,26 @@ impl Session {
         }
     }
 
-    /// Returns lines that describe the settings, every user action, and the final state of each
-    /// peer.
+    /// Returns lines that describe the settings, every user action, and the final state of the
+    /// requests, the scheduler and each peer.
     pub(super) fn describe_run(&self) -> Vec<String> {
         let mut lines = vec![format!("{:?}", self.initial_settings)];
         lines.extend(self.actions.iter().map(|(at, action)| match action {
             Some(action) => format!("{at}: {action:?}"),
             None => format!("{at}: reload"),
         }));
+        lines.push(format!("{}: end", self.sim.conductor().now()));
+        lines.extend(self.frame().admin.iter().map(|request| format!("{request:?}")));
+        if let Some(scheduler) = self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler) {
+            let operators = scheduler.operators();
+            lines.extend(scheduler.cluster().map().iter().map(|info| format!("scheduler: {info:?}")));
+            lines.extend(operators.ended().map(|operator| format!("scheduler: {operator:?}")));
+            lines.extend(operators.running().map(|operator| format!("scheduler: {operator:?}")));
+            lines.push(format!("scheduler: refused {:?}", scheduler.refusal_counts()));
+        }
         for store in self.sim.conductor().stores() {
             let node = self.sim.node(store).and_then(|node| node.store());
+            lines.extend(node.map(|node| format!("{store}: refused {:?}", node.refusal_counts())));
             for (region, raft) in node.into_iter().flat_map(raftstore::Store::groups) {
                 let peer = raft.id();
                 let role = raft.role();

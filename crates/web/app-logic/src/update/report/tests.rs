@@ -204,7 +204,7 @@ fn final_report_still_warns_about_lost_quorum() {
     let mut crash = |ms, count| {
         let mut frame = frame_at(ms);
         for store in &mut frame.stores[1..=count] {
-            store.life = ProcessStatus::Crashed;
+            store.status = ProcessStatus::Crashed;
         }
         show(&mut page, frame);
         headline(&page)
@@ -224,7 +224,7 @@ fn show_changes_selects_new_leader() {
     let mut page = page_after(Action::Crash { store: S1 });
     page.inspector.tab = Tab::Data;
     let mut frame = frame_at(2_000);
-    frame.stores[0].life = ProcessStatus::Crashed;
+    frame.stores[0].status = ProcessStatus::Crashed;
     (frame.stores[1].role, frame.stores[1].term) = (Role::Leader, Term::new(7));
     (frame.regions[0].leader, frame.regions[0].term) = (Some(S2), Term::new(7));
     show(&mut page, frame);

@@ -339,7 +339,7 @@ pub fn render_row_label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_label(store: &StoreFrame, selected: Option<StoreId>) -> Html {
-    let alive = is_alive(&store.life);
+    let alive = is_alive(&store.status);
     let selected = (selected == Some(store.id)).then_some("is-sel");
     let symbol = if alive && store.peer.is_none() {
         html! { <span class="st is-none">{ icon("r-none") }</span> }
@@ -457,7 +457,7 @@ fn render_row(cx: Ui<'_>, window: &Window, row: &Row) -> Html {
                 height={px(window.cell.1)} rx="3" />
         },
     };
-    let dead = (!is_alive(&store.life)).then_some("is-dead");
+    let dead = (!is_alive(&store.status)).then_some("is-dead");
     html! {
         <g class={classes!("lm-row", dead)} data-testid="log-row"
             data-store={store.id.get().to_string()} data-commit={store.commit.to_string()}>

@@ -131,7 +131,7 @@ fn render_replication_status(
     if index <= peer.hard_state.commit {
         return html! { <span class="ok-t">{ icon("check") }</span> };
     }
-    if peer.progress.is_empty() || !is_alive(&store.life) {
+    if peer.progress.is_empty() || !is_alive(&store.status) {
         return html! { <span class="warn-t">{ "–" }</span> };
     }
     let voters = cx.state.voters_seen_by(store);

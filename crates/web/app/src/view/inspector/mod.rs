@@ -67,7 +67,7 @@ fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         <span class="in-role">
             <button type="button" class="why-ask" data-testid="why-ask"
                 title={cx.t("why-label")} onclick={cx.on(PastMsg::Why)}>{ cx.t("why-ask") }</button>
-            if is_alive(&store.life) {
+            if is_alive(&store.status) {
                 if store.peer.is_some() { { store_icon(store) } }
                 { role_label(cx, Some(store)) }
             } else {
@@ -78,7 +78,7 @@ fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_crash_or_start_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    let (command, class) = match store.life {
+    let (command, class) = match store.status {
         ProcessStatus::Crashed | ProcessStatus::Stopped(_) => (&commands::START, "btn sm"),
         _ => (&commands::CRASH, "btn sm danger"),
     };
@@ -157,7 +157,7 @@ fn render_footer(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 }
 
 fn render_error_note(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    if let ProcessStatus::Stopped(stop) = &store.life {
+    if let ProcessStatus::Stopped(stop) = &store.status {
         return html! {
             <p class="in-note bad" data-testid="inspector-stop">
                 { icon("warn") }<span>{ cx.format(&variants::describe_stop_reason(stop)) }</span>

@@ -46,7 +46,7 @@ pub fn render_raft_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&St
             { render_heading(cx.t("heading-region"), peer.region.id.to_string()) }
             { render_fields(cx, false, fields(region_fields)) }
             // Progress and votes are volatile, so a store that is down has neither.
-            if is_alive(&store.life) {
+            if is_alive(&store.status) {
                 { render_replication_progress(cx, store, peer) }
                 { render_votes(cx, store, peer) }
             }
@@ -94,7 +94,7 @@ fn raft_state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -
         timer,
         Field::plain("field-peer", &peer.peer.get()),
     ];
-    if !is_alive(&frame.life) {
+    if !is_alive(&frame.status) {
         // Volatile state is lost in a crash.
         all.retain(|field| !["role", "leader", "heartbeat", "election"].contains(&field.id));
     }

@@ -58,7 +58,7 @@ pub fn render_storage_tab(
     // down.
     top.retain(|field| match field.id {
         "rows" => true,
-        "applied" => store.peer.is_some() && is_alive(&store.life),
+        "applied" => store.peer.is_some() && is_alive(&store.status),
         _ => store.peer.is_some(),
     });
     let head = html! {

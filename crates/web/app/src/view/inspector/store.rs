@@ -25,7 +25,7 @@ use crate::{
 /// Renders the *Store* tab.
 pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let life = cx.state.process_state(store.id);
-    let life = life.unwrap_or_else(|| store.life.clone());
+    let life = life.unwrap_or_else(|| store.status.clone());
     let label = cx.t(variants::process_state_key(&life));
     let name = variants::process_state_name(&life);
     let life = Field::with_html("field-life", &name, label.into());
@@ -55,7 +55,7 @@ pub fn render_store_tab(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&S
 /// and has reported no peers, because its disk may still hold some.
 fn format_region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
     let regions = cx.state.regions_on(store);
-    if regions.is_empty() && !is_alive(&store.life) {
+    if regions.is_empty() && !is_alive(&store.status) {
         return String::new();
     }
     let leads = regions.iter().filter(|(_, leads)| *leads).count();
@@ -78,7 +78,7 @@ fn render_regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> 
                 <td><code>{ format_key_range(cx, &peer.region) }</code></td>
                 <td>
                     <span class="st-role">
-                        if is_alive(&store.life) { { role_icon(peer.role) } }
+                        if is_alive(&store.status) { { role_icon(peer.role) } }
                         else { { icon("power") } }
                         { term_pill(peer.hard_state.term) }
                     </span>

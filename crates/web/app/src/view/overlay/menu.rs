@@ -90,7 +90,7 @@ pub fn render_store_menu(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Ht
 fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let label = role_label(cx, Some(store));
     match store.peer {
-        _ if !is_alive(&store.life) => html! { <span class="bad-t">{ label }</span> },
+        _ if !is_alive(&store.status) => html! { <span class="bad-t">{ label }</span> },
         None => html! { <span class="mut">{ label }</span> },
         Some(_) => html! { <span>{ store_icon(store) }{ label }{ term_pill(store.term) }</span> },
     }

@@ -38,10 +38,10 @@ fn render_timer_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
     let Some(store) = store else {
         return html! { <circle r="43" class="d-dead" /> };
     };
-    if store.peer.is_none() && is_alive(&store.life) {
+    if store.peer.is_none() && is_alive(&store.status) {
         return html! { <circle r="43" class="d-none" /> };
     }
-    match (&store.life, store.role) {
+    match (&store.status, store.role) {
         (ProcessStatus::Starting, _) => html! {
             <><circle r="43" class="d-idle" /><circle r="43" class="d-load" /></>
         },
@@ -79,7 +79,7 @@ fn render_role_shape(store: Option<&StoreFrame>) -> Html {
             </g>
         };
     };
-    let dead = (!is_alive(&store.life)).then_some("is-dead");
+    let dead = (!is_alive(&store.status)).then_some("is-dead");
     let classes = classes!("core", term_class(store.term), dead);
     let term = store.term.get();
     let (role, shape, y) = match store.role {
@@ -134,7 +134,7 @@ fn render_pre_candidate_shape() -> Html {
 /// Renders one dot per voter, showing the votes that a candidate or pre-candidate has received.
 fn render_votes(store: Option<&StoreFrame>, voters: &[StoreId]) -> Html {
     let is_campaigning = |store: &&StoreFrame| match store.role {
-        Role::PreCandidate | Role::Candidate => is_alive(&store.life),
+        Role::PreCandidate | Role::Candidate => is_alive(&store.status),
         Role::Follower | Role::Leader => false,
     };
     let Some(store) = store.filter(is_campaigning) else {

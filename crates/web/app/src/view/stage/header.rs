@@ -226,7 +226,7 @@ pub fn render_legend(cx: ViewContext<'_>) -> Html {
         counts: cx.state.should_show_details().then_some(counts),
         others: frame.filter(|frame| frame.regions.len() > 1).map(|_| others),
         has_learners: stores.iter().any(is_learner),
-        has_crashed: stores.iter().any(|store| is_down(&store.life)),
+        has_crashed: stores.iter().any(|store| is_down(&store.status)),
     })
 }
 

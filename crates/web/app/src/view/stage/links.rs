@@ -130,14 +130,14 @@ impl Link {
             cx.state.store(id).is_some_and(|store| {
                 store.peer.is_some()
                     && store.role == Role::Leader
-                    && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+                    && matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
                     && cx.state.voters_seen_by(store).contains(&other)
             })
         });
         let down = [a, b].into_iter().any(|id| {
             cx.state
                 .store(id)
-                .is_none_or(|store| !matches!(store.life, ProcessStatus::Up | ProcessStatus::Late))
+                .is_none_or(|store| !matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
         });
         let blocked = cx.state.blocked_links();
         let there = blocked.contains(&(a, b));

@@ -136,7 +136,7 @@ pub fn describe_stage(cx: ViewContext<'_>) -> String {
     let state = cx.state;
     let stores = state.stores().len();
     let all = state.frame.iter().flat_map(|frame| &frame.stores);
-    let down = all.filter(|store| !is_alive(&store.life)).count();
+    let down = all.filter(|store| !is_alive(&store.status)).count();
     let leader = describe_leader(cx);
     let cut = if state.active_partition().len() > 1 {
         cx.tr("stage-cut", [("groups", state.active_partition().len().into())])

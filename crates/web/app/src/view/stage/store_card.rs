@@ -151,7 +151,7 @@ fn render_button(cx: Ui<'_>, card: &StoreCard) -> Html {
             data-peer={frame.map(|store| {
                 store.peer.map(|peer| peer.get().to_string()).unwrap_or_default()
             })}
-            data-life={frame.map(|store| variants::process_state_name(&store.life))}
+            data-life={frame.map(|store| variants::process_state_name(&store.status))}
             data-term={frame.map(|store| store.term.get().to_string())}
             data-incarnation={frame.map(|store| store.incarnation.to_string())}
             data-vote={frame.map(|store| store_id_attr(store.vote))}
@@ -211,10 +211,10 @@ pub(crate) fn role_label<'a>(cx: impl Into<Ui<'a>>, frame: Option<&StoreFrame>) 
     let cx = cx.into();
     match frame {
         None => cx.t("life-starting"),
-        Some(store) if is_alive(&store.life) && store.peer.is_none() => cx.t("role-none"),
-        Some(store) if is_alive(&store.life) && is_learner(store) => cx.t("role-learner"),
-        Some(store) if is_alive(&store.life) => cx.t(variants::role_key(store.role)),
-        Some(store) => cx.t(variants::process_state_key(&store.life)),
+        Some(store) if is_alive(&store.status) && store.peer.is_none() => cx.t("role-none"),
+        Some(store) if is_alive(&store.status) && is_learner(store) => cx.t("role-learner"),
+        Some(store) if is_alive(&store.status) => cx.t(variants::role_key(store.role)),
+        Some(store) => cx.t(variants::process_state_key(&store.status)),
     }
 }
 
@@ -265,7 +265,7 @@ pub(crate) fn store_icon(store: &StoreFrame) -> Html {
 
 fn render_card(cx: Ui<'_>, card: &StoreCard) -> Html {
     let (id, frame) = (card.place.store, card.store.as_ref());
-    let alive = frame.is_some_and(|store| is_alive(&store.life));
+    let alive = frame.is_some_and(|store| is_alive(&store.status));
     html! {
         <span class="store-card">
             <span class="p-top">
@@ -309,7 +309,7 @@ fn status_note(cx: Ui<'_>, card: &StoreCard) -> Option<(&'static str, String)> {
     let Some(store) = &card.store else {
         return Some(("", cx.t("life-starting")));
     };
-    let life = card.status.as_ref().unwrap_or(&store.life);
+    let life = card.status.as_ref().unwrap_or(&store.status);
     let class = match life {
         ProcessStatus::Up => return fault_note(cx, store),
         ProcessStatus::Starting => "",
@@ -348,7 +348,7 @@ fn clock_note(cx: Ui<'_>, store: &StoreFrame) -> Option<(&'static str, String)> 
 }
 
 fn render_stop_reason(cx: Ui<'_>, store: &StoreFrame) -> Html {
-    let ProcessStatus::Stopped(stop) = &store.life else {
+    let ProcessStatus::Stopped(stop) = &store.status else {
         return Html::default();
     };
     let text = cx.format(&variants::describe_stop_reason(stop));
