@@ -30,6 +30,11 @@ impl<O: Instrumentation> Peer<O> {
             if !self.is_leader() {
                 self.timer.reset_randomized();
             }
+            // With check quorum, the restarted timer would count as recent contact with the leader.
+            // The peer would go on ignoring vote requests, although its vote may be needed.
+            if self.config.check_quorum && matches!(reason, RoleReason::ElectionTimeout { .. }) {
+                self.forget_leader();
+            }
         } else if self.config.pre_vote && !transfer {
             self.become_pre_candidate(reason);
         } else {

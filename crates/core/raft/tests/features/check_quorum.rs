@@ -362,3 +362,14 @@ fn leader_sends_nothing_when_it_loses_quorum() {
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.sent, []);
 }
+
+/// A voter that has just been added does not know it yet, so it cannot start an election.
+#[test]
+fn non_voter_stops_withholding_its_vote_after_a_timeout() {
+    let mut node = node_with_check_quorum(4, Restored::default());
+    step(&mut node, 1, 1, heartbeat(0));
+    node.advance_ticks(2 * ELECTION_TICKS);
+    drain_messages(&mut node);
+    step(&mut node, 2, 2, request_vote(position(0, 0)));
+    assert_eq!(drain_messages(&mut node), [message(4, 2, 2, request_vote_response(true))]);
+}
