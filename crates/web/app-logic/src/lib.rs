@@ -9,6 +9,8 @@
 //! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
 //! and `lab-protocol`.
 
+#![allow(clippy::match_bool, clippy::disallowed_names, reason = "the page is about to be rebuilt")]
+
 pub mod commands;
 pub mod flow;
 pub mod i18n;

@@ -7,6 +7,8 @@
 //!
 //! Browser-independent code (state, commands and UI text) is in the `app_logic` crate.
 
+#![allow(clippy::match_bool, clippy::disallowed_names, reason = "the page is about to be rebuilt")]
+
 pub mod animation;
 pub mod platform;
 pub mod view;

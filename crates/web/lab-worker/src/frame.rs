@@ -247,7 +247,7 @@ fn store_frame(world: &World, group: u32, id: u32) -> StoreFrame {
     let first = server.first_index();
     StoreFrame {
         id: store_id(id),
-        status: status,
+        status,
         incarnation: Incarnation::new(server.starts),
         peer: (!has_only_other_peers).then_some(peer_meta(id).id),
         regions: roles.len() as u64,

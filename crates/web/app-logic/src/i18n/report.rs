@@ -94,7 +94,8 @@ impl State {
 impl Report {
     /// The title for a completed action, or `None` if the request itself is the best description.
     fn describe_result(&self, after: &Frame) -> Option<Message> {
-        let is_running = |store| after.stores.iter().any(|it| it.id == store && is_alive(&it.status));
+        let is_running =
+            |store| after.stores.iter().any(|it| it.id == store && is_alive(&it.status));
         let title = match &self.action {
             Action::Crash { store } if *store != StoreId::SCHEDULER => {
                 store_message("headline-crashed", *store)

@@ -109,6 +109,9 @@ pub const DEFAULT_CLUSTER: &str = "default";
 const PAGE_PARAMETERS: [&str; 10] =
     ["bug", "cluster", "embed", "hooks", "new", "lab", "playlist", "take_over", "test", "welcome"];
 
+/// What the error for an invalid `bug` parameter suggests.
+const BUG_EXAMPLE: &str = "commit_quorum_too_small, …";
+
 impl Setup {
     /// Parses the URL's query parameters.
     pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
@@ -160,13 +163,8 @@ impl Setup {
                     setup.step = setup.parse(&name, &text, number, "1, 2, …").unwrap_or(0);
                 }
                 "test" => setup.test = Some(truncate(&text, 80)),
-                "bug" => {
-                    setup.bug =
-                        setup.parse(&name, &text, parse_bug_name, "commit_quorum_too_small, …")
-                }
-                "lab" if text == "lesson" => {
-                    (setup.lab, setup.lab_lesson) = (true, true);
-                }
+                "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, BUG_EXAMPLE),
+                "lab" if text == "lesson" => (setup.lab, setup.lab_lesson) = (true, true),
                 "lab" => setup.lab = setup.parse_flag(&name, &text),
                 "new" => setup.is_new = setup.parse_flag(&name, &text),
                 "take_over" => setup.take_over = setup.parse_flag(&name, &text),

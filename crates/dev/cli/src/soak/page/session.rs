@@ -214,7 +214,9 @@ impl Session {
         lines.extend(self.frame().admin.iter().map(|request| format!("{request:?}")));
         if let Some(scheduler) = self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler) {
             let operators = scheduler.operators();
-            lines.extend(scheduler.cluster().map().iter().map(|info| format!("scheduler: {info:?}")));
+            lines.extend(
+                scheduler.cluster().map().iter().map(|info| format!("scheduler: {info:?}")),
+            );
             lines.extend(operators.ended().map(|operator| format!("scheduler: {operator:?}")));
             lines.extend(operators.running().map(|operator| format!("scheduler: {operator:?}")));
             lines.push(format!("scheduler: refused {:?}", scheduler.refusal_counts()));

@@ -135,9 +135,9 @@ impl Link {
             })
         });
         let down = [a, b].into_iter().any(|id| {
-            cx.state
-                .store(id)
-                .is_none_or(|store| !matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
+            cx.state.store(id).is_none_or(|store| {
+                !matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
+            })
         });
         let blocked = cx.state.blocked_links();
         let there = blocked.contains(&(a, b));
