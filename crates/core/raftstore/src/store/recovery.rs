@@ -53,7 +53,7 @@ impl Store {
         let source = ready(plan.source.id).filter(|local| *local == plan.source)?;
         let mut parts = vec![RecoveryPlan { source, regions: Vec::new() }];
         for region in &plan.regions {
-            if plan.source.contains(&region.start) {
+            if plan.source.covers(region) {
                 parts[0].regions.push(region.clone());
             } else {
                 let source = ready(region.id).filter(|local| local.covers(region))?;

@@ -2,6 +2,7 @@
 
 use types::{
     id::PeerId,
+    recovery::RecoveryPlan,
     scheduler::{OperatorStep, ToScheduler},
     store::AdminCommand,
 };
@@ -73,4 +74,17 @@ fn only_leader_store_reports_leadership() {
         assert_eq!(store.is_leader_of(R1), n == leader, "S{n}");
         assert!(!store.is_leader_of(R2), "S{n}");
     }
+}
+
+#[test]
+fn recovery_plan_that_exceeds_the_survivors_range_is_rejected() {
+    let mut env = TestEnv::new(1);
+    let mut whole = env.region_on(1, R1);
+    whole.epoch.generation = 1;
+    env.split_region("m", &[11]);
+    env.run_ms(500);
+    let source = env.region_on(1, R1);
+    let plan = RecoveryPlan { source: source.clone(), regions: vec![whole] };
+    env.run_admin(R1, AdminCommand::Recover(Box::new(plan)));
+    assert_eq!(env.region_on(1, R1), source);
 }
