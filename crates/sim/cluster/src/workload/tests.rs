@@ -259,6 +259,17 @@ fn reply_long_after_timeout_is_still_checked() {
     assert_eq!((unplaced.operation.client, unplaced.operation.operation), get);
 }
 
+#[test]
+fn wrong_reply_to_a_timed_out_write_is_reported() {
+    let mut clients = CheckedClients::new();
+    let found = Some(Bytes::from_static(b"never written"));
+    let command = Command::CompareAndSet { key: "k".into(), expected: None, new: "1".into() };
+    let write = clients.record_invocation(1, command);
+    clients.record_return(write, OperationState::Unknown { since: VirtualTime::ZERO });
+    clients.record_success(write, CommandResult::CompareAndSet { swapped: false, found });
+    assert!(matches!(clients.checker.check().verdict, HistoryVerdict::Broken(_)));
+}
+
 impl CheckedClients {
     fn new() -> Self {
         let checker = HistoryChecker::new(true);
