@@ -5,7 +5,6 @@
 //! only if it does harm, and then as the cause of that harm.
 
 use crate::anomaly::Anomaly;
-
 use crate::cluster::{Cluster, Violation};
 use crate::server::Observation;
 use crate::stores::StoreViolation;
@@ -29,38 +28,50 @@ impl Cluster {
     /// Checks whether the latest state of server `id` is a rollback. `old` is the previous state of
     /// the same incarnation, and `installs` is true if the server is installing a snapshot.
     pub(crate) fn track_rollback(&mut self, id: usize, old: Option<&Observation>, installs: bool) {
+        let rollback = match old {
+            None => self.rollback_by_restart(id),
+            Some(old) if installs => self.rollback_by_snapshot(id, old),
+            Some(_) => None,
+        };
+        if rollback.is_some() {
+            self.servers[id].rollback = rollback;
+        }
+    }
+
+    /// Returns a rollback if server `id` has started with less than it had applied and saved.
+    fn rollback_by_restart(&self, id: usize) -> Option<Rollback> {
         let server = &self.servers[id];
-        let Some((now, applied)) = server.current().and_then(|now| Some((now, now.applied?)))
-        else {
-            return;
+        let now = server.current()?;
+        let applied = now.applied?;
+        let reached = if now.members.is_some() {
+            server.saved_applied
+        } else {
+            // The log and the service must agree on the snapshot, because either can be ahead of
+            // the snapshot on disk.
+            server.service.snapshot.min(now.snapshot_index())
         };
-        let (anomaly, first, reached) = match old {
-            None => {
-                // The log and the service must agree on the snapshot, because either can be ahead
-                // of the snapshot on disk.
-                let snapshot = server.service.snapshot.min(now.snapshot_index());
-                let reached = now.members.map_or(snapshot, |_| server.saved_applied);
-                if applied >= reached {
-                    return;
-                }
-                let anomaly = Anomaly::AppliedNotRestored { applied, reached };
-                (anomaly, now.step, reached)
-            }
-            Some(old) => {
-                let index = applied.min(now.last.unwrap_or(applied));
-                let reached = old.applied.unwrap_or(0);
-                // The snapshot's index is not traced, but a newer snapshot raises the commit index
-                // or the start of the log.
-                let is_stale =
-                    index.max(now.snapshot_index()) < reached && now.commit <= old.commit;
-                if !installs || !is_stale {
-                    return;
-                }
-                (Anomaly::OldSnapshot { index, commit: reached }, old.step, reached)
-            }
-        };
-        let violation = self.new_violation(anomaly, (first, now.step), (id, id));
-        self.servers[id].rollback = Some(Rollback { violation, reached });
+        if applied >= reached {
+            return None;
+        }
+        let anomaly = Anomaly::AppliedNotRestored { applied, reached };
+        let violation = self.new_violation(anomaly, (now.step, now.step), (id, id));
+        Some(Rollback { violation, reached })
+    }
+
+    /// Returns a rollback if the snapshot that server `id` is installing is older than `old`.
+    fn rollback_by_snapshot(&self, id: usize, old: &Observation) -> Option<Rollback> {
+        let now = self.servers[id].current()?;
+        let applied = now.applied?;
+        let index = applied.min(now.last.unwrap_or(applied));
+        let reached = old.applied.unwrap_or(0);
+        // The snapshot's index is not traced, but a newer snapshot raises the commit index or the
+        // start of the log.
+        if index.max(now.snapshot_index()) >= reached || now.commit > old.commit {
+            return None;
+        }
+        let anomaly = Anomaly::OldSnapshot { index, commit: reached };
+        let violation = self.new_violation(anomaly, (old.step, now.step), (id, id));
+        Some(Rollback { violation, reached })
     }
 
     /// Handles the delivery of entry `index` to the service of server `id`.

@@ -230,37 +230,43 @@ fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) ->
 }
 
 fn part_view(build: &Build, part: &Part) -> view::Part {
-    // Results from before the user changed the selection remain visible.
-    let shown_counts = |test: &usize| {
-        let counts = run_counts_for_test(build, *test);
-        (counts.runs() > 0 || !build.search.progress.is_skipped(*test)).then_some(counts)
-    };
-    let counts = || part.tests.iter().filter_map(shown_counts);
-    let verdict = Verdict::combine(counts().map(TestCount::verdict));
+    let mut tests = Vec::new();
+    let mut verdicts = Vec::new();
+    for &test in &part.tests {
+        let counts = run_counts_for_test(build, test);
+        // Results from before the user changed the selection remain visible.
+        let is_shown = counts.runs() > 0 || !build.search.progress.is_skipped(test);
+        if is_shown {
+            verdicts.push(counts.verdict());
+        }
+        tests.push(test_view(&build.program.tests[test], is_shown.then_some(counts)));
+    }
+    let verdict = Verdict::combine(verdicts.iter().copied());
+    let matching = verdicts.iter().filter(|other| **other == verdict).count();
+    view::Part {
+        status: part_status(part, verdict, matching),
+        title: part.title.map(t),
+        needs_attention: verdict >= Verdict::Inconclusive,
+        tests,
+    }
+}
+
+/// The heading of a part, of which `matching` tests have the part's `verdict`.
+fn part_status(part: &Part, verdict: Verdict, matching: usize) -> Status {
+    let name = part.name.as_str().into();
+    if matching == 0 {
+        return new_status(SKIPPED_STYLE, name, t("test-skipped"));
+    }
+    let all = part.tests.len();
     let key = match verdict {
+        Verdict::Passed if matching < all => "part-passes-partly",
         Verdict::Passed => "part-passes",
         Verdict::NotRun => "part-not-run",
         Verdict::Inconclusive => "part-inconclusive",
         Verdict::Failed => "part-fails",
     };
-    let matching = counts().filter(|count| count.verdict() == verdict).count();
-    let name = part.name.as_str().into();
-    let all = part.tests.len();
-    let status = if matching == 0 {
-        new_status(SKIPPED_STYLE, name, t("test-skipped"))
-    } else {
-        let is_partial = verdict == Verdict::Passed && matching < all;
-        let key = if is_partial { "part-passes-partly" } else { key };
-        let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
-        new_status(verdict_style(verdict), name, summary)
-    };
-    let test = |test: &usize| test_view(&build.program.tests[*test], shown_counts(test));
-    view::Part {
-        status,
-        title: part.title.map(t),
-        needs_attention: verdict >= Verdict::Inconclusive,
-        tests: part.tests.iter().map(test).collect(),
-    }
+    let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
+    new_status(verdict_style(verdict), name, summary)
 }
 
 /// The CSS state class and the icon name for a verdict.
