@@ -17,8 +17,8 @@ use crate::{
 const DEFAULT_CF: ColumnFamily = ColumnFamily::Default;
 
 /// Checks that a request targets `region`, matches its epoch, and touches only keys in its range.
-/// As in TinyKV, only the epoch's range version must match. The check runs at proposal time and again
-/// at apply time, because the region may have changed in between.
+/// As in TinyKV, only the epoch's range version must match. The check runs at proposal time and
+/// again at apply time, because the region may have changed in between.
 ///
 /// # Errors
 ///

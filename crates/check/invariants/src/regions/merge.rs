@@ -209,7 +209,7 @@ mod tests {
         )
     }
 
-    /// Prepares a merge, recovers the source elsewhere, and then observes `last` on the old replica.
+    /// Prepares a merge, recovers the source elsewhere, and observes `last` on the old replica.
     fn check_superseded_source(last: FactBody) -> Option<Invariant> {
         let source = region(1, "", "m", (1, 3));
         let mut recovered = source.clone();

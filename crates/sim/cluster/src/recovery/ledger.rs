@@ -285,7 +285,7 @@ impl Ledger {
             .filter(|write| write.request.command.is_write() && is_affected(state, &write.request))
     }
 
-    /// The keys that the recovery can change: those of the writes that the survivor had not applied.
+    /// The keys that the recovery can change: those of writes that the survivor had not applied.
     fn damaged_keys(&self, state: &RecoveredState) -> KeySet {
         let mut keys = self.untracked_keys.clone();
         for write in self.affected_writes(state) {

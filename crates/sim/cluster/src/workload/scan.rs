@@ -47,8 +47,8 @@ impl ScanRange {
         (Bound::Included(&self.start), Bound::Excluded(&self.end))
     }
 
-    /// Returns the reads of a scan that has returned `pairs`. `known` are the keys in its range that
-    /// other operations access. A scan that reaches its limit says nothing about later keys.
+    /// Returns the reads of a scan that has returned `pairs`. `known` are the keys in its range
+    /// that other operations access. A scan that reaches its limit says nothing about later keys.
     pub(super) fn reads<'a>(
         &self,
         pairs: &[(Bytes, Bytes)],

@@ -1,4 +1,4 @@
-//! After an unsafe recovery and healing, each key has one group, and its last copy is never deleted.
+//! After a recovery and healing, each key has one group, and its last copy is never deleted.
 
 use types::{
     action::{Action, Identity, Misuse},

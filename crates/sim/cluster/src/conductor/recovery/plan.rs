@@ -156,8 +156,8 @@ impl Conductor {
         })
     }
 
-    /// Returns the regions that the `old` replicas on `store` form in the range of `lost`, or `None`
-    /// if they leave a gap.
+    /// Returns the regions that the `old` replicas on `store` form in the range of `lost`, or
+    /// `None` if they leave a gap.
     ///
     /// The two generations may have split differently. The regions keep their old IDs and
     /// boundaries, and the range grows by each lost neighbor that the store can rebuild too.
