@@ -140,7 +140,8 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
             page.click(&by("own-back")).await.map(|()| None)
         })
         .await?;
-        let is_minimal = steps.starts_with("2 steps on 3 servers");
+        // The crashed server leads the first term, and needs a partition to acknowledge one.
+        let is_minimal = steps.starts_with("5 steps on 3 servers");
         ensure!(is_minimal && steps.contains("crashes"), "{steps}");
         page.click(&by("own-story-step")).await?;
         page.click(&by("own-story-copy")).await?;
