@@ -335,6 +335,8 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     stores.retain(|store| leader.region.peer_on(*store).is_none());
     let (name, value) = ("via_learner".to_owned(), 1);
     soak_run.act(Action::Set { name, value });
+    // The scheduler would cancel the operator if it noticed that the store is paused.
+    soak_run.act(Action::Set { name: "store_down_ms".to_owned(), value: 60_000 });
     let store = stores[0];
     // A learner that receives no snapshot is never promoted.
     soak_run.act(Action::Pause { store });
