@@ -81,13 +81,36 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "commands::",
 ];
 
+/// Slow tests that repeat another test with more seeds, bugs or window sizes. With them, `--all`
+/// would take more than 90 minutes on a slow machine, so they run only with `--extended`.
+const EXTENDED_TESTS: &[&str] = &[
+    "_on_many_seeds",
+    "_for_many_bugs",
+    "admin_commands_survive_extended_crash_point_set",
+    "every_course_test_passes_with_non_default_seed",
+    "disks::acknowledged_writes_survive_twenty_browser_kills",
+    "lab_bugs::common_mistakes_are_reported_with_source_lines",
+    "lab_generated::tinykv_wrong_response_is_found_and_shrunk",
+    "lab_hashes::fifty_student_runs_match_between_browser_and_node",
+    "lab_tinykv::ignored_applied_index_is_one_bug_in_new_raft",
+    "lessons::every_lesson_in_the_list_opens",
+    "past::replay_matches_live_view_for_100_events",
+    "screens::chinese_text_fits_projector_and_zoomed_windows",
+    "screens::english_text_fits_desktop_windows",
+    "screens::scenarios_fit_small_windows",
+];
+
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
     /// Run all end-to-end tests instead of the main user journeys, test the release page in
-    /// Firefox, and include the ignored tests, which use more seeds or need additional tools.
+    /// Firefox, and include the ignored tests that use new seeds or need additional tools.
     #[arg(long)]
     all: bool,
+    /// Also run the slowest tests, which repeat other tests with more seeds, bugs or window sizes,
+    /// and the `core` group.
+    #[arg(long, requires = "all")]
+    extended: bool,
     /// Run only these groups.
     #[arg(long, value_delimiter = ',', value_name = "GROUP")]
     only: Vec<Group>,
@@ -118,6 +141,9 @@ enum Group {
 
 /// The groups that run without `--all`.
 const DEFAULT_GROUPS: [Group; 4] = [Group::Native, Group::Go, Group::Chromium, Group::E2eChromium];
+
+/// The groups that `--all` adds.
+const FIREFOX_GROUPS: [Group; 2] = [Group::Firefox, Group::E2eFirefox];
 
 impl Group {
     fn name(self) -> String {
@@ -204,7 +230,8 @@ impl TestSite {
 /// Runs the selected groups.
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups: BTreeSet<Group> = match options.only.as_slice() {
-        [] if options.all => Group::value_variants().iter().copied().collect(),
+        [] if options.extended => Group::value_variants().iter().copied().collect(),
+        [] if options.all => DEFAULT_GROUPS.into_iter().chain(FIREFOX_GROUPS).collect(),
         [] => DEFAULT_GROUPS.into(),
         only => only.iter().copied().collect(),
     };
@@ -428,9 +455,16 @@ impl TestEnvironment {
 
 impl Test {
     /// Returns the arguments passed to every test binary.
-    fn test_binary_args(&self) -> impl Iterator<Item = &str> {
-        let ignored = self.all.then_some("--include-ignored");
-        ignored.into_iter().chain(self.rest.iter().map(String::as_str))
+    fn test_binary_args(&self) -> Vec<&str> {
+        let mut args: Vec<&str> = self.rest.iter().map(String::as_str).collect();
+        if self.all {
+            args.push("--include-ignored");
+        }
+        // A test that is requested by name always runs.
+        if self.all && !self.extended && self.rest.is_empty() {
+            args.extend(EXTENDED_TESTS.iter().flat_map(|name| ["--skip", name]));
+        }
+        args
     }
 }
 
