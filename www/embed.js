@@ -5,7 +5,7 @@
 {
   const MESSAGE_PREFIX = "raft-playground/";
   const VERSION = "1 ";
-  // Changing these reloads the iframe. Keep in sync with app-logic/src/state/embed.rs.
+  // Changing these reloads the iframe. Keep in sync with app-logic/src/session/options.rs.
   const PARAMETERS = [
     "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",

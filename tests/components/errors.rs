@@ -1,6 +1,6 @@
 //! Tests of how an invalid URL and a failed store are reported.
 
-use app_logic::update::{Effect, Event};
+use app_logic::{Effect, Event};
 use protocol::{FromConductor, Notice};
 use types::{action::Action, frame::ProcessStatus, io::Stop};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -1,6 +1,6 @@
 //! Tests of the symptom finder (*My test fails*): error messages, the catalog and bug demos.
 
-use app_logic::update::{Effect, Event};
+use app_logic::{Effect, Event};
 use js_sys::{Object, Reflect};
 use symptoms::Library;
 use types::action::Action;

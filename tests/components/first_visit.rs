@@ -1,6 +1,6 @@
 //! Tests of the first minute of a visit: the welcome card, a new cluster, and the event list.
 
-use app_logic::update::Effect;
+use app_logic::Effect;
 use protocol::{Goal, ReplayJob, ToConductor};
 use types::action::Action;
 use wasm_bindgen_test::wasm_bindgen_test;

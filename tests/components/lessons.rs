@@ -1,6 +1,6 @@
 //! Tests of the lesson panel.
 
-use app_logic::update::{Effect, Event};
+use app_logic::{Effect, Event};
 use protocol::lesson::FromLesson;
 use wasm_bindgen_test::wasm_bindgen_test;
 

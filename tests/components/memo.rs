@@ -9,7 +9,7 @@ use app::view::{
     stage::store_card,
     topbar,
 };
-use app_logic::i18n::Lang;
+use app_logic::text::Lang;
 use types::raft::LogIndex;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Tests of the menu of an in-flight message.
 
-use app_logic::update::{Event, MessageMsg, Msg};
+use app_logic::{Event, Msg, features::stage::MessageMsg};
 use types::{
     action::{Action, MessageAction},
     event::OutputId,

@@ -1,6 +1,6 @@
 //! Tests of the toolbar's operations, and of how the page shows their results.
 
-use app_logic::i18n::Lang;
+use app_logic::text::Lang;
 use types::{action::Action, admin::AdminState, id::StoreId};
 use wasm_bindgen_test::wasm_bindgen_test;
 

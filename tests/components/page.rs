@@ -10,10 +10,11 @@ use app::{
     },
 };
 use app_logic::{
+    Effect, Event as PageEvent, Model, Msg,
     commands::shortcuts::{self, Focus, KeyPress},
-    i18n::{Lang, Locale},
-    state::{State, appearance::Theme, geometry::Geometry, setup::Setup},
-    update::{Effect, Event as PageEvent, Msg},
+    features::{settings::appearance::Theme, stage::geometry::Geometry},
+    session::setup::Setup,
+    text::{Lang, Locale},
 };
 use js_sys::{Function, Promise, Reflect};
 use protocol::{BUILD, FromConductor, ToConductor};
@@ -58,7 +59,7 @@ pub(crate) fn store_selector(id: StoreId) -> String {
 
 /// The state that the test and the mounted component share.
 struct Model {
-    state: State,
+    state: Model,
     /// The view to mount.
     view: fn(ViewContext<'_>) -> Html,
     send: Callback<Msg>,
@@ -146,7 +147,7 @@ impl Page {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let setup = Setup::from_pairs(pairs.map(|(name, value)| (name.into(), value.into())));
         let lang = setup.lang.unwrap_or(Lang::En);
-        let mut state = State::new(setup, Theme::Auto, lang);
+        let mut state = Model::new(setup, Theme::Auto, lang);
         state.window.stage = (1_000.0, 520.0);
         let emitted = Rc::new(RefCell::new(VecDeque::new()));
         let queue = Rc::clone(&emitted);
@@ -258,7 +259,7 @@ impl Page {
     }
 
     /// Changes the state directly, for example to set the window size.
-    pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut State)) {
+    pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut Model)) {
         change(&mut self.model.borrow_mut().state);
         self.settle().await;
     }

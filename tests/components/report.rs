@@ -1,9 +1,6 @@
 //! Tests of the headline that reports an action's result, and of the highlighted changes.
 
-use app_logic::{
-    commands,
-    update::{Event, Msg},
-};
+use app_logic::{Event, Msg, commands};
 use types::{action::Action, scheduler::OperatorRequest, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 

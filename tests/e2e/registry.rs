@@ -3,11 +3,11 @@
 
 use anyhow::{Result, ensure};
 use app_logic::{
+    cluster::links::Links,
     commands::{
         CHANGE_VOTERS, CLOCK, CONTINUE_FROM_PAST, Command, LINK_COMMANDS, SCHEDULED_CRASHES,
         START_WORKLOAD, STEP_BACK, STOP_WORKLOAD,
     },
-    state::links::Links,
 };
 use cluster::{
     ExternalInput, Recording, Server,

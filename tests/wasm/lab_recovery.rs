@@ -3,12 +3,12 @@
 use std::{cell::RefCell, rc::Rc};
 
 use app_logic::{
-    state::{
-        State,
-        appearance::{Lang, Theme},
-        setup::Setup,
+    Effect, Event, Model, Msg,
+    features::{
+        lab::LabMsg,
+        settings::appearance::{Lang, Theme},
     },
-    update::{Effect, Event, LabMsg, Msg},
+    session::setup::Setup,
 };
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Uint8Array, WebAssembly::Module};
@@ -90,7 +90,7 @@ async fn search_stops_when_last_runner_crashes() {
 
 /// The page's state, and a lab worker that replies only when the test gives it an event.
 struct Lab {
-    state: State,
+    state: Model,
     worker: Controller,
     replies: Rc<RefCell<Vec<FromLab>>>,
     /// The file of the loaded program.
@@ -102,7 +102,7 @@ impl Lab {
         let replies = Rc::new(RefCell::new(Vec::new()));
         let receiver = Rc::clone(&replies);
         let mut lab = Self {
-            state: State::new(Setup::default(), Theme::Auto, Lang::En),
+            state: Model::new(Setup::default(), Theme::Auto, Lang::En),
             worker: Controller::new(move |batch| receiver.borrow_mut().extend(batch)),
             replies,
             program: Array::new(),

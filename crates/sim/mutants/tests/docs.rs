@@ -12,7 +12,7 @@ fn read_repo_file(path: &str) -> String {
 
 #[test]
 fn web_app_lists_each_raft_and_merge_bug_once() {
-    let source = read_repo_file("crates/web/app-logic/src/i18n/injected_bugs.rs");
+    let source = read_repo_file("crates/web/app-logic/src/features/bugs/injected_bugs.rs");
     let names = source.lines().filter_map(|line| {
         let line = line.trim();
         line.strip_prefix('"')?.strip_suffix("\",")

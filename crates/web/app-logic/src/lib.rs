@@ -1,19 +1,25 @@
 //! The logic of the page. It needs no browser, so its tests run natively.
 //!
+//! [`Model::update`] applies an [`Event`] and returns the [`Effect`]s that the page performs.
+//!
+//! * [`session`]: the connection to the conductor, and the run that is displayed.
+//! * [`cluster`]: queries on the displayed frame, such as its leader or its voters.
+//! * [`features`]: the state, messages and queries of each part of the page.
 //! * [`commands`]: the registry of everything that the user can do.
-//! * [`state`]: all of the page's state, and what is derived from it. [`update`] changes it.
-//! * [`motion`]: which messages move between two frames, and how far.
-//! * [`flow`]: which traffic is too frequent to draw message by message.
-//! * [`i18n`]: localized UI strings, loaded from locale files.
+//! * [`text`]: localized text that several features share.
 //!
 //! Store internals are out of scope. The page depends only on `types`, `protocol`, `symptoms`
 //! and `lab-protocol`.
 
 #![allow(clippy::match_bool, clippy::disallowed_names, reason = "the page is about to be rebuilt")]
 
+pub mod cluster;
 pub mod commands;
-pub mod flow;
-pub mod i18n;
-pub mod motion;
-pub mod state;
-pub mod update;
+pub mod features;
+#[cfg(test)]
+mod fixtures;
+pub mod model;
+pub mod session;
+pub mod text;
+
+pub use self::model::{Model, effect::Effect, event::Event, msg::Msg, overlay::Overlay};

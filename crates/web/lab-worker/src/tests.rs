@@ -513,7 +513,7 @@ fn locales_have_no_missing_or_unused_keys() {
         let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
         append_source_files(&dir, &mut sources);
     }
-    sources += include_str!("../../app-logic/src/update/lab.rs");
+    sources += include_str!("../../app-logic/src/features/lab/update.rs");
     let mut known: BTreeSet<&str> = locale_keys(EN).into_iter().map(|(key, _)| key).collect();
     let is_quoted = |key: &str| sources.contains(&format!("\"{key}\""));
     let named = |key: &&str| is_quoted(key) || is_quoted(key.trim_end_matches("-more"));

@@ -5,26 +5,11 @@
 //! To add a command, define it in the submodule for its category, add it to a group there, and add
 //! its label to the locale files. Menus are built from these groups.
 
-mod cluster;
 mod disabled_reason;
-mod link;
-mod merge;
-mod message;
-mod network;
 mod page;
-mod recovery;
-mod region;
-#[cfg(test)]
-mod region_tests;
-mod scheduler;
 pub mod shortcuts;
-mod store;
 #[cfg(test)]
 pub(crate) mod tests;
-mod time;
-mod toolbar;
-mod voters;
-mod workload;
 
 use std::fmt;
 
@@ -33,15 +18,22 @@ use types::{
     {action::Action, id::StoreId},
 };
 
-pub use self::{
-    cluster::*, disabled_reason::DisabledReason, link::*, merge::*, message::*, network::*,
-    page::*, recovery::*, region::*, scheduler::*, store::*, time::*, toolbar::*, voters::*,
-    workload::*,
+pub use self::{disabled_reason::DisabledReason, page::*};
+pub use crate::features::{
+    client::commands::*,
+    operations::{
+        commands::{
+            link::*, merge::*, network::*, recovery::*, region::*, scheduler::*, store::*,
+            voters::*,
+        },
+        toolbar::*,
+    },
+    playback::commands::*,
+    settings::commands::*,
+    stage::commands::*,
 };
 use crate::{
-    motion::MessageKey,
-    state::{Phase, State, links::Links, page::Overlay},
-    update::Msg,
+    Model, Msg, Overlay, cluster::links::Links, features::stage::motion::MessageKey, session::Phase,
 };
 
 /// The IDs of the commands that remain available when the cluster runs the user's own Raft
@@ -86,13 +78,13 @@ pub struct Definition<T = ()> {
     /// The precondition for running the command.
     pub needs: Needs,
     /// Returns the message to dispatch, or why the command is disabled.
-    pub run: fn(&State, T) -> Result<Msg, DisabledReason>,
+    pub run: fn(&Model, T) -> Result<Msg, DisabledReason>,
 }
 
 /// The label and icon of a toggle command in its alternate state, such as *Resume* for *Pause*.
 pub struct Toggled<T> {
     /// Returns whether the command is currently in its alternate state.
-    pub when: fn(&State, T) -> bool,
+    pub when: fn(&Model, T) -> bool,
     /// The id used for `data-testid`.
     pub id: &'static str,
     /// The name of the command's icon.
@@ -115,9 +107,9 @@ pub struct Group {
 pub static STORE_GROUPS: [&Group; 5] = [&SCHEDULED_CRASHES, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
-fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
+pub(crate) fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
-    let all = [COMMON_COMMANDS, PEER_COMMANDS, NO_PEER_COMMANDS, store::COMMANDS_WITH_ARGUMENT];
+    let all = [COMMON_COMMANDS, PEER_COMMANDS, NO_PEER_COMMANDS, COMMANDS_WITH_ARGUMENT];
     all.into_iter().chain(groups).flatten().copied()
 }
 
@@ -143,7 +135,7 @@ pub enum Needs {
 
 impl<T> Definition<T> {
     /// Creates a definition with the defaults for a command that changes the cluster.
-    const fn new(run: fn(&State, T) -> Result<Msg, DisabledReason>) -> Self {
+    pub(crate) const fn new(run: fn(&Model, T) -> Result<Msg, DisabledReason>) -> Self {
         Self {
             id: "",
             icon: "",
@@ -287,7 +279,7 @@ pub struct CommandView {
     pub availability: Result<Msg, DisabledReason>,
 }
 
-impl State {
+impl Model {
     /// Returns the store and link commands for each of `stores`, followed by the global commands.
     #[must_use]
     pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
@@ -299,11 +291,11 @@ impl State {
         let global = [
             REGION_COMMANDS,
             SCHEDULER_COMMANDS,
-            time::TIME_COMMANDS,
+            TIME_COMMANDS,
             RUN_UNTIL,
             SEEK_BACK_TO,
-            page::NON_MENU_COMMANDS,
-            workload::DIALOG_COMMANDS,
+            NON_MENU_COMMANDS,
+            DIALOG_COMMANDS,
         ];
         let global = CLUSTER_MENU.into_iter().chain(global).flatten();
         let global = global.map(|command| command.command());

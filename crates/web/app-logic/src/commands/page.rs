@@ -1,19 +1,22 @@
 //! Commands for the page itself: panels, dialogs, tools and themes.
 
-use super::{
-    CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Permission, Toggled, USE_REAL_DISKS,
-};
+use types::permission::Permission;
+
 use crate::{
-    state::{
-        State,
-        page::{Overlay, Panel, Tool},
+    Model, Msg, Overlay,
+    commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Toggled, USE_REAL_DISKS},
+    features::{
+        lab::LabMsg,
+        lessons::LessonMsg,
         presenter::Present,
+        side_panel::{DockMsg, Panel},
+        stage::{NetworkMsg, Tool},
     },
-    update::{DockMsg, LabMsg, LessonMsg, Msg, NetworkMsg, PageMsg},
+    model::page::PageMsg,
 };
 
 /// The commands that do not appear in a menu.
-pub(super) static NON_MENU_COMMANDS: &[&Definition] = &[
+pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &CONTINUE_FROM_PAST,
     &USE_REAL_DISKS,
     &CLIENT,
@@ -162,7 +165,7 @@ pub static THEME: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Page(PageMsg::NextTheme)))
 };
 
-impl State {
+impl Model {
     /// Returns whether to show the scheduler and the run statistics. They are shown if the user has
     /// turned them on, or if there are fewer replicas than stores.
     #[must_use]

@@ -4,13 +4,15 @@ use protocol::Goal;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::{
-    commands,
-    state::{
-        Phase, State,
-        page::{Overlay, Tool},
+    Model, Msg, Overlay, commands,
+    features::{
+        inspector::StoreMsg,
+        playback::{PastMsg, TimeMsg},
         presenter::Present,
+        regions::RegionMsg,
+        stage::{MessageMsg, NetworkMsg, Tool},
     },
-    update::{MessageMsg, Msg, NetworkMsg, PastMsg, RegionMsg, StoreMsg, TimeMsg},
+    session::Phase,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,7 +42,7 @@ pub enum Focus {
 
 /// Returns the message to dispatch for a key press, or `None` if the browser should handle it.
 #[must_use]
-pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
+pub fn msg_for_key(press: &KeyPress, state: &Model) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
@@ -117,7 +119,7 @@ pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
 
 /// Returns the message that applies a key press to the split form, so that characters typed before
 /// its text field receives focus are not lost.
-fn msg_for_split_form(key: &str, state: &State) -> Option<Msg> {
+fn msg_for_split_form(key: &str, state: &Model) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => {
@@ -128,7 +130,7 @@ fn msg_for_split_form(key: &str, state: &State) -> Option<Msg> {
 }
 
 /// Returns the message for a single-character shortcut, if `key` is one.
-fn msg_for_character_shortcut(key: &str, state: &State) -> Option<Msg> {
+fn msg_for_character_shortcut(key: &str, state: &Model) -> Option<Msg> {
     match key {
         "n" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: true })),
         "N" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: false })),
@@ -144,7 +146,7 @@ fn msg_for_character_shortcut(key: &str, state: &State) -> Option<Msg> {
 }
 
 /// Returns the [`Msg`] for a shortcut that acts on the selected in-flight message, if one applies.
-fn msg_for_message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
+fn msg_for_message_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
         "d" | "D" if state.appearance.letters => &commands::DUPLICATE,
@@ -155,14 +157,14 @@ fn msg_for_message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     state.availability(command.on(message)).ok()
 }
 
-fn msg_for_digit_shortcut(key: &str, state: &State) -> Option<Msg> {
+fn msg_for_digit_shortcut(key: &str, state: &Model) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
     state.stores().contains(&store).then_some(Msg::Store(StoreMsg::Select(Some(store))))
 }
 
 /// Returns the message for a presenter view shortcut, or `None` if the key is not such a shortcut.
-fn msg_for_presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
+fn msg_for_presenter_shortcut(press: &KeyPress, state: &Model) -> Option<Msg> {
     let is_open = state.phase == Phase::Open && state.frame.is_some();
     match press.key.as_str() {
         "f" | "F" if state.appearance.letters && is_open => {
@@ -182,14 +184,13 @@ fn msg_for_presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use types::frame::ProcessStatus;
 
-    use crate::state::{
-        Phase,
-        appearance::{Lang, Theme},
-        setup::Setup,
-        tests::frame,
+    use super::*;
+    use crate::{
+        features::settings::appearance::{Lang, Theme},
+        fixtures::frame,
+        session::{Phase, setup::Setup},
     };
 
     fn make_key_press(key: &str, focus: Focus) -> KeyPress {
@@ -198,7 +199,7 @@ mod tests {
 
     #[test]
     fn shortcuts_are_ignored_in_text_fields() {
-        let state = State::new(Setup::default(), Theme::Auto, Lang::En);
+        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
             assert_eq!(msg_for_key(&make_key_press(key, Focus::Text), &state), None, "{key}");
         }
@@ -209,8 +210,8 @@ mod tests {
         assert_eq!(msg_for_key(&make_key_press(" ", Focus::Button), &state), None);
     }
 
-    fn page_with_selected_store() -> State {
-        let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
+    fn page_with_selected_store() -> Model {
+        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         let mut frame = frame(1_000);
         frame.scheduler = Some(ProcessStatus::Up);
@@ -265,7 +266,7 @@ mod tests {
 
     #[test]
     fn alt_arrows_switch_regions() {
-        let state = State::new(Setup::default(), Theme::Auto, Lang::En);
+        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
         for (key, next) in [("ArrowLeft", false), ("ArrowRight", true)] {
             let mut press = make_key_press(key, Focus::Page);
             assert_eq!(msg_for_key(&press, &state), None);
@@ -281,7 +282,7 @@ mod tests {
 
     #[test]
     fn digits_select_only_existing_stores() {
-        let state = State::new(Setup::default(), Theme::Auto, Lang::En);
+        let state = Model::new(Setup::default(), Theme::Auto, Lang::En);
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
         assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &state), five);
         assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &state), None);

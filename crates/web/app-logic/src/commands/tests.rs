@@ -11,24 +11,23 @@ use types::{
 };
 
 use crate::{
+    Effect, Event, Model, Msg, Overlay,
     commands::{self, DisabledReason},
-    i18n::{english, variants},
-    state::{
-        State,
-        appearance::{Lang, Theme},
-        geometry::Point,
-        page::{Overlay, Tool},
-        setup::Setup,
-        tests::{frame, store},
+    features::{
+        inspector::StoreMsg,
+        settings::appearance::{Lang, Theme},
+        stage::{NetworkMsg, Tool, geometry::Point},
     },
-    update::{Effect, Event, Msg, NetworkMsg, StoreMsg},
+    fixtures::{frame, store},
+    session::setup::Setup,
+    text::{english, variants},
 };
 
 const S1: StoreId = StoreId::new(1);
 const S2: StoreId = StoreId::new(2);
 
-pub(crate) fn open_page(frame: Frame) -> State {
-    let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
+pub(crate) fn open_page(frame: Frame) -> Model {
+    let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
     let cluster = state.setup.cluster.clone();
     for message in [
         FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
@@ -46,7 +45,7 @@ fn frame_with_scheduler() -> Frame {
 }
 
 /// Dispatches `msg` and returns the actions that the page sends to the cluster as a result.
-pub(crate) fn dispatch_actions(state: &mut State, msg: Msg) -> Vec<Action> {
+pub(crate) fn dispatch_actions(state: &mut Model, msg: Msg) -> Vec<Action> {
     actions(&state.update(Event::Msg(msg), 0.0))
 }
 
@@ -179,7 +178,7 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
 #[test]
 fn drawn_line_partitions_only_if_it_separates_stores() {
     let mut state = open_page(frame_with_scheduler());
-    let draw = |state: &mut State, from: Point, to: Point| {
+    let draw = |state: &mut Model, from: Point, to: Point| {
         state.update(Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))), 0.0);
         state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(from))), 0.0);
         state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(to))), 0.0);

@@ -1,7 +1,7 @@
 //! Checks that must pass once all faults are healed.
 
 use anyhow::{Result, bail, ensure};
-use app_logic::state::PageNotice;
+use app_logic::session::notices::PageNotice;
 use types::{
     action::{Action, ActionOutcome},
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},

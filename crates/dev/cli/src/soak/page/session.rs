@@ -2,13 +2,13 @@
 
 use anyhow::{Result, bail};
 use app_logic::{
+    Effect, Event, Model, Msg,
     commands::Command,
-    state::{
-        PageNotice, State,
-        appearance::{Lang, Theme},
-        setup::Setup,
+    features::{
+        regions::RegionMsg,
+        settings::appearance::{Lang, Theme},
     },
-    update::{Effect, Event, Msg, RegionMsg},
+    session::{notices::PageNotice, setup::Setup},
 };
 use cluster::{
     HistoryChecker, Server,
@@ -28,7 +28,7 @@ use types::{
 
 pub(super) struct Session {
     pub(super) sim: Simulation<Server>,
-    pub(super) page: State,
+    pub(super) page: Model,
     /// The notices that the page has shown since they were last cleared.
     pub(super) notices: Vec<PageNotice>,
     /// The user actions that the cluster accepted, each with its time. `None` stands for a page
@@ -250,6 +250,6 @@ impl Session {
     }
 }
 
-fn new_page_state() -> State {
-    State::new(Setup::default(), Theme::Auto, Lang::En)
+fn new_page_state() -> Model {
+    Model::new(Setup::default(), Theme::Auto, Lang::En)
 }

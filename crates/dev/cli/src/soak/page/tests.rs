@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, process};
 use anyhow::{Result, ensure};
 use app_logic::{
     commands::{self, DisabledReason},
-    state::PageNotice,
+    session::notices::PageNotice,
 };
 use types::{
     action::Action,

@@ -2,13 +2,15 @@
 
 use anyhow::Result;
 use app_logic::{
+    Msg,
     commands::{self, Command},
-    motion,
-    state::{
-        client::{CommandKind, Field, replica_option},
-        page::Tool,
+    features::{
+        client::{ClientMsg, CommandKind, Field, replica_option},
+        inspector::StoreMsg,
+        regions::RegionMsg,
+        settings::ClusterMsg,
+        stage::{NetworkMsg, Tool, motion},
     },
-    update::{ClientMsg, ClusterMsg, Msg, NetworkMsg, RegionMsg, StoreMsg},
 };
 use cluster::rng::Rng;
 use types::{

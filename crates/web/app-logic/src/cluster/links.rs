@@ -1,0 +1,144 @@
+//! Per-link network overrides.
+
+use types::{action::Action, id::StoreId, link::LinkPlan};
+
+use crate::Model;
+
+/// A directed link: sender and receiver.
+pub type Way = (StoreId, StoreId);
+
+/// The links that a change applies to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Links {
+    /// From the first store to the second.
+    One(StoreId, StoreId),
+    /// Between two stores, in both directions.
+    Both(StoreId, StoreId),
+    /// All links of a store.
+    Of(StoreId),
+}
+
+/// A new value for one property of a link.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkChange {
+    /// The latency of every message, in milliseconds.
+    Latency(u64),
+    /// The loss rate, in thousandths.
+    Loss(u64),
+    /// The reordering rate, in thousandths.
+    Reorder(u64),
+    /// The bandwidth, in bytes per millisecond.
+    Bandwidth(u64),
+}
+
+impl LinkChange {
+    /// Copies the property that this change affects from `from` to `to`.
+    const fn copy_property(self, from: &LinkPlan, to: &mut LinkPlan) {
+        match self {
+            Self::Latency(_) => {
+                to.latency_ms_min = from.latency_ms_min;
+                to.latency_ms_max = from.latency_ms_max;
+            }
+            Self::Loss(_) => to.loss_permille = from.loss_permille,
+            Self::Reorder(_) => to.reorder_permille = from.reorder_permille,
+            Self::Bandwidth(_) => to.bytes_per_ms = from.bytes_per_ms,
+        }
+    }
+
+    /// Returns `plan` with this change applied.
+    #[must_use]
+    pub const fn apply_to(self, mut plan: LinkPlan) -> LinkPlan {
+        match self {
+            Self::Latency(ms) => {
+                plan.latency_ms_min = ms;
+                plan.latency_ms_max = ms;
+            }
+            Self::Loss(share) => plan.loss_permille = share,
+            Self::Reorder(share) => plan.reorder_permille = share,
+            Self::Bandwidth(bytes) => plan.bytes_per_ms = bytes,
+        }
+        plan
+    }
+}
+
+impl Model {
+    /// Expands `links` into directed links, excluding those of the scheduler.
+    #[must_use]
+    pub fn directed_links(&self, links: Links) -> Vec<Way> {
+        match links {
+            Links::One(from, to) => vec![(from, to)],
+            Links::Both(one, other) => vec![(one, other), (other, one)],
+            Links::Of(store) => {
+                let mut others = self.stores();
+                others.retain(|other| *other != store);
+                let both = |other| [(store, other), (other, store)];
+                others.into_iter().flat_map(both).collect()
+            }
+        }
+    }
+
+    /// The custom settings of the link `way`, or `None` if it uses the cluster settings.
+    #[must_use]
+    pub fn link_override(&self, way: Way) -> Option<LinkPlan> {
+        let pending = self.find_pending_action(|action| match action {
+            Action::Link { from, to, plan } => ((*from, *to) == way).then_some(*plan),
+            _ => None,
+        });
+        let shown = || {
+            let mut links = self.frame.iter().flat_map(|frame| &frame.links);
+            let link = links.find(|link| (link.from, link.to) == way);
+            link.map(|link| link.plan)
+        };
+        let plan = pending.unwrap_or_else(shown);
+        plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
+    }
+
+    fn effective_link_plan(&self, way: Way) -> LinkPlan {
+        let own = self.link_override(way);
+        own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
+    }
+
+    /// Whether `change` is already in effect on all of `links`.
+    #[must_use]
+    pub fn is_link_change_applied(&self, links: Links, change: LinkChange) -> bool {
+        let mut ways = self.directed_links(links).into_iter();
+        ways.all(|way| {
+            change.apply_to(self.effective_link_plan(way)) == self.effective_link_plan(way)
+        })
+    }
+
+    /// Returns the actions that toggle `change` on `links`. If all links already have the change,
+    /// the property reverts to the cluster setting. If `change` is `None`, the actions reset all
+    /// properties and unblock the links.
+    pub(crate) fn link_change_actions(
+        &self,
+        links: Links,
+        change: Option<LinkChange>,
+    ) -> Vec<Action> {
+        let default = LinkPlan::from_settings(&self.settings());
+        let is_set = change.is_some_and(|change| self.is_link_change_applied(links, change));
+        let changed = |way: Way| {
+            let mut plan = self.effective_link_plan(way);
+            match change {
+                None => plan = default,
+                Some(change) if is_set => change.copy_property(&default, &mut plan),
+                Some(change) => plan = change.apply_to(plan),
+            }
+            let (from, to) = way;
+            let action = Action::Link { from, to, plan: (plan != default).then_some(plan) };
+            (plan != self.effective_link_plan(way)).then_some(action)
+        };
+        let ways = self.directed_links(links);
+        let unblock = change.is_none().then(|| self.unblock_action(&ways)).flatten();
+        ways.into_iter().filter_map(changed).chain(unblock).collect()
+    }
+
+    /// Returns the action that unblocks `links` in both directions, or `None` if none is blocked or
+    /// the action is not allowed.
+    fn unblock_action(&self, links: &[Way]) -> Option<Action> {
+        let mut ways = self.blocked_links().to_vec();
+        ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
+        let is_changed = ways.len() < self.blocked_links().len();
+        Some(Action::Block { ways }).filter(|action| is_changed && self.allows(action))
+    }
+}

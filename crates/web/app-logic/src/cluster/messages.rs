@@ -1,0 +1,72 @@
+//! Individual in-flight messages of the latest frame.
+
+use types::{
+    event::{EventId, OutputId},
+    frame::{HoldReason, MessageFrame},
+};
+
+use crate::{
+    Model, Overlay,
+    features::stage::motion::{MessageKey, key},
+};
+
+/// Formats the id of an in-flight message as `segment.seq#nth`. The second copy of a duplicated
+/// message gets a trailing `'`.
+#[must_use]
+pub fn name((id, duplicate): MessageKey) -> String {
+    format!("{id}{}", if duplicate { "'" } else { "" })
+}
+
+/// Parses a message [`name`] into its key.
+#[must_use]
+pub fn parse_name(name: &str) -> Option<MessageKey> {
+    let id = name.trim_end_matches('\'');
+    let duplicate = id != name;
+    let (event, nth) = id.split_once('#')?;
+    let (segment, seq) = event.split_once('.')?;
+    let event = EventId { segment: segment.parse().ok()?, seq: seq.parse().ok()? };
+    let nth = nth.parse().ok()?;
+    Some((OutputId { event, nth }, duplicate))
+}
+
+impl Model {
+    /// Looks up a message by key. Returns `None` if it is no longer in flight.
+    #[must_use]
+    pub fn message(&self, message_key: MessageKey) -> Option<&MessageFrame> {
+        let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
+        messages.find(|message| key(message) == message_key)
+    }
+
+    /// The message whose menu is open.
+    #[must_use]
+    pub fn selected_message(&self) -> Option<MessageKey> {
+        match self.overlay {
+            Some(Overlay::MessageMenu(message_key)) => Some(message_key),
+            _ => None,
+        }
+    }
+
+    /// Whether the message is on hold at the user's request.
+    #[must_use]
+    pub fn is_held_by_user(&self, message_key: MessageKey) -> bool {
+        let held = self.message(message_key).and_then(|message| message.held);
+        held.is_some_and(|held| held.by == HoldReason::User)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixtures::message;
+
+    #[test]
+    fn message_name_round_trips() {
+        let (id, _) = key(&message(3, 0, 0));
+        for copy in [(id, false), (id, true)] {
+            assert_eq!(parse_name(&name(copy)), Some(copy));
+        }
+        for wrong in ["", "1.2", "1#2", "a.b#c"] {
+            assert_eq!(parse_name(wrong), None, "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! The voters of the shown region. During joint consensus there are two voter sets, and elections
+//! and commits need a majority of each.
+
+use types::{
+    frame::{ProcessStatus, StoreFrame},
+    id::StoreId,
+    joint::JointVoters,
+    raft::{LogIndex, Role},
+};
+
+use crate::{
+    Model,
+    cluster::{is_alive, is_majority, store_state},
+    features::{
+        logs::log::{Slot, slot},
+        stage::Tool,
+    },
+};
+
+/// Progress toward the two majorities of a joint configuration.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JointProgress {
+    pub of: JointSubject,
+    /// The two voter sets, in the order `[old, new]`.
+    pub sets: [VoterSet; 2],
+}
+
+/// A decision that needs both majorities.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum JointSubject {
+    /// Committing the leader's last entry, which has this index.
+    Entry(LogIndex),
+    /// Electing this candidate.
+    Election(StoreId),
+}
+
+/// The old or the new voters of a joint configuration.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct VoterSet {
+    /// Each voter, and whether it has persisted the entry or granted its vote.
+    pub voters: Vec<(StoreId, bool)>,
+}
+
+impl VoterSet {
+    /// The number of voters that have persisted the entry or granted their vote.
+    #[must_use]
+    pub fn count(&self) -> usize {
+        self.voters.iter().filter(|(_, has)| *has).count()
+    }
+
+    /// The number of additional voters needed for a majority.
+    #[must_use]
+    pub fn missing_for_majority(&self) -> usize {
+        (self.voters.len() / 2 + 1).saturating_sub(self.count())
+    }
+}
+
+impl Model {
+    /// The old and new voters during joint consensus.
+    #[must_use]
+    pub fn joint(&self) -> Option<&JointVoters> {
+        self.reported_region()?.joint.as_ref()
+    }
+
+    /// For the old and the new configuration, the number of running voters in `stores` and the
+    /// total number of voters. Returns `None` outside joint consensus.
+    #[must_use]
+    pub fn running_joint_voter_counts(&self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
+        let joint = self.joint()?;
+        Some([&joint.old, &joint.new].map(|voters| {
+            let mut here = stores.to_vec();
+            here.retain(|store| voters.contains(store));
+            (self.count_running_voters(&here), voters.len())
+        }))
+    }
+
+    /// The old and new voters, during joint consensus or while the user selects new voters.
+    #[must_use]
+    pub fn shown_voters(&self) -> Option<JointVoters> {
+        match self.stage.partition.tool {
+            Tool::Voters => Some(JointVoters {
+                old: self.voting_stores(),
+                new: self.stage.partition.voters.iter().copied().collect(),
+            }),
+            Tool::Select | Tool::Partition => self.joint().cloned(),
+        }
+    }
+
+    /// Whether the button of `store` is shown as pressed. With the voters tool, this means that the
+    /// store is chosen as a voter. With any other tool, it means that the store is selected.
+    #[must_use]
+    pub fn is_store_button_pressed(&self, store: StoreId) -> bool {
+        match self.stage.partition.tool {
+            Tool::Voters => self.stage.partition.voters.contains(&store),
+            Tool::Select | Tool::Partition => self.stage.selected == Some(store),
+        }
+    }
+
+    /// The pending commit or election during joint consensus, and its progress.
+    #[must_use]
+    pub fn joint_progress(&self) -> Option<JointProgress> {
+        self.joint()?;
+        let frame = self.frame.as_ref()?;
+        let is_candidate = |store: &&StoreFrame| {
+            is_alive(&store.status)
+                && matches!(store.role, Role::Candidate | Role::PreCandidate)
+                && store_state::joint(store).is_some()
+        };
+        let leader = self.leader();
+        let candidate = frame.stores.iter().filter(is_candidate).max_by_key(|store| store.term);
+        let candidate =
+            candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
+        // Use the configuration that the candidate or leader has applied, because it counts its
+        // quorum by that one.
+        let joint = store_state::joint(candidate.or(leader)?)?;
+        let (of, holds): (_, &dyn Fn(StoreId) -> bool) = match (candidate, leader) {
+            (Some(candidate), _) => (JointSubject::Election(candidate.id), &|voter| {
+                voter == candidate.id || candidate.votes.contains(&(voter, true))
+            }),
+            (None, Some(leader)) => (JointSubject::Entry(leader.last.index), &|voter| {
+                self.store(voter)
+                    .is_some_and(|store| has_persisted(store, leader, leader.last.index))
+            }),
+            (None, None) => return None,
+        };
+        let set = |voters: &[StoreId]| VoterSet {
+            voters: voters.iter().map(|voter| (*voter, holds(*voter))).collect(),
+        };
+        Some(JointProgress { of, sets: [set(&joint.old), set(&joint.new)] })
+    }
+
+    /// For the old and the new voter set, whether a majority has yet to persist the leader's entry
+    /// at `index`. Returns `None` outside joint consensus or if the entry is committed.
+    #[must_use]
+    pub fn missing_majorities(&self, index: LogIndex) -> Option<(bool, bool)> {
+        let leader = self.joint().and(self.leader())?;
+        let joint = store_state::joint(leader)?;
+        if index <= leader.commit || index > leader.last.index {
+            return None;
+        }
+        let lacks = |voters: &[StoreId]| {
+            let stores = voters.iter().filter_map(|voter| self.store(*voter));
+            let holders = stores.filter(|store| has_persisted(store, leader, index));
+            !is_majority(holders.count(), voters.len())
+        };
+        Some((lacks(&joint.old), lacks(&joint.new)))
+    }
+}
+
+/// Whether the disk of `store` has the leader's entry at `index`.
+fn has_persisted(store: &StoreFrame, leader: &StoreFrame, index: LogIndex) -> bool {
+    let term = |store| match slot(store, index) {
+        Slot::Entry(entry) => Some(entry.term),
+        Slot::Compacted | Slot::Missing => None,
+    };
+    let is_present = slot(store, index) == Slot::Compacted || term(store) == term(leader);
+    is_present
+        && store.durable >= index
+        && store.status != ProcessStatus::Starting
+        && store.peer.is_some()
+}

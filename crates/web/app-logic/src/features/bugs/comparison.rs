@@ -1,0 +1,141 @@
+//! Side-by-side comparison of a run with an injected bug and the same run without it.
+
+use std::rc::Rc;
+
+use protocol::{Compared, Difference};
+use types::{
+    frame::{Frame, ProcessStatus},
+    id::StoreId,
+    raft::{LogIndex, LogPosition, Role, Term},
+    time::VirtualTime,
+};
+
+use crate::{
+    Model,
+    session::{Phase, setup::Setup},
+};
+
+/// The size of each run's stage, in pixels.
+const STAGE_SIZE: (f64, f64) = (360.0, 270.0);
+/// The visible width of a timeline, in pixels.
+const TIMELINE_WIDTH: f64 = 760.0;
+/// The time span shown before and after the divergence, in microseconds.
+const MARGIN_US: u64 = 500_000;
+
+/// A pair of runs to compare. The first has the injected bug.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Comparison {
+    pub runs: [ComparedRun; 2],
+    /// The first divergence, or `None` if the runs are identical.
+    pub difference: Option<Difference>,
+}
+
+/// One of the two runs and its derived state.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ComparedRun {
+    frames: Vec<Rc<Frame>>,
+    /// The page state used to render this run.
+    pub state: Box<Model>,
+}
+
+impl Comparison {
+    /// Creates a comparison positioned shortly after the first divergence, or at the end if the
+    /// runs are identical.
+    pub(crate) fn new(compared: Compared, page: &Model) -> Self {
+        let Compared { runs, difference } = compared;
+        let mut comparison =
+            Self { runs: runs.map(|frames| ComparedRun::new(frames, page)), difference };
+        let (begin, end) = comparison.span();
+        let (shown, length) = match &comparison.difference {
+            Some(first) => (first.at.plus(MARGIN_US).min(end), 2 * MARGIN_US),
+            None => (end, end.since(begin)),
+        };
+        for run in &mut comparison.runs {
+            run.state.dock.viewport.pin_right_edge(shown);
+            run.state.dock.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
+        }
+        comparison.seek_to(shown);
+        comparison
+    }
+
+    /// The start and end time of the runs.
+    #[must_use]
+    pub fn span(&self) -> (VirtualTime, VirtualTime) {
+        let frames = &self.runs[0].frames;
+        let at = |frame: Option<&Rc<Frame>>| frame.map(|frame| frame.now).unwrap_or_default();
+        (at(frames.first()), at(frames.last()))
+    }
+
+    /// The time at which both runs are shown.
+    #[must_use]
+    pub fn now(&self) -> VirtualTime {
+        let frame = self.runs[0].state.frame.as_ref();
+        frame.map(|frame| frame.now).unwrap_or_default()
+    }
+
+    /// Seeks both runs to `at`.
+    pub(crate) fn seek_to(&mut self, at: VirtualTime) {
+        for run in &mut self.runs {
+            let next = run.frames.partition_point(|frame| frame.now <= at);
+            run.state.frame = run.frames.get(next.saturating_sub(1)).cloned();
+        }
+        let [first, second] = &self.runs;
+        let mut stores = first.state.stores();
+        stores.retain(|store| {
+            first.displayed_store_state(*store) != second.displayed_store_state(*store)
+        });
+        for run in &mut self.runs {
+            run.state.demo.different_stores.clone_from(&stores);
+        }
+    }
+}
+
+impl ComparedRun {
+    /// The parts of a store's state that the stage shows.
+    fn displayed_store_state(
+        &self,
+        store: StoreId,
+    ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
+        let store = self.state.store(store)?;
+        Some((&store.status, store.role, store.term, store.last, store.commit))
+    }
+
+    fn new(frames: Vec<Frame>, page: &Model) -> Self {
+        let mut state = Model::new(Setup::default(), page.appearance.theme, page.appearance.lang);
+        (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE_SIZE, true);
+        let record = |mut frame: Frame| {
+            frame.pace.running = false;
+            state.history.feed.record(&frame);
+            state.history.timeline.record(&frame);
+            state.history.timeline.add_marks(&state.history.feed);
+            Rc::new(frame)
+        };
+        let frames = frames.into_iter().map(record).collect();
+        let state = Box::new(state);
+        Self { frames, state }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{commands::tests::open_page, fixtures::frame};
+
+    #[test]
+    fn differing_stores_are_marked_in_both_runs() {
+        let replay_frames = |commit| {
+            let mut later = frame(900_000);
+            later.stores[1].commit = LogIndex::new(commit);
+            vec![frame(1_000), later]
+        };
+        let compared = Compared { runs: [replay_frames(7), replay_frames(6)], difference: None };
+        let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
+        let different = |comparison: &Comparison| {
+            let runs = comparison.runs.iter();
+            runs.map(|run| run.state.demo.different_stores.clone()).collect::<Vec<_>>()
+        };
+        assert_eq!(different(&comparison), vec![vec![StoreId::new(2)]; 2]);
+        comparison.seek_to(VirtualTime::new(1_000));
+        assert_eq!(different(&comparison), [[], []]);
+    }
+}

@@ -1,0 +1,69 @@
+//! Prepared runs: scenarios, and demos of injected bugs.
+
+pub mod comparison;
+pub mod injected_bugs;
+pub(crate) mod update;
+
+use symptoms::Demo;
+use types::id::StoreId;
+
+use crate::{Overlay, features::bugs::comparison::Comparison};
+
+/// The prepared run that is shown instead of the live run, if any.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct ShownDemo {
+    /// The injected bug that the shown run demonstrates.
+    pub shown_bug: Option<ShownBug>,
+    /// The dialog that opened the displayed run, which is the symptom finder.
+    pub opened_from: Option<Overlay>,
+    /// The open side-by-side comparison of a run with and without its bug, if any.
+    pub comparison: Option<Box<Comparison>>,
+    /// The stores whose state differs from the other run in a comparison.
+    pub(crate) different_stores: Vec<StoreId>,
+    /// The id of the scenario that is shown instead of the live run.
+    pub scenario: Option<&'static str>,
+}
+
+/// An injected bug that a run demonstrates.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ShownBug {
+    /// The fault in the code.
+    pub title: String,
+    /// The observable effect of the bug.
+    pub effect: String,
+    /// The demo that reproduces the bug.
+    pub demo: Box<Demo>,
+    /// Whether the bug is injected. If `false`, this is the same run without the bug.
+    pub has_bug: bool,
+    /// The candidate answers for guessing the bug. Empty if the bug is already revealed.
+    pub guesses: Vec<Guess>,
+    /// Whether the user has guessed the bug correctly.
+    pub is_guessed: bool,
+    /// Whether the run was opened from the URL. It then starts just before the bug takes effect.
+    pub is_linked: bool,
+}
+
+impl ShownBug {
+    /// Reveals the bug if the guess is right, and marks the guess as wrong otherwise.
+    pub(crate) fn guess(&mut self, nth: usize) {
+        match self.guesses.get_mut(nth) {
+            Some(guess) if guess.title == self.title => {
+                self.guesses.clear();
+                self.is_guessed = true;
+            }
+            Some(guess) => guess.is_wrong = true,
+            None => {}
+        }
+    }
+}
+
+/// A candidate answer when the user guesses the bug.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Guess {
+    /// The fault in the code.
+    pub title: String,
+    /// The observable effect of this bug.
+    pub effect: String,
+    /// Whether the user picked this answer and it was wrong.
+    pub is_wrong: bool,
+}

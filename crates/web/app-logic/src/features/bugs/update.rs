@@ -1,0 +1,286 @@
+//! Handles runs that demonstrate an injected bug: alternative schedules and the `bug` URL
+//! parameter.
+
+use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult};
+use types::{frame::TimelineItem, id::StoreId};
+
+use crate::{
+    Effect, Model,
+    features::{bugs::ShownBug, inspector::Tab, side_panel::Panel},
+    session::{Phase, notices::PageNotice, pending_actions::PendingSpeed, requests::Purpose},
+};
+
+impl Model {
+    /// Whether a search for another schedule is in progress.
+    #[must_use]
+    pub fn is_searching_schedule(&self) -> bool {
+        self.requests.is_pending(&Purpose::Schedule)
+    }
+
+    pub(crate) fn request_other_schedule(&mut self) -> Vec<Effect> {
+        let (Some(violation), Some(bug)) = (&self.findings.violation, &self.demo.shown_bug) else {
+            return Vec::new();
+        };
+        let (invariant, demo) = (violation.invariant, bug.demo.clone());
+        if self.past.is_none() || self.is_searching_schedule() {
+            return Vec::new();
+        }
+        let job = ReplayJob::OtherSchedule { demo, invariant };
+        vec![self.request_job(Purpose::Schedule, job)]
+    }
+
+    /// Replaces the shown run with the schedule that was found.
+    pub(crate) fn on_schedule_found(
+        &mut self,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        // The user may have closed the run in the meantime.
+        let shown = self.past.as_ref().filter(|past| past.is_recording());
+        let (Some(resumes), Some(bug)) = (shown.map(|past| past.resumes), &mut self.demo.shown_bug)
+        else {
+            return Vec::new();
+        };
+        match result {
+            Ok(result) => {
+                if let Some(demo) = &result.demo {
+                    bug.demo = demo.clone();
+                }
+                // Discard the effects: the replay worker already has the new run, and the cluster
+                // must stay paused.
+                drop(self.go_live());
+                self.requests.pending_speed = PendingSpeed::default();
+                let effects = self.on_run_opened(Ok(result), real_ms);
+                if let Some(past) = &mut self.past {
+                    past.resumes = resumes;
+                }
+                effects
+            }
+            Err(error) => {
+                self.notify(PageNotice::NoMoment(error));
+                Vec::new()
+            }
+        }
+    }
+
+    /// Opens the run for the bug named in the URL, once the symptom finder has provided its steps.
+    pub(crate) fn open_bug_from_url(&mut self) -> Vec<Effect> {
+        let demo = self.dialogs.finder.expanded_demo();
+        let Some(demo) = demo.filter(|demo| self.setup.bug.as_ref() == Some(&demo.bug)) else {
+            return Vec::new();
+        };
+        let has_bug = true;
+        let run = OtherRun::Bug { demo, has_bug };
+        if self.phase == Phase::Open && self.frame.is_some() {
+            return self.open_run(run);
+        }
+        self.setup.run = Some(run);
+        Vec::new()
+    }
+
+    /// Starts playing the run that demonstrates `bug`. If the run was opened from a link, seeks to
+    /// just before the last action instead, so that the user can watch its consequences.
+    pub(crate) fn start_bug_run(
+        &mut self,
+        bug: &ShownBug,
+        actions: &[TimelineItem],
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        self.select_affected_store_and_panel(bug);
+        let mut actions = actions.iter().rev();
+        let last = actions.find_map(|action| match action {
+            TimelineItem::Act { at, .. } => Some(at.prev()),
+            TimelineItem::Fact(_) => None,
+        });
+        match last.filter(|_| bug.is_linked) {
+            Some(before) => self.go_to(Goal::Time(before)),
+            None => self.toggle_playback(real_ms),
+        }
+    }
+
+    /// Selects the store on which the effect of the bug will be visible, and opens the panel that
+    /// shows it.
+    fn select_affected_store_and_panel(&mut self, bug: &ShownBug) {
+        let Some(store) = self.affected_store(bug) else {
+            return;
+        };
+        self.stage.selected = Some(store);
+        let panel = bug.demo.panel.as_str();
+        if let Some(tab) = Tab::ALL.into_iter().find(|tab| tab.name() == panel) {
+            self.inspector.open(tab);
+        }
+        self.dock.panel = match panel {
+            "" => return,
+            "client" => Panel::Client,
+            _ if !self.window.small => return,
+            "log" => Panel::Log,
+            _ => Panel::Inspect,
+        };
+    }
+
+    /// The store on which the effect of `bug` is visible: the one that violated an invariant, or
+    /// else the one that the demo specifies.
+    #[must_use]
+    pub fn affected_store(&self, bug: &ShownBug) -> Option<StoreId> {
+        let store = match &self.findings.violation {
+            Some(violation) => violation.store,
+            None => StoreId::new(bug.demo.store),
+        };
+        self.store(store).map(|store| store.id)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{FromConductor, Run, ToConductor};
+    use symptoms::{Demo, Library};
+    use types::{
+        action::Action,
+        id::{RegionId, StoreId},
+        raft::{LogIndex, Term},
+        time::VirtualTime,
+        verdict::{Invariant, Moment, Violation},
+    };
+
+    use super::*;
+    use crate::{
+        Event, Msg,
+        features::{
+            playback::PastMsg,
+            settings::appearance::{Lang, Theme},
+        },
+        fixtures::frame,
+        session::setup::Setup,
+    };
+
+    const BUG_NAME: &str = "snapshot_keeps_stale_log";
+
+    fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+        sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
+    }
+
+    fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
+        let sent = effects.into_iter().filter_map(|effect| match effect {
+            Effect::Send(message) => Some(*message),
+            _ => None,
+        });
+        sent.collect()
+    }
+
+    /// A run from 1,000 to 901,000 µs that has one action at 500,000 µs and violates an invariant.
+    fn bug_run_result(demo: Demo) -> ReplayResult {
+        let frames = vec![frame(1_000), frame(901_000)];
+        let (event, at) = (frames[1].event, frames[1].now);
+        ReplayResult {
+            violation: Some(Box::new(Violation {
+                invariant: Invariant::LogMatching,
+                store: StoreId::new(1),
+                region: RegionId::new(1),
+                term: Term::new(6),
+                index: LogIndex::new(7),
+                moment: Moment { event, at },
+                message: String::new(),
+                trace: Vec::new(),
+            })),
+            demo: Some(Box::new(demo)),
+            frames,
+            happenings: vec![TimelineItem::Act {
+                at: VirtualTime::new(500_000),
+                event,
+                action: Action::Heal,
+            }],
+            ..ReplayResult::default()
+        }
+    }
+
+    /// Opens a page whose URL names a bug. Returns the page, the id of the request for the bug's
+    /// run, and the demo.
+    fn page_with_bug_link() -> (Model, protocol::RequestId, Demo) {
+        let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
+        let mut state = Model::new(setup, Theme::Auto, Lang::En);
+        let effects = state.initial_effects();
+        let question = effects.iter().find_map(|effect| match effect {
+            Effect::Finder(question) => Some(question),
+            _ => None,
+        });
+        let library = Library::read().expect("valid library");
+        let answer = library.answer(question.expect("finder should be queried"));
+        // The cluster is not open yet.
+        assert_eq!(state.update(Event::Finder(Ok(answer)), 0.0), []);
+        state.phase = Phase::Open;
+        let frame = FromConductor::Frame(Box::new(frame(9_000)));
+        match &receive(&mut state, frame)[..] {
+            [ToConductor::Watch { id, run: OtherRun::Bug { demo, has_bug: true } }] => {
+                assert_eq!(demo.bug, BUG_NAME);
+                (state, *id, (**demo).clone())
+            }
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn bug_link_opens_just_before_last_action() {
+        let (mut state, id, demo) = page_with_bug_link();
+        let result = Ok(bug_run_result(demo));
+        let sent = receive(&mut state, FromConductor::Replay { id, result });
+        let seeks = sent.iter().any(|message| match message {
+            ToConductor::Replay { job: ReplayJob::Go { to, .. }, .. } => {
+                *to == Goal::Time(VirtualTime::new(499_999))
+            }
+            _ => false,
+        });
+        assert!(seeks, "{sent:?}");
+        assert!(!state.is_playing_recording());
+    }
+
+    #[test]
+    fn bug_run_selects_affected_store_and_panel() {
+        let (mut state, id, demo) = page_with_bug_link();
+        let bug = state.demo.shown_bug.as_mut().expect("a run was opened");
+        (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
+        let violation = None;
+        let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
+        receive(&mut state, FromConductor::Replay { id, result });
+        assert_eq!(state.stage.selected, Some(StoreId::new(2)));
+        assert_eq!(state.dock.panel, Panel::Client);
+    }
+
+    #[test]
+    fn found_schedule_replaces_shown_bug_run() {
+        let (mut state, id, demo) = page_with_bug_link();
+        let result = Ok(bug_run_result(demo.clone()));
+        receive(&mut state, FromConductor::Replay { id, result });
+        let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
+        let requests = sent_messages(state.update(search.clone(), 0.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("{requests:?}");
+        };
+        assert_eq!(state.update(search.clone(), 0.0), [], "one search at a time");
+        let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
+        let sent = receive(&mut state, FromConductor::Replay { id, result });
+        assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
+        assert_eq!(state.demo.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
+        assert!(!state.is_running());
+        let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
+        let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
+        assert_eq!(closed, expected);
+        let now = state.frame.as_ref().map(|frame| frame.now.get());
+        assert_eq!(now, Some(9_000));
+        assert_eq!(state.update(search, 0.0), [], "no run is open");
+    }
+
+    #[test]
+    fn failed_schedule_search_keeps_run_and_notifies() {
+        let (mut state, id, demo) = page_with_bug_link();
+        receive(&mut state, FromConductor::Replay { id, result: Ok(bug_run_result(demo)) });
+        let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
+        let requests = sent_messages(state.update(search, 0.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("{requests:?}");
+        };
+        let result = Err(ReplayError::NoSchedule);
+        receive(&mut state, FromConductor::Replay { id, result });
+        assert!(state.past.is_some());
+        assert_eq!(state.notices.len(), 1);
+    }
+}

@@ -1,0 +1,364 @@
+//! Tests of the report on the user's latest action.
+
+use bytes::Bytes;
+use protocol::{Answer, FromConductor, ReplayJob, ReplayResult, Run};
+use types::{
+    admin::{AdminError, AdminId, AdminOperation, AdminState},
+    disk::{Row, RowKey, RowValue},
+    frame::{ProcessStatus, RegionFrame},
+    id::RegionId,
+    raft::{Role, Term},
+    recovery::{Outage, RecoveryPlan},
+    scheduler::OperatorStep,
+    store::{AdminCommand, AdminRequest},
+    time::VirtualTime,
+    view::{RowView, RowsView},
+};
+
+use super::*;
+use crate::{
+    Event, Msg,
+    commands::tests::open_page,
+    features::{
+        inspector::Tab,
+        playback::{PastMsg, TimeMsg},
+    },
+    fixtures::frame,
+    text::english,
+};
+
+const S1: StoreId = StoreId::new(1);
+const S2: StoreId = StoreId::new(2);
+const R1: RegionId = RegionId::new(1);
+
+/// Five stores, of which S1 is the leader of term 6, at a time in milliseconds.
+fn frame_at(ms: u64) -> Frame {
+    let mut frame = frame(ms * 1_000);
+    frame.regions.push(RegionFrame {
+        region: frame.region.clone(),
+        leader: Some(S1),
+        term: Term::new(6),
+        size: None,
+        learners: Vec::new(),
+        joint: None,
+    });
+    frame
+}
+
+fn request_to(store: StoreId, command: AdminCommand) -> Action {
+    let region = R1;
+    let request = AdminRequest { region, command };
+    Action::Admin { store, request }
+}
+
+fn compaction() -> Action {
+    request_to(S1, AdminCommand::CompactLog { keep: 0 })
+}
+
+/// A frame in which the compaction has been in `state` since 1.2 s.
+fn compaction_frame(ms: u64, state: AdminState, truncated: u64) -> Frame {
+    let mut frame = frame_at(ms);
+    frame.stores[0].truncated.index = LogIndex::new(truncated);
+    frame.admin.push(AdminOperation {
+        id: AdminId::new(1),
+        action: compaction(),
+        state,
+        updated_at: VirtualTime::new(1_200_000),
+    });
+    frame
+}
+
+fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+    let message = |effect| match effect {
+        Effect::Send(message) => Some(*message),
+        _ => None,
+    };
+    effects.into_iter().filter_map(message).collect()
+}
+
+fn dispatch(page: &mut Model, msg: impl Into<Msg>) -> Vec<ToConductor> {
+    sent(page.update(Event::Msg(msg.into()), 0.0))
+}
+
+fn receive(page: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+    sent(page.update(Event::Conductor(Box::new(message)), 0.0))
+}
+
+fn show(page: &mut Model, frame: Frame) -> Vec<ToConductor> {
+    receive(page, FromConductor::Frame(Box::new(frame)))
+}
+
+/// Accepts the actions in `messages`, and answers row queries with log rows at these indexes.
+fn respond(page: &mut Model, messages: Vec<ToConductor>, log: &[u64]) {
+    let row = |first: &u64| {
+        let (region, first) = (R1, LogIndex::new(*first));
+        let (key, bytes) = (RowKey::RaftLog { region, first }, Bytes::new());
+        let value = RowValue { bytes, crc: 0 };
+        RowView { row: Row { key, value }, key: Bytes::new(), fields: Vec::new() }
+    };
+    for message in messages {
+        let response = match message {
+            ToConductor::Act { id, .. } => {
+                let result = Ok(ActionOutcome::Done);
+                FromConductor::Acted { id, result }
+            }
+            ToConductor::Query { id, query: Query::Rows(store) } => {
+                let rows = log.iter().map(row).collect();
+                let result = Ok(Answer::Rows(RowsView { store, rows }));
+                FromConductor::Answer { id, result }
+            }
+            _ => continue,
+        };
+        receive(page, response);
+    }
+}
+
+fn act(page: &mut Model, action: Action) {
+    let messages = dispatch(page, Msg::Act(action));
+    respond(page, messages, &[4, 5, 6]);
+}
+
+fn page_after(action: Action) -> Model {
+    let mut page = open_page(frame_at(1_000));
+    act(&mut page, action);
+    page
+}
+
+fn headline(page: &Model) -> Vec<String> {
+    let headline = page.shown_report().map(|it| page.describe_report(it));
+    let sentences = headline.unwrap_or_default().sentences;
+    sentences.iter().map(|it| english().translate(it)).collect()
+}
+
+#[test]
+fn compaction_reports_index_then_deleted_rows() {
+    let mut page = page_after(compaction());
+    assert_eq!(headline(&page), [""; 0], "no frame shows the action yet");
+    show(&mut page, compaction_frame(1_100, AdminState::Pending, 3));
+    assert_eq!(headline(&page)[1], "Waiting for the result…");
+    show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
+    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
+    let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 6));
+    respond(&mut page, queries, &[7]);
+    let expected = [
+        "S1 compacted its log of R1 up to index 6 and deleted 3 rows.",
+        "Rows on the disk of S1: 3 deleted, 1 added, 0 changed.",
+    ];
+    assert_eq!(headline(&page), expected);
+    // A later, automatic compaction is not the action's result.
+    show(&mut page, compaction_frame(9_000, AdminState::Done, 900));
+    assert_eq!(headline(&page), expected);
+}
+
+#[test]
+fn row_count_is_omitted_if_log_grew_before_compaction() {
+    let mut page = page_after(compaction());
+    let queries = show(&mut page, compaction_frame(1_700, AdminState::Done, 8));
+    respond(&mut page, queries, &[9]);
+    assert_eq!(headline(&page)[0], "S1 compacted its log of R1 up to index 8.");
+}
+
+#[test]
+fn failure_is_withdrawn_if_request_completes_late() {
+    let mut page = page_after(compaction());
+    let timed_out = AdminState::Failed(AdminError::TimedOut);
+    show(&mut page, compaction_frame(21_000, timed_out, 3));
+    assert!(headline(&page)[1].contains("timed out"));
+    assert!(!page.can_show_changes());
+    show(&mut page, compaction_frame(22_000, AdminState::Done, 6));
+    assert_eq!(headline(&page), ["S1 compacted its log of R1 up to index 6."]);
+}
+
+#[test]
+fn closing_report_removes_notice_of_its_failure() {
+    let mut page = page_after(compaction());
+    let busy = AdminState::Failed(AdminError::Busy);
+    show(&mut page, compaction_frame(1_300, busy, 3));
+    dispatch(&mut page, ReportMsg::Close);
+    assert_eq!((page.report, page.notices), (None, Vec::new()));
+}
+
+#[test]
+fn rejected_action_is_not_reported_as_done() {
+    let mut page = open_page(frame_at(1_000));
+    let messages = dispatch(&mut page, Msg::Act(Action::Start { store: S2 }));
+    let Some(&ToConductor::Act { id, .. }) = messages.last() else {
+        panic!("the disks are read before the action: {messages:?}");
+    };
+    let result = Err(Misuse::AlreadyRunning { store: S2 });
+    receive(&mut page, FromConductor::Acted { id, result });
+    show(&mut page, frame_at(1_100));
+    assert!(headline(&page)[0].contains("already running"));
+}
+
+#[test]
+fn newer_action_ignores_results_of_older_one() {
+    let mut page = open_page(frame_at(1_000));
+    let older = dispatch(&mut page, Msg::Act(compaction()));
+    dispatch(&mut page, Msg::Act(Action::Crash { store: S2 }));
+    respond(&mut page, older, &[6]);
+    show(&mut page, compaction_frame(1_300, AdminState::Done, 6));
+    assert_eq!(headline(&page), [""; 0]);
+    assert_eq!(page.report.map(|report| report.disks), Some(Vec::new()));
+}
+
+#[test]
+fn final_report_still_warns_about_lost_quorum() {
+    let mut page = page_after(Action::Crash { store: S2 });
+    let mut crash = |ms, count| {
+        let mut frame = frame_at(ms);
+        for store in &mut frame.stores[1..=count] {
+            store.status = ProcessStatus::Crashed;
+        }
+        show(&mut page, frame);
+        headline(&page)
+    };
+    let expected = [
+        "S2 crashed and lost everything that was not on its disk.",
+        "Running voters: 4 of 5.",
+        "S1 is still the leader of R1, in term 6.",
+    ];
+    assert_eq!(crash(1_100, 1), expected);
+    assert_eq!(crash(5_000, 1), expected);
+    assert_eq!(crash(9_000, 3)[2], "R1 has no quorum and cannot commit writes.");
+}
+
+#[test]
+fn show_changes_selects_new_leader() {
+    let mut page = page_after(Action::Crash { store: S1 });
+    page.inspector.tab = Tab::Data;
+    let mut frame = frame_at(2_000);
+    frame.stores[0].status = ProcessStatus::Crashed;
+    (frame.stores[1].role, frame.stores[1].term) = (Role::Leader, Term::new(7));
+    (frame.regions[0].leader, frame.regions[0].term) = (Some(S2), Term::new(7));
+    show(&mut page, frame);
+    assert_eq!(headline(&page)[2], "S2 is now the leader of R1, in term 7.");
+    dispatch(&mut page, ReportMsg::ShowChanges);
+    assert_eq!((page.stage.selected, page.inspector.tab), (Some(S2), Tab::Raft));
+}
+
+#[test]
+fn merge_reports_range_of_target() {
+    let target = RegionId::new(2);
+    let command = AdminCommand::Step(OperatorStep::Merge { target });
+    let merge = request_to(S1, command);
+    let mut page = page_after(merge.clone());
+    let mut frame = compaction_frame(1_300, AdminState::Done, 3);
+    frame.admin[0].action = merge;
+    (frame.region.id, frame.regions[0].region.id) = (target, target);
+    show(&mut page, frame);
+    assert_eq!(headline(&page)[0], r#"R1 merged into R2, which now covers ["", ∞)."#);
+    let messages = dispatch(&mut page, ReportMsg::ShowChanges);
+    assert!(!messages.contains(&ToConductor::Show(R1)), "R1 is gone");
+}
+
+#[test]
+fn recovery_reports_outcome_of_request_to_survivor() {
+    let mut before = frame_at(1_000);
+    before.recovery.outages.push(Outage { region: R1, survivor: Some(S2), ..Outage::default() });
+    let (source, regions) = (before.region.clone(), Vec::new());
+    let command = AdminCommand::Recover(Box::new(RecoveryPlan { source, regions }));
+    let mut page = open_page(before);
+    act(&mut page, Action::Recover { region: R1 });
+    let frame_with = |ms, state| {
+        let mut frame = compaction_frame(ms, state, 3);
+        frame.admin[0].action = request_to(S2, command.clone());
+        frame
+    };
+    show(&mut page, frame_with(1_100, AdminState::Pending));
+    assert_eq!(headline(&page)[1], "Waiting for the result…");
+
+    let timed_out = AdminState::Failed(AdminError::TimedOut);
+    show(&mut page, frame_with(21_000, timed_out));
+    assert!(headline(&page)[1].contains("timed out"));
+    let failure = page.report.clone().and_then(|report| report.failure);
+    let mut notices = page.notices.iter();
+    assert!(notices.all(|it| Some(&it.what) == failure.as_ref()));
+
+    let mut done = frame_with(22_000, AdminState::Done);
+    done.regions[0].region.peers.retain(|peer| peer.store == S2);
+    show(&mut page, done);
+    assert_eq!(headline(&page)[0], "The voters of R1 changed from S1 S2 S3 S4 S5 to S2.");
+    dispatch(&mut page, ReportMsg::ShowChanges);
+    assert_eq!(page.stage.selected, Some(S2));
+}
+
+#[test]
+fn outage_banner_replaces_report_in_small_window() {
+    let mut page = page_after(Action::Crash { store: S2 });
+    page.window.small = true;
+    show(&mut page, frame_at(1_100));
+    assert!(page.shown_report().is_some());
+    let mut frame = frame_at(1_200);
+    frame.recovery.outages.push(Outage::default());
+    show(&mut page, frame);
+    assert_eq!(page.shown_report(), None);
+    page.window.small = false;
+    assert!(page.shown_report().is_some());
+}
+
+#[test]
+fn reload_discards_report() {
+    let mut page = page_after(Action::Heal);
+    let mut frame = frame_at(1_100);
+    frame.event.segment += 1;
+    show(&mut page, frame);
+    assert_eq!(page.report, None);
+}
+
+/// Answers the seek in `messages`, and returns its target time in milliseconds.
+fn finish_seek(page: &mut Model, messages: &[ToConductor]) -> Option<u64> {
+    let (id, ms) = messages.iter().find_map(|message| match message {
+        ToConductor::Replay { id, job: ReplayJob::Go { to: Goal::Time(at), .. } } => {
+            Some((*id, at.get() / 1_000))
+        }
+        _ => None,
+    })?;
+    let result =
+        Ok(ReplayResult { frame: Some(Box::new(frame_at(ms))), ..ReplayResult::default() });
+    receive(page, FromConductor::Replay { id, result });
+    Some(ms)
+}
+
+#[test]
+fn slow_replay_covers_action_and_keeps_live_speed() {
+    let mut page = page_after(compaction());
+    show(&mut page, compaction_frame(1_100, AdminState::Pending, 3));
+    show(&mut page, compaction_frame(9_000, AdminState::Done, 6));
+    let mut messages = dispatch(&mut page, ReportMsg::Replay);
+    assert_eq!(messages[0], ToConductor::Run(Run::Pause));
+    let (mut times, mut real_ms) = (Vec::new(), 0.0);
+    while let Some(ms) = finish_seek(&mut page, &messages) {
+        assert_eq!(headline(&page)[0].starts_with("Replay"), ms < 1_200, "{ms}");
+        times.push(ms);
+        real_ms += 200.0;
+        messages = sent(page.update(Event::AdvancePlayback, real_ms));
+    }
+    assert_eq!(times, Vec::from_iter((1_000..=1_400).step_by(20)));
+    assert_eq!(dispatch(&mut page, TimeMsg::Speed(10)), []);
+    let resume = dispatch(&mut page, TimeMsg::PlayOrPause);
+    assert_eq!(resume, [ToConductor::Run(Run::Play)]);
+    assert_eq!((page.speed(), page.past), (1_000, None));
+}
+
+#[test]
+fn play_button_pauses_slow_replay() {
+    let mut page = page_after(compaction());
+    show(&mut page, compaction_frame(1_100, AdminState::Done, 6));
+    let messages = dispatch(&mut page, ReportMsg::Replay);
+    finish_seek(&mut page, &messages);
+    dispatch(&mut page, TimeMsg::PlayOrPause);
+    assert!(page.past.is_some() && !page.is_playing_recording());
+}
+
+#[test]
+fn report_is_hidden_before_its_action() {
+    let mut page = page_after(Action::Heal);
+    show(&mut page, frame_at(1_100));
+    let earlier = PastMsg::GoTo(Goal::Time(VirtualTime::new(500_000)));
+    let messages = dispatch(&mut page, earlier);
+    finish_seek(&mut page, &messages);
+    assert_eq!(page.shown_report(), None);
+    dispatch(&mut page, PastMsg::GoLive);
+    assert_eq!(headline(&page)[0], "You healed the network.");
+}

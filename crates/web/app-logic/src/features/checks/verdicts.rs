@@ -1,0 +1,272 @@
+//! Localized descriptions of checker results. Every match is exhaustive, so that a new variant
+//! without a description fails to compile.
+
+use types::{
+    id::{PeerId, StoreId},
+    raft::{LogIndex, LogPosition, Role},
+    store::Region,
+    verdict::{HistoryOp, HistoryVerdict, Invariant, TraceEvent, Violation},
+};
+
+use crate::text::{Arg, Message, facts, format::display_bytes, variants};
+
+/// The locale key of an invariant's name. The Fluent attribute `rule` of that key defines the
+/// invariant.
+#[must_use]
+pub const fn invariant_key(invariant: Invariant) -> &'static str {
+    match invariant {
+        Invariant::ElectionSafety => "invariant-election-safety",
+        Invariant::LeaderAppendOnly => "invariant-leader-append-only",
+        Invariant::LogMatching => "invariant-log-matching",
+        Invariant::LeaderCompleteness => "invariant-leader-completeness",
+        Invariant::StateMachineSafety => "invariant-state-machine-safety",
+        Invariant::CommittedOnQuorum => "invariant-committed-on-quorum",
+        Invariant::CommittedImmutable => "invariant-committed-immutable",
+        Invariant::Monotonic => "invariant-monotonic",
+        Invariant::OneVotePerTerm => "invariant-one-vote-per-term",
+        Invariant::Order => "invariant-order",
+        Invariant::CurrentTermCommit => "invariant-current-term-commit",
+        Invariant::PersistBeforePromise => "invariant-persist-before-promise",
+        Invariant::Membership => "invariant-membership",
+        Invariant::ReadSafety => "invariant-read-safety",
+        Invariant::Progress => "invariant-progress",
+        Invariant::Linearizable => "invariant-linearizable",
+        Invariant::Liveness => "invariant-liveness",
+        Invariant::DisjointRanges => "invariant-ranges-apart",
+        Invariant::EpochConsistency => "invariant-epoch-names-shape",
+        Invariant::SplitCoverage => "invariant-split-tiles",
+        Invariant::RemovalPermanent => "invariant-gone-for-good",
+        Invariant::KeyCoverage => "invariant-keys-tiled",
+        Invariant::ServedInRange => "invariant-served-in-range",
+        Invariant::EpochChecked => "invariant-epoch-checked",
+        Invariant::StaleSplit => "invariant-split-too-late",
+        Invariant::AtomicSnapshot => "invariant-install-whole",
+        Invariant::DataInRange => "invariant-data-in-range",
+        Invariant::PeerCleanup => "invariant-leavers-gone",
+        Invariant::MonotonicRoutes => "invariant-routes-forward",
+        Invariant::AtomicBatch => "invariant-batch-whole",
+        Invariant::DataPreserved => "invariant-pairs-conserved",
+        Invariant::MergeSafety => "invariant-merge-safety",
+    }
+}
+
+/// Describes an invariant violation. `holders` is `(voters that had persisted the entry, all
+/// voters)`. `other` is the second leader, if two were elected in the same term.
+#[must_use]
+pub fn describe_violation(
+    violation: &Violation,
+    holders: Option<(usize, usize)>,
+    other: Option<StoreId>,
+) -> Message {
+    let with_index = violation.index > LogIndex::ZERO;
+    let minority = holders.filter(|(holders, voters)| *holders <= voters / 2);
+    let key = match violation.invariant {
+        Invariant::ElectionSafety if other.is_some() => "broke-two-leaders",
+        Invariant::ElectionSafety => "broke-leader",
+        Invariant::OneVotePerTerm => "broke-vote",
+        Invariant::PersistBeforePromise => "broke-promise",
+        Invariant::LeaderAppendOnly if with_index => "broke-own-log",
+        Invariant::LogMatching if with_index => "broke-log",
+        Invariant::LeaderCompleteness if with_index => "broke-lacks",
+        Invariant::StateMachineSafety if with_index => "broke-data",
+        Invariant::CommittedOnQuorum if minority.is_some() => "broke-quorum",
+        Invariant::CommittedOnQuorum if with_index => "broke-early",
+        Invariant::CommittedImmutable if with_index => "broke-committed",
+        Invariant::CurrentTermCommit if with_index => "broke-old-term",
+        Invariant::Monotonic if with_index => "broke-monotonic",
+        _ if with_index => "broke-at-entry",
+        _ => "broke-in-region",
+    };
+    let (holders, voters) = minority.unwrap_or_default();
+    let other = other.map(|other| other.to_string());
+    facts::with_term(Message::new(key), violation.term)
+        .with("store", violation.store.to_string())
+        .with("other", other.unwrap_or_default())
+        .with("index", violation.index.to_string())
+        .with("region", violation.region.to_string())
+        .with("holders", holders)
+        .with("voters", voters.to_string())
+}
+
+/// The untranslated identifier of a linearizability verdict.
+#[must_use]
+pub const fn history_verdict_name(verdict: &HistoryVerdict) -> &'static str {
+    match verdict {
+        HistoryVerdict::Linearizable => "yes",
+        HistoryVerdict::Undecided { .. } => "undecided",
+        HistoryVerdict::Broken(_) => "no",
+        HistoryVerdict::Unchecked => "unwatched",
+    }
+}
+
+/// Formats an operation and its reply in a language-independent notation.
+#[must_use]
+pub fn format_operation(placed: &HistoryOp) -> String {
+    let command = variants::command_text(&placed.command);
+    match &placed.result {
+        Some(result) => match format_command_result(result) {
+            text if text.is_empty() => command,
+            text => format!("{command} → {text}"),
+        },
+        None => command,
+    }
+}
+
+fn format_command_result(result: &types::store::CommandResult) -> String {
+    use types::store::CommandResult as Result;
+    let value = |value: &Option<bytes::Bytes>| match value {
+        Some(value) => display_bytes(value),
+        None => "∅".to_owned(),
+    };
+    match result {
+        Result::Put | Result::Delete | Result::Append | Result::Scan { .. } | Result::Batch => {
+            String::new()
+        }
+        Result::Get { value: found } => value(found),
+        Result::CompareAndSet { found, .. } => value(found),
+    }
+}
+
+/// Describes one event of a trace.
+#[must_use]
+pub fn describe_trace_event(seen: &TraceEvent, region: &Region) -> Message {
+    let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
+    let with_peer = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
+    let with_index = |key, index: String| Message::new(key).with("index", index);
+    match seen {
+        TraceEvent::Started(term, last) => {
+            facts::with_term(with_index("seen-started", format_position(*last)), *term)
+        }
+        TraceEvent::Down => Message::new("seen-down"),
+        TraceEvent::Term(term) => facts::with_term(Message::new("fact-term-changed"), *term),
+        TraceEvent::Role(role, term) => facts::with_term(Message::new(role_key(*role)), *term),
+        TraceEvent::Voted(peer, term) => facts::with_term(with_peer("seen-voted", peer), *term),
+        TraceEvent::Refused(peer, term) => facts::with_term(with_peer("seen-refused", peer), *term),
+        TraceEvent::Counted(peer, true) => with_peer("seen-counted-yes", peer),
+        TraceEvent::Counted(peer, false) => with_peer("seen-counted-no", peer),
+        TraceEvent::Appended(last) => with_index("seen-appended", format_position(*last)),
+        TraceEvent::ConflictsDeleted(from) => {
+            with_index("fact-conflicts-deleted", from.to_string())
+        }
+        TraceEvent::Durable(to) => with_index("fact-durable", to.to_string()),
+        TraceEvent::Committed(to) => with_index("seen-committed", to.to_string()),
+        TraceEvent::Applied(to) => with_index("fact-applied", to.to_string()),
+        TraceEvent::Flushed(to) => with_index("fact-flushed", to.to_string()),
+        TraceEvent::Progressed(peer, matched, next) => with_peer("fact-progressed", peer)
+            .with("match", matched.to_string())
+            .with("next", next.to_string()),
+        TraceEvent::Membership(voters, is_joint) => {
+            let key = if *is_joint { "seen-membership-joint" } else { "seen-membership" };
+            Message::new(key).with("voters", Arg::Count(u64::from(*voters)))
+        }
+        TraceEvent::SnapshotMade(peer, last) => {
+            with_peer("fact-snapshot-sent", peer).with("index", format_position(*last))
+        }
+        TraceEvent::SnapshotRestored(last) => {
+            with_index("fact-snapshot-restored", format_position(*last))
+        }
+        TraceEvent::Compacted(to) => with_index("fact-compacted", format_position(*to)),
+        TraceEvent::TransferStarted(peer) => with_peer("fact-transfer-started", peer),
+        TraceEvent::TransferEnded(peer) => with_peer("seen-transfer-ended", peer),
+        TraceEvent::ReadAsked(peer, _) => with_peer("seen-read-asked", peer),
+        TraceEvent::ReadConfirmed(peer, _, index) => {
+            with_peer("seen-read-confirmed", peer).with("index", index.to_string())
+        }
+        TraceEvent::Disk(term, vote, last) => {
+            let term = term.map(|term| facts::with_term(Message::new("seen-disk-term"), term));
+            let vote = vote.as_ref().map(|peer| with_peer("seen-disk-vote", peer));
+            let last = last.map(|last| with_index("seen-disk-log", last.to_string()));
+            let parts = [term, vote, last].into_iter().flatten();
+            Message::new("seen-disk").with("what", Arg::join("list-comma", parts))
+        }
+        TraceEvent::Sent(kind, to, term, index) => {
+            facts::with_term(with_peer("seen-sent", to), *term)
+                .with("kind", Message::new(variants::message_key(*kind)))
+                .with("index", index.to_string())
+        }
+    }
+}
+
+fn format_position(at: LogPosition) -> String {
+    format!("{} ({})", at.index, at.term)
+}
+
+const fn role_key(role: Role) -> &'static str {
+    match role {
+        Role::Leader => "fact-leads",
+        Role::Candidate => "seen-candidate",
+        Role::PreCandidate => "seen-pre-candidate",
+        Role::Follower => "seen-follower",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{id::RegionId, raft::Term, verdict::Moment};
+
+    use super::*;
+    use crate::{
+        features::settings::appearance::Lang,
+        fixtures::frame,
+        text::{english, locale},
+    };
+
+    fn make_violation(invariant: Invariant, index: u64) -> Violation {
+        Violation {
+            invariant,
+            store: StoreId::new(2),
+            region: RegionId::new(1),
+            term: Term::new(6),
+            index: LogIndex::new(index),
+            moment: Moment::default(),
+            message: String::new(),
+            trace: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn violation_text_includes_stores_and_counts() {
+        let texts = english();
+        let translate = |invariant, index, holders, other| {
+            texts.translate(&describe_violation(&make_violation(invariant, index), holders, other))
+        };
+        let quorum = |holders| translate(Invariant::CommittedOnQuorum, 7, holders, None);
+        assert_eq!(quorum(Some((1, 3))), "S2 committed entry 7, but only 1 of 3 disks has it.");
+        assert_eq!(quorum(Some((2, 4))), "S2 committed entry 7, but only 2 of 4 disks have it.");
+        // A majority has the entry, so the counts would not explain the violation.
+        assert_eq!(quorum(Some((2, 3))), "S2 committed entry 7 too early.");
+        assert_eq!(
+            translate(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
+            "S2 and S1 both became leader in term 6."
+        );
+        assert_eq!(translate(Invariant::KeyCoverage, 0, None, None), "S2 violated a rule in R1.");
+    }
+
+    #[test]
+    fn every_invariant_has_text_in_both_languages() {
+        for lang in [Lang::En, Lang::Zh] {
+            let texts = locale(lang);
+            for invariant in Invariant::ALL {
+                for index in [0, 7] {
+                    let text = texts.translate(&describe_violation(
+                        &make_violation(invariant, index),
+                        None,
+                        None,
+                    ));
+                    let is_complete = text.contains("S2") && !text.contains("  ");
+                    assert!(is_complete && !text.contains("entry 0"), "{invariant}: {text}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn disk_write_text_is_fully_localized() {
+        let seen =
+            TraceEvent::Disk(Some(Term::new(6)), Some(PeerId::new(12)), Some(LogIndex::new(7)));
+        let translate =
+            |lang| locale(lang).translate(&describe_trace_event(&seen, &frame(1).region));
+        assert_eq!(translate(Lang::En), "wrote to its disk: term 6, vote for S2, log up to 7");
+        assert_eq!(translate(Lang::Zh), "写入磁盘：任期 6，投给 S2 的票，日志到 7");
+    }
+}

@@ -1,0 +1,243 @@
+//! Context that the page derives for an invariant violation, in addition to the checker's report.
+
+use types::{
+    action::Action,
+    frame::{Frame, StoreFrame},
+    id::StoreId,
+    raft::{CommitEvidence, LogIndex, RaftFact, Role, VoteVerdict},
+    time::VirtualTime,
+    verdict::{Invariant, TraceEvent, Violation},
+    view::FactBody,
+};
+
+use crate::{
+    Model,
+    features::{
+        events::feed::{Line, What},
+        logs::log::{Slot, slot},
+    },
+};
+
+/// Maximum number of events shown as causes of a violation.
+const MAX_CAUSES: usize = 6;
+
+/// Why a store is marked on the stage.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Mark {
+    /// The store violated an invariant.
+    Violation,
+    /// The store's state differs between the two runs that are being compared.
+    Difference,
+}
+
+impl Line {
+    /// The time of the most recent event that this feed line reports.
+    #[must_use]
+    pub fn latest_event_time(&self) -> VirtualTime {
+        match &self.what {
+            What::Fact(fact) => fact.at,
+            _ => self.at,
+        }
+    }
+}
+
+impl Model {
+    /// The violation to display, if any. Returns `None` if the shown moment precedes the violation,
+    /// or if the live cluster has continued past it.
+    #[must_use]
+    pub fn visible_violation(&self) -> Option<&Violation> {
+        let (violation, frame) = (self.findings.violation.as_deref()?, self.frame.as_deref()?);
+        let has_happened = frame.event >= violation.moment.event;
+        let is_shown = self.past.is_some() || frame.now <= violation.moment.at;
+        (has_happened && is_shown).then_some(violation)
+    }
+
+    /// The reason to highlight `store` on the stage, if any.
+    #[must_use]
+    pub fn store_mark(&self, store: StoreId) -> Option<Mark> {
+        let violation = self.visible_violation();
+        if violation.is_some_and(|violation| violation.store == store) {
+            return Some(Mark::Violation);
+        }
+        if self.is_violating_server(store) {
+            return Some(Mark::Violation);
+        }
+        self.demo.different_stores.contains(&store).then_some(Mark::Difference)
+    }
+
+    /// The log index of the visible violation, if it concerns an entry of the shown region.
+    #[must_use]
+    pub fn violated_index(&self) -> Option<LogIndex> {
+        let violation = self.visible_violation()?;
+        let is_shown = self.region()?.id == violation.region;
+        (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
+    }
+
+    /// The number of voters that had persisted the entry at the time of the violation, and the
+    /// total number of voters. Returns `None` if no available frame has that information.
+    #[must_use]
+    pub fn replica_count_at_violation(&self) -> Option<(usize, usize)> {
+        let violation = self.findings.violation.as_deref()?;
+        let newest = self.past.as_ref().map(|past| &*past.live);
+        let mut frames = self.frame.as_deref().into_iter().chain(newest);
+        let frame = frames.find(|frame: &&Frame| {
+            let moment = violation.moment;
+            frame.now == moment.at && frame.event >= moment.event
+        })?;
+        let store = |id: StoreId| frame.stores.iter().find(move |store| store.id == id);
+        let Slot::Entry(entry) = slot(store(violation.store)?, violation.index) else {
+            return None;
+        };
+        let holds = |store: &&StoreFrame| match slot(store, entry.index) {
+            Slot::Entry(other) => other.term == entry.term && entry.index <= store.durable,
+            Slot::Compacted | Slot::Missing => false,
+        };
+        let voters = self.voting_stores();
+        let holders = voters.iter().filter_map(|voter| store(*voter)).filter(holds);
+        let is_region = frame.region.id == violation.region;
+        is_region.then(|| (holders.count(), voters.len()))
+    }
+
+    /// A store other than the violating one that became leader in the same term, if any.
+    #[must_use]
+    pub fn other_leader_in_violation_term(&self) -> Option<StoreId> {
+        let violation = self.findings.violation.as_deref()?;
+        let mut steps = violation.trace.iter();
+        let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
+        let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
+        found.map(|step| step.store)
+    }
+
+    /// The events that led to the violation, oldest first: what the user did, elections, and
+    /// commits.
+    #[must_use]
+    pub fn violation_causes(&self) -> Vec<&Line> {
+        let Some(violation) = self.findings.violation.as_deref() else {
+            return Vec::new();
+        };
+        let lines = self.history.feed.lines.iter();
+        let before = lines.filter(|line| line.latest_event_time() <= violation.moment.at);
+        let reasons = before.filter(|line| self.is_violation_cause(&line.what, violation));
+        let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
+        reasons.sort_by_key(|line| (line.latest_event_time(), line.number));
+        reasons
+    }
+
+    fn is_violation_cause(&self, what: &What, violation: &Violation) -> bool {
+        let fact = match what {
+            What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
+            What::Action(Action::Rule { .. }) => return !self.reveals_bug(what),
+            What::Action(_) | What::Links { .. } => return true,
+            What::Late(_) | What::Skipped(_) => return false,
+            What::Fact(fact) => &fact.fact,
+        };
+        let is_about_votes =
+            matches!(violation.invariant, Invariant::ElectionSafety | Invariant::OneVotePerTerm);
+        fact.region == violation.region
+            && match &fact.body {
+                FactBody::RegionChanged { .. } => true,
+                FactBody::Raft(fact) => match fact {
+                    RaftFact::RoleChanged { role, .. } => *role == Role::Leader,
+                    RaftFact::VoteDecided {
+                        verdict: VoteVerdict::Granted,
+                        pre_vote: false,
+                        ..
+                    } => is_about_votes,
+                    RaftFact::ConflictsDeleted { .. } | RaftFact::SnapshotRestored { .. } => true,
+                    RaftFact::Committed { evidence, .. } => {
+                        matches!(evidence, CommitEvidence::Quorum { .. })
+                    }
+                    _ => false,
+                },
+                _ => false,
+            }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use types::{
+        event::EventId,
+        frame::FactFrame,
+        id::RegionId,
+        raft::{EntryBrief, EntryKind, RoleReason, Term},
+        verdict::Moment,
+        view::Fact,
+    };
+
+    use super::*;
+    use crate::{commands::tests::open_page, fixtures::frame};
+
+    /// A page on which store 2 committed entry 7 without a quorum at 4,000 µs.
+    fn page_with_violation(now: u64) -> Model {
+        let mut frame = frame(now);
+        let entry = |term| EntryBrief {
+            index: LogIndex::new(7),
+            term: Term::new(term),
+            kind: EntryKind::Normal,
+        };
+        for store in &mut frame.stores {
+            store.durable = LogIndex::new(7);
+            store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
+        }
+        let mut state = open_page(frame);
+        state.findings.violation = Some(Rc::new(Violation {
+            invariant: Invariant::CommittedOnQuorum,
+            store: StoreId::new(2),
+            region: RegionId::new(1),
+            term: Term::new(6),
+            index: LogIndex::new(7),
+            moment: Moment {
+                at: VirtualTime::new(4_000),
+                event: EventId { segment: 1, seq: 4_000 },
+            },
+            message: String::new(),
+            trace: Vec::new(),
+        }));
+        state
+    }
+
+    #[test]
+    fn violation_is_visible_only_at_its_time_in_live_view() {
+        assert_eq!(page_with_violation(3_999).visible_violation(), None);
+        assert!(page_with_violation(4_000).visible_violation().is_some());
+        // The live run has continued past the violation.
+        assert_eq!(page_with_violation(5_000).visible_violation(), None);
+    }
+
+    #[test]
+    fn replica_count_includes_only_matching_entries() {
+        assert_eq!(page_with_violation(4_000).replica_count_at_violation(), Some((1, 5)));
+        assert_eq!(page_with_violation(3_999).replica_count_at_violation(), None);
+    }
+
+    #[test]
+    fn violation_causes_exclude_follower_role_changes() {
+        let mut state = page_with_violation(4_000);
+        let role = |store, at, role| FactFrame {
+            store: StoreId::new(store),
+            at: VirtualTime::new(at),
+            fact: Fact {
+                cause: EventId::default(),
+                waited_for: None,
+                region: RegionId::new(1),
+                body: FactBody::Raft(RaftFact::RoleChanged {
+                    role,
+                    term: Term::new(7),
+                    leader: None,
+                    reason: RoleReason::Won,
+                }),
+            },
+        };
+        let mut earlier = frame(3_000);
+        earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
+        state.history.feed.record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        state.history.feed.record(&earlier);
+        state.history.feed.record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        let reasons = state.violation_causes();
+        let times: Vec<u64> = reasons.iter().map(|line| line.latest_event_time().get()).collect();
+        assert_eq!(times, [2_000, 2_900]);
+    }
+}

@@ -1,0 +1,50 @@
+//! Commands for the background read and write workload.
+
+use types::{action::Action, permission::Permission};
+
+use crate::{
+    Model, Msg, Overlay,
+    commands::{Definition, DisabledReason},
+};
+
+/// The commands that appear only in the workload dialog.
+pub(crate) static DIALOG_COMMANDS: &[&Definition] = &[&START_WORKLOAD, &STOP_WORKLOAD];
+
+/// Opens the workload dialog.
+pub static WORKLOAD: Definition = Definition {
+    id: "workload",
+    allowed_by: Some(Permission::Client),
+    icon: "client",
+    label: "action-workload",
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Workload)))
+};
+
+/// Starts the workload configured in the dialog, replacing any running one.
+pub static START_WORKLOAD: Definition = Definition {
+    id: "start-workload",
+    allowed_by: Some(Permission::Client),
+    icon: "play",
+    label: "action-start-workload",
+    ..Definition::new(|state, ()| Ok(Msg::Act(Action::Workload(Some(state.dock.workload)))))
+};
+
+/// Stops the workload.
+pub static STOP_WORKLOAD: Definition = Definition {
+    id: "stop-workload",
+    allowed_by: Some(Permission::Client),
+    icon: "pause",
+    label: "action-stop-workload",
+    ..Definition::new(|state, ()| match state.has_workload() {
+        true => Ok(Msg::Act(Action::Workload(None))),
+        false => Err(DisabledReason::NoWorkload),
+    })
+};
+
+impl Model {
+    /// Whether a workload is running in the displayed frame.
+    #[must_use]
+    pub fn has_workload(&self) -> bool {
+        let frame = self.frame.as_ref();
+        frame.is_some_and(|frame| frame.load.running.is_some())
+    }
+}

@@ -1,0 +1,478 @@
+//! The list of recent events.
+
+use std::{
+    collections::{HashMap, VecDeque},
+    mem::{Discriminant, discriminant},
+};
+
+use types::{
+    action::Action,
+    frame::{FactFrame, Frame},
+    id::{PeerId, RegionId, StoreId},
+    raft::{CommitEvidence, RaftFact, Role, VoteVerdict},
+    store::{PeerMeta, Region},
+    time::VirtualTime,
+    view::FactBody,
+};
+
+use crate::cluster::links::Way;
+
+/// Maximum number of lines kept.
+pub const MAX_LINES: usize = 4_000;
+/// Number of recent lines searched for a repeated event.
+const GROUP_WINDOW: usize = 12;
+/// Number of disk activity samples kept per store.
+pub const DISK_SAMPLES: usize = 11;
+/// Virtual microseconds between two samples.
+const SAMPLE_INTERVAL_US: u64 = 250_000;
+
+/// One line of the event feed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Line {
+    /// A stable number for the line. Newer lines have higher numbers.
+    pub number: u64,
+    /// The virtual time of the event.
+    pub at: VirtualTime,
+    /// The event. For a repeated event, the latest occurrence.
+    pub what: What,
+    /// The repetitions of this event since the last unrelated event, or `None` if it occurred only
+    /// once.
+    pub repeats: Option<Repeats>,
+}
+
+/// Repetitions of an event.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Repeats {
+    /// The total number of occurrences.
+    pub count: u64,
+    /// The first occurrence.
+    pub first: Box<FactFrame>,
+}
+
+/// An event category.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Kind {
+    /// Actions of the user.
+    #[strum(serialize = "yours")]
+    User,
+    /// Campaigns, votes and leaders.
+    Elections,
+    /// Entries, commits and snapshots.
+    Log,
+    /// Store starts, membership changes and region changes.
+    Members,
+}
+
+impl Kind {
+    pub const ALL: [Self; 4] = [Self::User, Self::Elections, Self::Log, Self::Members];
+
+    /// The identifier used in HTML attributes.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
+
+/// A filter for feed lines.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Filter {
+    /// Restricts the list to one store.
+    pub store: Option<StoreId>,
+    /// Restricts the list to one category.
+    pub kind: Option<Kind>,
+    /// The number of older lines to show in addition to the default number.
+    pub older: usize,
+}
+
+impl Line {
+    /// Whether the line passes `filter`.
+    #[must_use]
+    pub fn matches(&self, filter: Filter) -> bool {
+        let store = match &self.what {
+            What::Fact(fact) => Some(fact.store),
+            What::Late(store) => Some(*store),
+            // User actions can affect any store, so they always match.
+            What::Action(_) | What::Links { .. } | What::Skipped(_) => filter.store,
+        };
+        let is_kind = filter.kind.is_none_or(|kind| self.kind() == kind);
+        is_kind && (filter.store.is_none() || store == filter.store)
+    }
+
+    fn kind(&self) -> Kind {
+        let What::Fact(fact) = &self.what else {
+            return match self.what {
+                What::Action(_) | What::Links { .. } => Kind::User,
+                _ => Kind::Members,
+            };
+        };
+        match &fact.fact.body {
+            FactBody::Proposed { .. } => Kind::Log,
+            FactBody::Raft(fact) => match fact {
+                RaftFact::RoleChanged { .. }
+                | RaftFact::VoteDecided { .. }
+                | RaftFact::TransferStarted { .. }
+                | RaftFact::TransferEnded { .. } => Kind::Elections,
+                RaftFact::ConfChanged { .. } => Kind::Members,
+                _ => Kind::Log,
+            },
+            _ => Kind::Members,
+        }
+    }
+}
+
+/// The key by which similar events are grouped into one line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum GroupKey {
+    Role(Role, Option<PeerId>),
+    Vote(PeerId, Discriminant<VoteVerdict>),
+    Other(Discriminant<RaftFact>),
+    Proposed,
+}
+
+/// The key for grouping similar facts, or `None` if `fact` always gets its own line.
+fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
+    let key = match &fact.fact.body {
+        FactBody::Proposed { .. } => GroupKey::Proposed,
+        FactBody::Raft(fact) => match fact {
+            RaftFact::RoleChanged { role, leader, .. } if *role != Role::Leader => {
+                GroupKey::Role(*role, *leader)
+            }
+            RaftFact::VoteDecided { candidate, verdict, .. } => {
+                GroupKey::Vote(*candidate, discriminant(verdict))
+            }
+            RaftFact::Committed { .. }
+            | RaftFact::ConflictsDeleted { .. }
+            | RaftFact::Compacted { .. }
+            | RaftFact::SnapshotSent { .. }
+            | RaftFact::AppendRefused { .. } => GroupKey::Other(discriminant(fact)),
+            _ => return None,
+        },
+        _ => return None,
+    };
+    Some((fact.store, fact.fact.region, key))
+}
+
+/// The content of a line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum What {
+    /// A fact that the cluster reported.
+    Fact(Box<FactFrame>),
+    /// An action of the user.
+    Action(Action),
+    /// The user blocked or unblocked links.
+    Links {
+        /// The links that are blocked now and were not before.
+        blocked: Vec<Way>,
+        /// The links that are no longer blocked.
+        unblocked: Vec<Way>,
+    },
+    /// The store's worker did not respond in time, and the cluster continued without it.
+    Late(StoreId),
+    /// The number of facts dropped because there were too many.
+    Skipped(u64),
+}
+
+/// The list of events, and the recent disk activity of the stores.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Feed {
+    /// The lines, newest first.
+    pub lines: VecDeque<Line>,
+    /// Periodic samples of each store's disk writes per second, oldest first.
+    pub writes: HashMap<StoreId, VecDeque<u32>>,
+    /// Every peer seen in a frame, sorted by id. Old lines can refer to peers that were since
+    /// removed.
+    pub peers: Vec<PeerMeta>,
+    next: u64,
+    sampled: Option<VirtualTime>,
+}
+
+impl Feed {
+    /// Records the facts, disk activity and peers of a frame.
+    pub fn record(&mut self, frame: &Frame) {
+        if frame.facts_skipped > 0 {
+            self.record_skipped(frame.now, frame.facts_skipped);
+        }
+        for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
+            self.record_fact(fact);
+        }
+        self.sample_writes(frame);
+        self.record_peers(frame);
+    }
+
+    /// Adds up consecutive gaps. Under load every frame has one, and they would fill the feed.
+    fn record_skipped(&mut self, now: VirtualTime, count: u64) {
+        match self.lines.front_mut().map(|line| &mut line.what) {
+            Some(What::Skipped(total)) => *total += count,
+            _ => self.push_line(now, What::Skipped(count)),
+        }
+    }
+
+    fn record_peers(&mut self, frame: &Frame) {
+        let mut record = |region: &Region| {
+            for peer in &region.peers {
+                if let Err(at) = self.peers.binary_search_by_key(&peer.id, |known| known.id) {
+                    self.peers.insert(at, *peer);
+                }
+            }
+        };
+        record(&frame.region);
+        frame.regions.iter().for_each(|entry| record(&entry.region));
+        // Also scan the facts, because a peer may be added and removed between two frames.
+        for fact in &frame.facts {
+            if let FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } =
+                &fact.fact.body
+            {
+                record(region);
+            }
+        }
+    }
+
+    /// Records a user action. `blocked` lists the links that were blocked before the action.
+    pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
+        let only_in = |these: &[Way], others: &[Way]| {
+            let new = these.iter().filter(|way| !others.contains(way));
+            new.copied().collect()
+        };
+        let what = match action {
+            Action::Submit { .. } => return,
+            Action::Block { ways } => {
+                What::Links { blocked: only_in(ways, blocked), unblocked: only_in(blocked, ways) }
+            }
+            action => What::Action(action.clone()),
+        };
+        self.push_line(at, what);
+    }
+
+    /// Records that a store's worker has been unresponsive since `at`.
+    pub fn record_unresponsive_store(&mut self, at: VirtualTime, store: StoreId) {
+        self.push_line(at, What::Late(store));
+    }
+
+    /// Clears the feed. Line numbers keep increasing.
+    pub fn reset(&mut self) {
+        *self = Self { next: self.next, ..Self::default() };
+    }
+
+    /// Merges a fact into a recent line for the same kind of event, or adds a new line.
+    fn record_fact(&mut self, fact: &FactFrame) {
+        let new = group_key(fact);
+        for line in self.lines.iter_mut().take(GROUP_WINDOW) {
+            let before = match &mut line.what {
+                What::Fact(before) => before,
+                // These lines only reflect CPU load on the user's machine, so events on both sides
+                // of them can still be merged.
+                What::Late(_) | What::Skipped(_) => continue,
+                What::Action(_) | What::Links { .. } => break,
+            };
+            let old = group_key(before);
+            if new.is_none() || old.is_none() {
+                break;
+            }
+            if old == new {
+                let repeats =
+                    line.repeats.get_or_insert_with(|| Repeats { count: 1, first: before.clone() });
+                **before = fact.clone();
+                repeats.count += 1;
+                return;
+            }
+        }
+        self.push_line(fact.at, What::Fact(Box::new(fact.clone())));
+    }
+
+    fn push_line(&mut self, at: VirtualTime, what: What) {
+        let number = self.next;
+        self.next += 1;
+        self.lines.push_front(Line { number, at, what, repeats: None });
+        self.lines.truncate(MAX_LINES);
+    }
+
+    fn sample_writes(&mut self, frame: &Frame) {
+        let due = self
+            .sampled
+            .is_none_or(|last| frame.now < last || frame.now.since(last) >= SAMPLE_INTERVAL_US);
+        if !due {
+            return;
+        }
+        self.sampled = Some(frame.now);
+        for store in &frame.stores {
+            let samples = self.writes.entry(store.id).or_default();
+            samples.push_back(store.writes_per_second);
+            while samples.len() > DISK_SAMPLES {
+                samples.pop_front();
+            }
+        }
+    }
+}
+
+/// Whether a fact is shown in the feed. High-frequency facts, such as appends, are omitted.
+fn is_listed(body: &FactBody) -> bool {
+    match body {
+        FactBody::Started { .. }
+        | FactBody::Proposed { .. }
+        | FactBody::RegionChanged { .. }
+        | FactBody::PeerRemoved { .. }
+        | FactBody::Merged { .. }
+        | FactBody::RulesChanged { .. }
+        | FactBody::Crashed(_) => true,
+        FactBody::Recovering(_) => false,
+        FactBody::Raft(fact) => match fact {
+            RaftFact::RoleChanged { .. }
+            | RaftFact::VoteDecided { .. }
+            | RaftFact::ConflictsDeleted { .. }
+            | RaftFact::SnapshotSent { .. }
+            | RaftFact::SnapshotRestored { .. }
+            | RaftFact::Compacted { .. }
+            | RaftFact::TransferStarted { .. }
+            | RaftFact::TransferEnded { .. }
+            | RaftFact::AppendRefused { .. } => true,
+            // An uninitialized peer reports an empty configuration when it starts.
+            RaftFact::ConfChanged { conf_state } => !conf_state.voters.is_empty(),
+            RaftFact::Committed { evidence, .. } => {
+                matches!(evidence, CommitEvidence::Quorum { .. })
+            }
+            RaftFact::TermChanged { .. }
+            | RaftFact::VoteCounted { .. }
+            | RaftFact::Appended { .. }
+            | RaftFact::Durable { .. }
+            | RaftFact::Progressed { .. }
+            | RaftFact::ReadAsked { .. }
+            | RaftFact::ReadConfirmed { .. } => false,
+        },
+        FactBody::Applied { .. }
+        | FactBody::Flushed { .. }
+        | FactBody::TimerReset { .. }
+        | FactBody::TimerStopped => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        event::EventId,
+        raft::{ConfState, JointCount, RoleReason, Term},
+        view::Fact,
+    };
+
+    use super::*;
+    use crate::{
+        fixtures::frame,
+        text::{english, facts},
+    };
+
+    fn role_fact(store: u64, term: u64, role: Role) -> FactFrame {
+        let body = FactBody::Raft(RaftFact::RoleChanged {
+            role,
+            leader: None,
+            term: Term::new(term),
+            reason: RoleReason::ElectionTimeout { ticks: 12 },
+        });
+        FactFrame {
+            at: VirtualTime::new(term),
+            store: StoreId::new(store),
+            fact: Fact {
+                cause: EventId { segment: 1, seq: 1 },
+                waited_for: None,
+                region: RegionId::new(1),
+                body,
+            },
+        }
+    }
+
+    #[test]
+    fn repeated_campaigns_share_one_line() {
+        let mut feed = Feed::default();
+        for term in 14..=204 {
+            let mut frame = frame(term);
+            frame.facts =
+                vec![role_fact(5, term, Role::Candidate), role_fact(4, term, Role::Follower)];
+            feed.record(&frame);
+        }
+        let counts = |feed: &Feed| -> Vec<u64> {
+            let counts = feed.lines.iter().map(|line| line.repeats.as_ref());
+            counts.map(|repeats| repeats.map_or(1, |entry| entry.count)).collect()
+        };
+        assert_eq!(counts(&feed), [191, 191]);
+        let first = feed.lines[1].repeats.as_ref().map(|entry| entry.first.at);
+        assert_eq!(first, Some(VirtualTime::new(14)));
+        // A new leader starts a new group of repeated events.
+        let mut next = frame(205);
+        next.facts = vec![role_fact(5, 205, Role::Leader), role_fact(5, 206, Role::Candidate)];
+        feed.record(&next);
+        assert_eq!(counts(&feed), [1, 1, 191, 191]);
+    }
+
+    #[test]
+    fn empty_configuration_is_not_listed() {
+        let is_shown = |voters| {
+            let conf_state = ConfState::from_voters(voters);
+            is_listed(&FactBody::Raft(RaftFact::ConfChanged { conf_state }))
+        };
+        assert!(is_shown(vec![PeerId::new(1)]));
+        assert!(!is_shown(Vec::new()));
+    }
+
+    #[test]
+    fn consecutive_gaps_share_one_line() {
+        let mut feed = Feed::default();
+        for now in 1..=3 {
+            let mut frame = frame(now);
+            frame.facts_skipped = 10;
+            feed.record(&frame);
+        }
+        assert_eq!(feed.lines.len(), 1);
+        assert_eq!(feed.lines[0].what, What::Skipped(30));
+        assert_eq!(feed.lines[0].at, VirtualTime::new(1));
+    }
+
+    #[test]
+    fn store_filter_keeps_user_actions() {
+        let mut feed = Feed::default();
+        let mut frame = frame(1);
+        frame.facts = vec![role_fact(4, 1, Role::Leader), role_fact(5, 1, Role::Leader)];
+        feed.record(&frame);
+        feed.record_action(VirtualTime::new(2), &Action::Heal, &[]);
+        let count = |store, kind| {
+            let filter = Filter { store, kind, older: 0 };
+            feed.lines.iter().filter(|line| line.matches(filter)).count()
+        };
+        assert_eq!(count(None, None), 3);
+        assert_eq!(count(Some(StoreId::new(5)), None), 2);
+        assert_eq!(count(None, Some(Kind::User)), 1);
+        assert_eq!(count(None, Some(Kind::Log)), 0);
+    }
+
+    #[test]
+    fn vote_line_shows_removed_store_and_joint_counts() {
+        let (mut feed, mut frame) = (Feed::default(), frame(1));
+        feed.record(&frame);
+        let removed = frame.region.peers.remove(1);
+        frame.regions.clear();
+        feed.record(&frame);
+        let mut fact = role_fact(1, 7, Role::Candidate);
+        fact.fact.body = FactBody::Raft(RaftFact::VoteCounted {
+            voter: removed.id,
+            granted: true,
+            yes: 2,
+            no: 0,
+            needed: 2,
+            joint: Some(JointCount { old: (2, 3), new: (0, 4) }),
+            pre_vote: false,
+        });
+        assert_eq!(
+            english().translate(&facts::describe(&fact, &frame, &feed.peers)),
+            "got a vote from S2: 2 of 3 old and 0 of 4 new voters so far"
+        );
+    }
+
+    #[test]
+    fn block_action_lists_only_changed_links() {
+        let way = |from, to| (StoreId::new(from), StoreId::new(to));
+        let before = [way(1, 2), way(3, 2)];
+        let mut feed = Feed::default();
+        let ways = vec![way(1, 2), way(0, 1)];
+        feed.record_action(VirtualTime::new(1), &Action::Block { ways }, &before);
+        let (blocked, unblocked) = (vec![way(0, 1)], vec![way(3, 2)]);
+        assert_eq!(feed.lines[0].what, What::Links { blocked, unblocked });
+    }
+}

@@ -1,0 +1,3 @@
+//! The list of recent events.
+
+pub mod feed;

@@ -1,0 +1,157 @@
+//! The state of the symptom finder (*My test fails*): the query, the checklist of causes, and the
+//! running demo.
+
+pub(crate) mod update;
+
+use symptoms::{Answer, Cause, Course, Demo, Found, MatchQuality};
+use types::id::StoreId;
+
+pub use self::update::FinderMsg;
+
+/// The state of the finder.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Finder {
+    /// The text that the user pasted or typed.
+    pub text: String,
+    /// The course that the user selected. If `None`, the course may be inferred from `text`.
+    pub(crate) course: Option<Course>,
+    /// The name of the test that the user selected, if any. An empty name selects all tests.
+    pub(crate) test: Option<String>,
+    /// The latest answer, or `None` until the worker first responds.
+    pub answer: Option<Answer>,
+    /// The browser's error if the worker could not start.
+    pub failure: Option<String>,
+    /// The expanded symptom, by its position in the answer.
+    pub symptom: Option<usize>,
+    /// The cause whose fix is expanded, by its position in the symptom.
+    pub cause: Option<usize>,
+    /// The ids of the causes that the user has ruled out.
+    pub ruled_out: Vec<String>,
+    /// The active demo.
+    pub guide: Option<Guide>,
+    /// A demo that is waiting for a leader to be elected before it starts, and its title.
+    pub waiting: Option<(String, Demo)>,
+    /// The sequence number of the latest query.
+    pub(crate) query_number: u32,
+}
+
+/// An injected bug and the steps that show it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Guide {
+    /// The title, which describes the mistake in the code.
+    pub title: String,
+    /// The bug and its steps.
+    pub demo: Demo,
+    /// The store that the steps act on.
+    pub store: StoreId,
+    /// The stores that have the bug.
+    pub stores: Vec<StoreId>,
+    /// The number of completed steps.
+    pub done: usize,
+    /// The number of keys that the demo has written.
+    pub(crate) written: u64,
+    /// The leader that is removing its own peer. Once the peer is removed, the demo isolates this
+    /// store so that its in-flight messages are lost.
+    pub(crate) leaving: Option<StoreId>,
+}
+
+impl Finder {
+    /// The course that the displayed answer applies to.
+    #[must_use]
+    pub fn shown_course(&self) -> Option<Course> {
+        self.answer.as_ref()?.course
+    }
+
+    /// The symptom that is expanded in the list, if any.
+    #[must_use]
+    pub fn expanded_symptom(&self) -> Option<&Found> {
+        self.answer.as_ref()?.found.get(self.symptom?)
+    }
+
+    /// The cause that the user has expanded in the list, if any.
+    #[must_use]
+    pub fn expanded_cause(&self) -> Option<&Cause> {
+        self.expanded_symptom()?.causes.get(self.cause?)
+    }
+
+    /// The run that demonstrates the bug of the expanded cause.
+    pub(crate) fn expanded_demo(&self) -> Option<Box<Demo>> {
+        self.expanded_cause()?.demo.clone().map(Box::new)
+    }
+
+    /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
+    /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
+    /// is expanded only if it is an exact match.
+    pub(crate) fn set_answer(&mut self, answer: Answer) {
+        let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
+        let symptom = (answer.outcome == MatchQuality::Match).then_some(0);
+        self.answer = Some(answer);
+        if is_new {
+            self.ruled_out.clear();
+            self.expand(symptom);
+        }
+    }
+
+    /// Expands a symptom. If it has several causes, none is preselected.
+    pub(crate) fn expand(&mut self, symptom: Option<usize>) {
+        self.symptom = symptom;
+        self.cause =
+            self.expanded_symptom().and_then(|found| (found.causes.len() == 1).then_some(0));
+    }
+
+    /// The causes of the expanded symptom that have a replayable demo, each with its index.
+    #[must_use]
+    pub fn demonstrable_causes(&self) -> Vec<(usize, &Cause)> {
+        let causes = self.expanded_symptom().into_iter().flat_map(|found| &found.causes);
+        let numbered = causes.enumerate();
+        let can_replay = |demo: &Demo| !demo.is_fatal;
+        let can_replay = |cause: &Cause| cause.demo.as_ref().is_some_and(can_replay);
+        numbered.filter(|(_, cause)| can_replay(cause)).collect()
+    }
+
+    /// Whether any cause has an injected bug but no demo, so that only a course test can reproduce
+    /// it.
+    pub(crate) fn needs_course_tests(&self) -> bool {
+        let found = self.answer.iter().flat_map(|answer| &answer.found);
+        let mut causes = found.flat_map(|found| &found.causes);
+        causes.any(|cause| cause.demo.is_none() && !cause.bug.is_empty())
+    }
+
+    /// Whether the latest query is still pending.
+    #[must_use]
+    pub fn is_query_pending(&self) -> bool {
+        let answered = self.answer.as_ref().map(|answer| answer.number);
+        self.failure.is_none() && answered != Some(self.query_number)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use symptoms::{Library, Question};
+
+    use super::*;
+    use crate::{features::bugs::injected_bugs, text::english};
+
+    #[test]
+    fn causes_refer_to_existing_lessons_scenarios_and_bugs() {
+        let library = Library::read().expect("valid data");
+        let lessons = include_str!("../../../../../../www/scenarios/index.toml");
+        let english = english();
+        let catalogs = Course::ALL.map(|course| {
+            let course = Some(course);
+            library.answer(&Question { course, ..Question::default() }).found
+        });
+        for cause in catalogs.iter().flatten().flat_map(|found| &found.causes) {
+            let Cause { lesson, scenario, bug, .. } = cause;
+            let has_lesson = lessons.contains(&format!("id = \"{lesson}\""));
+            assert!(lesson.is_empty() || has_lesson, "{lesson}");
+            assert!(
+                scenario.is_empty() || protocol::BUILT_IN_SCENARIOS.contains(&scenario.as_str()),
+                "{scenario}"
+            );
+            let is_described =
+                cause.demo.is_some() || !injected_bugs::symptom(&english, bug).is_empty();
+            assert!(bug.is_empty() || is_described, "{bug}");
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! Inline explanations of terms and of an entry's commit status.
+
+use types::{
+    frame::StoreFrame,
+    id::StoreId,
+    raft::{EntryBrief, LogIndex, LogPosition, Term},
+};
+
+use crate::{
+    Model,
+    cluster::is_majority,
+    features::logs::log::{Slot, slot},
+};
+
+/// The subject of an explanation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Topic {
+    /// A technical term in the UI, identified by its locale key.
+    Term(String),
+    /// An entry in the log of a store.
+    Entry(StoreId, LogIndex),
+}
+
+/// An explanation that is open, and its position.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Explanation {
+    pub topic: Topic,
+    /// The left edge of the explained element, in page pixels.
+    pub x: f64,
+    /// The y coordinate of the element's edge to which the explanation is attached, in page pixels.
+    pub y: f64,
+    /// Whether the explanation is shown above the element rather than below it.
+    pub is_above: bool,
+}
+
+/// The reason why an entry is or is not committed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CommitStatus {
+    /// The entry is committed, and this store's commit index covers it.
+    Committed,
+    /// Committed, but this store's commit index has not caught up.
+    CommittedElsewhere,
+    /// There is no leader, and only leaders commit.
+    NoLeader,
+    /// The leader of a later term does not have the entry.
+    Contradicted(StoreId, Term),
+    /// The entry is from an earlier term than the leader's. The leader does not count replicas for
+    /// such entries.
+    EarlierTerm(StoreId, Term),
+    /// Like `EarlierTerm`, and also not yet persisted by a quorum.
+    EarlierTermNoQuorum(StoreId, Term),
+    /// Too few voters have persisted the entry.
+    AwaitingDisks,
+    /// A quorum has persisted the entry, but the leader has not received enough acknowledgments.
+    AwaitingReplies(StoreId),
+}
+
+/// An entry with its replication count and commit status.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct EntryExplanation {
+    pub entry: EntryBrief,
+    /// The number of voters that have persisted the entry.
+    pub holders: usize,
+    /// During joint consensus, `(holders, voters)` for the old and the new configuration.
+    pub joint: Option<[(usize, usize); 2]>,
+    pub status: CommitStatus,
+}
+
+impl Model {
+    /// Whether the entry that replaced `entry` on `store` is committed, or `None` if it was not
+    /// replaced.
+    #[must_use]
+    pub fn is_replacement_committed(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
+        let current = self.explain_entry(store, entry.index)?;
+        let is_committed =
+            matches!(current.status, CommitStatus::Committed | CommitStatus::CommittedElsewhere);
+        (current.entry.term != entry.term).then_some(is_committed)
+    }
+
+    /// Explains the entry at `index` in the log of `store`. Returns `None` if it is not in the
+    /// frame.
+    #[must_use]
+    pub fn explain_entry(&self, store: StoreId, index: LogIndex) -> Option<EntryExplanation> {
+        let store = self.store(store)?;
+        let Slot::Entry(entry) = slot(store, index) else {
+            return None;
+        };
+        let is_committed = index <= self.committed_prefix_end(store);
+        let holds = |voter: &StoreFrame| match slot(voter, index) {
+            Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
+            Slot::Compacted => is_committed,
+            Slot::Missing => false,
+        };
+        let count_holders = |voters: &[StoreId]| {
+            let voters = voters.iter().filter_map(|voter| self.store(*voter));
+            voters.filter(|voter| holds(voter)).count()
+        };
+        let holders = count_holders(&self.voting_stores());
+        let joint = self.joint();
+        let joint =
+            joint.map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
+        let has_quorum = match joint {
+            Some(sets) => sets.iter().all(|(count, total)| is_majority(*count, *total)),
+            None => holders >= self.quorum(),
+        };
+        let status = match self.leader() {
+            _ if index <= store.commit => CommitStatus::Committed,
+            _ if is_committed => CommitStatus::CommittedElsewhere,
+            None => CommitStatus::NoLeader,
+            Some(leader) if !may_contain_entry(leader, &entry) => {
+                CommitStatus::Contradicted(leader.id, leader.term)
+            }
+            Some(leader) if entry.term < leader.term && !has_quorum => {
+                CommitStatus::EarlierTermNoQuorum(leader.id, leader.term)
+            }
+            Some(leader) if entry.term < leader.term => {
+                CommitStatus::EarlierTerm(leader.id, leader.term)
+            }
+            Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
+            Some(leader) => CommitStatus::AwaitingReplies(leader.id),
+        };
+        Some(EntryExplanation { entry, holders, joint, status })
+    }
+}
+
+/// Whether the store's log may contain `entry`. A frame includes only the newest entries, so older
+/// ones are assumed to be present.
+fn may_contain_entry(store: &StoreFrame, entry: &EntryBrief) -> bool {
+    match slot(store, entry.index) {
+        Slot::Entry(other) => other.term == entry.term,
+        Slot::Compacted => true,
+        Slot::Missing => entry.index <= store.last.index,
+    }
+}

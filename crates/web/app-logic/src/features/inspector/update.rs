@@ -1,0 +1,127 @@
+//! Handles actions on stores: selecting, inspecting, crashing and injecting bugs.
+
+use types::{action::Action, frame::ProcessStatus, id::StoreId};
+
+use crate::{
+    Effect, Model, Overlay,
+    cluster::is_alive,
+    features::{inspector::Tab, side_panel::Panel, stage::Tool},
+    session::{Phase, options::Part, requests::Purpose},
+};
+
+/// A user action on a store.
+#[derive(Debug, Clone, PartialEq)]
+pub enum StoreMsg {
+    /// Selects a store. With the partition or voters tool, toggles it in that tool's selection.
+    Select(Option<StoreId>),
+    /// Crashes a running store, or starts one that is down.
+    CrashOrStart(StoreId),
+    /// Injects the named bug into the store whose menu is open, or else the selected store. `None`
+    /// removes the injected bug.
+    InjectBugHere(Option<String>),
+    /// Opens a tab of the inspector.
+    Tab(Tab),
+    /// Selects a store, and opens a tab of the inspector.
+    Inspect(StoreId, Tab),
+    /// The inspector's list was scrolled to this position, in pixels.
+    Scroll(f64),
+}
+
+impl Model {
+    pub(crate) fn update_store(&mut self, msg: StoreMsg, real_ms: f64) -> Vec<Effect> {
+        match msg {
+            StoreMsg::Select(store) => self.select_store(store, real_ms),
+            StoreMsg::CrashOrStart(store) => match self.process_state(store) {
+                Some(_) if self.is_down(store) => self.act(Action::Start { store }),
+                Some(_) => self.act(Action::Crash { store }),
+                None => Vec::new(),
+            },
+            StoreMsg::InjectBugHere(name) => {
+                let store = match self.overlay {
+                    Some(Overlay::StoreMenu(store, ..)) => Some(store),
+                    _ => self.stage.selected,
+                };
+                store.map_or_else(Vec::new, |store| self.act(Action::Rule { store, name }))
+            }
+            StoreMsg::Tab(tab) => {
+                self.overlay = None;
+                self.inspector.open(tab);
+                self.poll_inspector(real_ms)
+            }
+            StoreMsg::Inspect(store, tab) => {
+                self.select_tool(Tool::Select);
+                self.inspector.open(tab);
+                self.select_store(Some(store), real_ms)
+            }
+            StoreMsg::Scroll(to) => {
+                self.inspector.scroll = to;
+                Vec::new()
+            }
+        }
+    }
+
+    fn select_store(&mut self, store: Option<StoreId>, real_ms: f64) -> Vec<Effect> {
+        self.overlay = None;
+        let Some(store) = store else {
+            return Vec::new();
+        };
+        let chosen = match self.stage.partition.tool {
+            Tool::Partition => &mut self.stage.partition.far_side,
+            Tool::Voters => &mut self.stage.partition.voters,
+            Tool::Select => {
+                self.findings.verdict = None;
+                if self.window.small {
+                    self.dock.panel = Panel::Inspect;
+                }
+                return self.inspect_store(store, real_ms);
+            }
+        };
+        if !chosen.remove(&store) {
+            chosen.insert(store);
+        }
+        Vec::new()
+    }
+
+    /// Selects `store` and loads it into the inspector.
+    pub(crate) fn inspect_store(&mut self, store: StoreId, real_ms: f64) -> Vec<Effect> {
+        if self.stage.selected.replace(store) != Some(store) {
+            self.inspector.clear();
+            self.inspector.open(self.inspector.tab);
+        }
+        self.poll_inspector(real_ms)
+    }
+
+    /// Whether the layout includes the inspector, and no other panel replaces it.
+    pub(crate) fn shows_inspector(&self) -> bool {
+        if self.presenter.on || self.shows_welcome() {
+            return false;
+        }
+        match self.setup.embed {
+            true => self.setup.options.shows(Part::Inspector),
+            false if self.shown_verdict().is_some() => false,
+            false if self.window.small => self.dock.panel == Panel::Inspect,
+            false => self.demo.comparison.is_none(),
+        }
+    }
+
+    /// Sends the inspector's queries that are due.
+    pub(crate) fn poll_inspector(&mut self, real_ms: f64) -> Vec<Effect> {
+        let (Some(store), Some(frame)) = (self.stage.selected, &self.frame) else {
+            return Vec::new();
+        };
+        if !self.shows_inspector() || self.phase != Phase::Open {
+            return Vec::new();
+        }
+        let alive = |status: &ProcessStatus| u64::from(is_alive(status));
+        let process =
+            self.store(store).map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
+        let version = (frame.event, process);
+        let due = self.inspector.due_queries(store, version, real_ms);
+        let send = |query| {
+            let id = self.new_request(Purpose::Inspect);
+            self.inspector.track_request(id);
+            self.build_query_effect(id, query)
+        };
+        due.into_iter().map(send).collect()
+    }
+}

@@ -1,0 +1,71 @@
+//! The UI state of *Run your own Raft*. All other state is kept in the lab worker.
+
+pub mod run;
+pub(crate) mod update;
+
+use std::rc::Rc;
+
+use js_sys::Array;
+use lab_protocol::view::{FileStatus, Page, Run, RunKind, View};
+use types::id::StoreId;
+
+pub use self::update::LabMsg;
+use crate::features::client::ClientForm;
+
+/// The shell command that builds the student's program.
+pub const BUILD_COMMAND: &str = "go run raftkit.go ./raft";
+
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Lab {
+    /// The latest view from the worker.
+    pub view: Rc<View>,
+    /// The id that the lab worker assigned to the most recently displayed run.
+    pub run_number: u32,
+    /// Whether, according to the lab worker, the cluster diagram still shows the run `run_number`.
+    pub(crate) is_staged: bool,
+    /// The selected server, as last sent to the worker.
+    pub(crate) selected: Option<StoreId>,
+    /// The form of the TinyKV client.
+    pub form: ClientForm,
+    /// Whether to include the program's output when the user saves a run.
+    pub saves_output: bool,
+    /// Whether the user has copied [`BUILD_COMMAND`] to the clipboard.
+    pub has_copied: bool,
+    /// The file that the user has chosen, until the worker has opened or rejected it.
+    pub(crate) chosen_file: Option<Array>,
+    /// The file of the loaded program, kept to reopen it if the worker crashes or hangs.
+    pub(crate) program_file: Option<Array>,
+    /// The number of reply batches received from the worker.
+    pub(crate) reply_count: u32,
+    /// Whether the search started over because the worker had to be replaced.
+    pub has_restarted: bool,
+    /// Whether to resume the cluster when the user leaves *Run your own Raft*.
+    pub(crate) resumes_cluster: bool,
+}
+
+impl Lab {
+    /// The run that is open in the lab, if any.
+    #[must_use]
+    pub fn run(&self) -> Option<&Run> {
+        match &self.view.page {
+            Page::Run(run) => Some(run),
+            Page::Start | Page::Tests(_) => None,
+        }
+    }
+
+    #[must_use]
+    pub fn page_name(&self) -> &'static str {
+        match &self.view.page {
+            Page::Start => "start",
+            Page::Tests(_) => "tests",
+            Page::Run(run) if run.kind == RunKind::Servers => "servers",
+            Page::Run(_) => "run",
+        }
+    }
+
+    /// Whether the most recently chosen file could not be opened.
+    #[must_use]
+    pub fn has_file_error(&self) -> bool {
+        matches!(self.view.file, Some(FileStatus::Failed(..)))
+    }
+}

@@ -1,0 +1,469 @@
+//! Shows runs of the user's own servers on the stage, for *Run your own Raft*.
+
+use std::rc::Rc;
+
+use bytes::Bytes;
+use lab_protocol::Watch;
+use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId};
+use types::{
+    action::Action,
+    frame::Frame,
+    id::StoreId,
+    store::{ColumnFamily, Command},
+    time::VirtualTime,
+    verdict::Violation,
+};
+
+use crate::{
+    Effect, Model,
+    features::lab::run::LabRun,
+    session::{Phase, notices::PageNotice, requests::Purpose},
+};
+
+/// Minimum playback time for a run's key moments, in real seconds.
+const MIN_PLAYBACK_SECS: u64 = 5;
+/// The available playback speeds, in thousandths of real time.
+const SPEEDS: [u32; 3] = [10, 100, 1_000];
+/// The timeline zooms in on runs that are shorter than this many microseconds.
+const ZOOM_THRESHOLD_US: u64 = 480_000;
+/// Minimum timeline width, in pixels.
+const MIN_TIMELINE_WIDTH: f64 = 480.0;
+/// The initially visible time span for servers that run without a test, in microseconds.
+const LIVE_SPAN_US: u64 = 5_000_000;
+/// The initial text of the command field. It is a number because the course tests use numbers as
+/// commands.
+const INITIAL_COMMAND_TEXT: &str = "101";
+
+impl Model {
+    /// Opens a run that the lab worker has sent.
+    pub(crate) fn open_lab_run(
+        &mut self,
+        watch: Watch,
+        result: Result<ReplayResult, ReplayError>,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        if !self.setup.lab {
+            return Vec::new();
+        }
+        let mut effects = self.close_shown_run();
+        let id = self.new_request(Purpose::OpenRun);
+        self.lab_run = Some(LabRun {
+            request_id: id,
+            can_act: watch.is_live || watch.schedule.is_some(),
+            is_live: watch.is_live,
+            command: INITIAL_COMMAND_TEXT.to_owned(),
+            moments: watch.moments,
+            entry: watch.entry,
+            first: watch.at,
+            phase: std::mem::replace(&mut self.phase, Phase::Open),
+            until: None,
+        });
+        effects.extend(self.on_conductor_message(FromConductor::Replay { id, result }, real_ms));
+        effects
+    }
+
+    /// Seeks to `at`. If `server` is given, selects it and shows the state right after its step.
+    pub(crate) fn seek_lab_run(&mut self, at: VirtualTime, server: Option<StoreId>) -> Vec<Effect> {
+        let Some(past) = self.past.as_mut().filter(|_| self.lab_run.is_some()) else {
+            return Vec::new();
+        };
+        past.played_ms = None;
+        self.stage.selected = server.or(self.stage.selected);
+        self.go_to(server.map_or(Goal::Time(at), |server| Goal::AfterStep(at, server)))
+    }
+
+    pub(crate) fn play_key_moments(&mut self, real_ms: f64) -> Vec<Effect> {
+        let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past) else {
+            return Vec::new();
+        };
+        let (begin, _) = run.span();
+        run.until = run.moments.iter().map(|moment| moment.at).max();
+        past.played_ms = Some(real_ms);
+        let begin = begin.max(past.begin);
+        self.go_to(Goal::Time(begin))
+    }
+
+    /// Pauses playback once it has reached the last key moment.
+    pub(crate) fn pause_after_key_moments(&mut self) {
+        let now = self.frame.as_ref().map(|frame| frame.now);
+        if let (Some(run), Some(past)) = (&mut self.lab_run, &mut self.past)
+            && run.until.take_if(|until| now >= Some(*until)).is_some()
+        {
+            past.played_ms = None;
+        }
+    }
+
+    /// Closes the run of the user's servers.
+    pub(crate) fn close_lab_run(&mut self) -> Vec<Effect> {
+        let Some(run) = self.lab_run.take() else {
+            return Vec::new();
+        };
+        self.requests.queries.retain(|id, _| *id < run.request_id);
+        self.requests.pending_actions.retain(|action| action.request_id < run.request_id);
+        self.notices.retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
+        let effects = match self.past.is_some() {
+            true => self.go_live(),
+            false => Vec::new(),
+        };
+        self.phase = run.phase;
+        effects
+    }
+
+    /// Handles a response from the worker that serves the run.
+    pub(crate) fn on_lab_run_response(
+        &mut self,
+        answer: FromConductor,
+        real_ms: f64,
+    ) -> Vec<Effect> {
+        // One worker serves all runs, so a response may belong to a run that is already closed.
+        let is_stale = |run: &LabRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
+        if self.lab_run.as_ref().is_none_or(is_stale) {
+            return Vec::new();
+        }
+        let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
+        let mut effects = self.on_conductor_message(answer, real_ms);
+        if has_acted {
+            effects.extend(self.reload_frames());
+        }
+        effects
+    }
+
+    /// Requests the run's frames again, because a user action discards all frames after it.
+    fn reload_frames(&mut self) -> Option<Effect> {
+        let now = self.frame.as_ref()?.now;
+        let run = self.lab_run.as_mut()?;
+        (run.is_live, run.until, run.entry) = (true, None, 0);
+        run.moments.retain(|moment| moment.at <= now);
+        Some(self.request_job(Purpose::ReloadFrames, ReplayJob::Frames))
+    }
+
+    /// Rebuilds the history from the frames that were reloaded after a user action, and shows the
+    /// state right after that action.
+    pub(crate) fn on_frames_reloaded(&mut self, result: ReplayResult) {
+        self.drop_applied_actions();
+        self.history.feed.reset();
+        self.history.timeline.reset();
+        self.load_history(&result.frames, &result.happenings);
+        if let Some(frame) = result.frame {
+            self.extend_run(&frame);
+            self.show_moment(*frame);
+        }
+    }
+
+    /// Handles a frame from manually controlled servers, and pauses on a new violation.
+    pub(crate) fn on_server_frame(&mut self, frame: &Frame, violation: Option<Box<Violation>>) {
+        let end = self.past.as_ref().map(|past| past.live.now);
+        if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {
+            self.history.feed.record(frame);
+            self.history.timeline.record(frame);
+            self.history.timeline.add_marks(&self.history.feed);
+            self.extend_run(frame);
+        }
+        let Some(violation) = violation else {
+            return;
+        };
+        // The servers can keep running, so report each violation only once.
+        if self.findings.violation.as_deref() != Some(&*violation) {
+            self.findings.violation = Some(Rc::from(violation));
+            if let Some(past) = &mut self.past {
+                past.played_ms = None;
+            }
+        }
+    }
+
+    /// Makes `frame` the new end of the run. Does nothing unless the user's servers are still
+    /// running.
+    pub(crate) fn extend_run(&mut self, frame: &Frame) {
+        if !self.has_live_servers() {
+            return;
+        }
+        if let Some(past) = &mut self.past {
+            let mut live = frame.clone();
+            live.pace = past.live.pace.clone();
+            past.live = Rc::new(live);
+        }
+    }
+
+    /// Submits the typed command to the latest leader. A numeric command is then incremented.
+    pub(crate) fn send_command(&mut self) -> Vec<Effect> {
+        let Some(run) = self.lab_run.as_mut().filter(|run| !run.command.is_empty()) else {
+            return Vec::new();
+        };
+        let command = Command::Put {
+            cf: ColumnFamily::Default,
+            key: run.command.clone().into(),
+            value: Bytes::new(),
+        };
+        if let Ok(number) = run.command.parse::<u32>() {
+            run.command = number.saturating_add(1).to_string();
+        }
+        self.act(Action::Submit { command, via: None })
+    }
+
+    /// Calls `update` with the built-in cluster's connection phase temporarily restored. While a
+    /// run of the user's servers is shown, the phase is otherwise overridden with `Phase::Open`.
+    pub(crate) fn with_cluster_phase<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
+        self.swap_cluster_phase();
+        let result = update(self);
+        self.swap_cluster_phase();
+        result
+    }
+
+    fn swap_cluster_phase(&mut self) {
+        if let Some(run) = &mut self.lab_run {
+            std::mem::swap(&mut run.phase, &mut self.phase);
+        }
+    }
+
+    /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
+    pub(crate) fn fit_timeline_to_key_moments(&mut self) {
+        let Some((begin, end)) = self.lab_run.as_ref().map(LabRun::span) else {
+            return;
+        };
+        let is_live = self.has_live_servers();
+        let length = if is_live { LIVE_SPAN_US } else { end.since(begin) };
+        let moment = self.shown_key_moment().and_then(|moment| moment.server);
+        self.stage.selected = moment.or(self.stage.selected);
+        if let Some(past) = &mut self.past {
+            self.dock.viewport.set_right_edge(end.min(past.live.now));
+            // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
+            self.dock.viewport.fit(length, MIN_TIMELINE_WIDTH);
+            if length < ZOOM_THRESHOLD_US {
+                self.dock.viewport.zoom_in_to_fit(length, MIN_TIMELINE_WIDTH);
+            }
+            let permille = length / (MIN_PLAYBACK_SECS * 1_000);
+            let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);
+            past.speed = speed.or(Some(SPEEDS[0]));
+        }
+    }
+}
+
+const fn request_id_of(message: &FromConductor) -> Option<RequestId> {
+    match message {
+        FromConductor::Replay { id, .. } | FromConductor::Acted { id, .. } => Some(*id),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lab_protocol::{FromLab, StageRequest, ToLab};
+    use protocol::{OtherRun, ToConductor};
+    use types::action::ActionOutcome;
+
+    use super::*;
+    use crate::{
+        Event, Msg,
+        commands::{self, DisabledReason},
+        features::{
+            lab::LabMsg,
+            playback::TimeMsg,
+            settings::appearance::{Lang, Theme},
+            stage::Tool,
+        },
+        fixtures::frame,
+        session::setup::Setup,
+    };
+
+    fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
+        let sent = effects.into_iter().filter_map(|effect| match effect {
+            Effect::Send(message) => Some(*message),
+            _ => None,
+        });
+        sent.collect()
+    }
+
+    fn dispatch(state: &mut Model, msg: Msg) -> Vec<ToConductor> {
+        sent_messages(state.update(Event::Msg(msg), 0.0))
+    }
+
+    fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+        sent_messages(receive_lab_reply(state, FromLab::Conductor(Box::new(message))))
+    }
+
+    fn receive_lab_reply(state: &mut Model, reply: FromLab) -> Vec<Effect> {
+        state.update(Event::Lab(Ok(vec![reply])), 0.0)
+    }
+
+    fn open_run_from_lab(
+        state: &mut Model,
+        watch: Watch,
+        frames: &[u64],
+        shown: u64,
+    ) -> Vec<Effect> {
+        let FromConductor::Replay { result, .. } = replay_result_message(0, frames, shown) else {
+            unreachable!("expected a replay result");
+        };
+        receive_lab_reply(state, FromLab::Watch(watch, Box::new(result)))
+    }
+
+    /// A replay result with frames at the times in `frames`, showing the frame at `shown`.
+    fn replay_result_message(id: RequestId, frames: &[u64], shown: u64) -> FromConductor {
+        let result = Ok(ReplayResult {
+            frames: frames.iter().map(|now| frame(*now)).collect(),
+            frame: Some(Box::new(frame(shown))),
+            ..ReplayResult::default()
+        });
+        FromConductor::Replay { id, result }
+    }
+
+    /// A page that shows a run of the user's servers at its second key moment.
+    fn page_with_lab_run(schedule: Option<(u16, u32)>) -> Model {
+        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        state.phase = Phase::Open;
+        state.setup.lab = true;
+        let watch = Watch { at: VirtualTime::new(2_000), entry: 7, schedule, ..Watch::default() };
+        open_run_from_lab(&mut state, watch, &[1_000, 2_000, 3_000], 2_000);
+        state
+    }
+
+    #[test]
+    fn user_action_discards_later_frames_and_resumes_run() {
+        let mut state = page_with_lab_run(Some((3, 7)));
+        let store = state.stores()[0];
+        let crash = Msg::Run(commands::CRASH.on(store));
+        let requests = dispatch(&mut state, crash);
+        let [ToConductor::Act { id, action }] = &requests[..] else {
+            panic!("expected an action, got {requests:?}");
+        };
+        assert_eq!(*action, Action::Crash { store });
+        let result = Ok(ActionOutcome::Done);
+        let requests = receive(&mut state, FromConductor::Acted { id: *id, result });
+        let [ToConductor::Replay { id, job: ReplayJob::Frames }] = requests[..] else {
+            panic!("expected a frames request, got {requests:?}");
+        };
+        receive(&mut state, replay_result_message(id, &[1_000, 2_000], 2_001));
+        let end = |state: &Model| state.past.as_ref().map(|past| past.live.now);
+        assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
+        // Playback continues past the end of the run.
+        state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
+        let requests = sent_messages(state.update(Event::AdvancePlayback, 100.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("expected a seek, got {requests:?}");
+        };
+        receive(&mut state, replay_result_message(id, &[], 2_100));
+        assert!(state.is_playing_recording());
+        assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
+    }
+
+    #[test]
+    fn entry_is_marked_only_near_key_moments() {
+        let mut state = page_with_lab_run(None);
+        Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
+        assert_eq!(state.key_moment_log_index().map(types::raft::LogIndex::get), Some(7));
+        state.frame = Some(Rc::new(frame(3_000_000)));
+        assert_eq!(state.key_moment_log_index(), None);
+    }
+
+    #[test]
+    fn unsupported_commands_are_disabled() {
+        let reason = |state: &Model, command: commands::Command| state.availability(command).err();
+        let crash = commands::CRASH.on(StoreId::new(1));
+        let fill_disk = commands::FILL_DISK.on(StoreId::new(1));
+        let state = page_with_lab_run(None);
+        assert_eq!(reason(&state, crash), Some(DisabledReason::InThePast));
+        let state = page_with_lab_run(Some((3, 7)));
+        assert_eq!(reason(&state, crash), None);
+        assert_eq!(reason(&state, fill_disk), Some(DisabledReason::OwnServers));
+        // Only TinyKV has regions.
+        let (mut state, split) = (state, commands::SPLIT.command());
+        assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
+        let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        shown.scheduler = Some(types::frame::ProcessStatus::Up);
+        assert_eq!(reason(&state, split), None);
+    }
+
+    #[test]
+    fn only_held_messages_can_be_delivered() {
+        let mut state = page_with_lab_run(Some((3, 7)));
+        let mut deliver = |held| {
+            let message =
+                types::frame::MessageFrame { held, ..crate::fixtures::message(1, 100, 2_000) };
+            let command = commands::DELIVER.on(crate::features::stage::motion::key(&message));
+            Rc::make_mut(state.frame.as_mut().expect("a frame")).messages = vec![message];
+            state.availability(command).err()
+        };
+        assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
+        let (since, by) = (VirtualTime::ZERO, types::frame::HoldReason::User);
+        assert_eq!(deliver(Some(types::frame::Held { since, by })), None);
+    }
+
+    #[test]
+    fn numeric_command_increments_after_submit() {
+        let mut state = page_with_lab_run(Some((3, 7)));
+        let requests = dispatch(&mut state, Msg::Lab(LabMsg::SendCommand));
+        let is_command = |message: &ToConductor| {
+            matches!(message, ToConductor::Act { action: Action::Submit {
+                command: Command::Put { key, .. }, ..
+            }, .. } if key == INITIAL_COMMAND_TEXT)
+        };
+        assert!(matches!(&requests[..], [message] if is_command(message)), "{requests:?}");
+        let next = state.lab_run.map(|run| run.command);
+        assert_eq!(next.as_deref(), Some("102"));
+    }
+
+    fn close_run_from_lab(state: &mut Model) {
+        receive_lab_reply(state, FromLab::Close);
+    }
+
+    #[test]
+    fn late_response_for_closed_run_is_ignored() {
+        let mut state = page_with_lab_run(None);
+        let requests = dispatch(&mut state, LabMsg::Seek(1_000, None).into());
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("expected a seek, got {requests:?}");
+        };
+        close_run_from_lab(&mut state);
+        assert!(!state.is_opening_run() && !state.shows_lab_run());
+        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
+        receive(&mut state, replay_result_message(id, &[], 1_000));
+        assert!(state.shows_lab_run());
+        assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
+    }
+
+    #[test]
+    fn selection_is_sent_to_worker_before_seek() {
+        let mut state = page_with_lab_run(None);
+        state.stage.selected = None;
+        state.sync_lab_worker();
+        let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
+        let select = StageRequest::Select(Some(StoreId::new(2)));
+        assert_eq!(effects[0], Effect::Lab(ToLab::Stage(0, select)));
+    }
+
+    #[test]
+    fn run_received_after_leaving_lab_is_closed() {
+        let mut state = page_with_lab_run(None);
+        dispatch(&mut state, LabMsg::Leave.into());
+        let watch = Watch { run: 4, ..Watch::default() };
+        let effects = open_run_from_lab(&mut state, watch, &[5_000], 5_000);
+        assert_eq!(effects, [Effect::Lab(ToLab::Stage(4, StageRequest::Close))]);
+    }
+
+    #[test]
+    fn closing_run_clears_pending_actions_and_tool() {
+        let mut state = page_with_lab_run(Some((3, 7)));
+        let store = state.stores()[0];
+        dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
+        state.select_tool(Tool::Partition);
+        close_run_from_lab(&mut state);
+        assert_eq!(state.requests.pending_actions, []);
+        assert_eq!(state.stage.partition.tool, Tool::Select);
+    }
+
+    #[test]
+    fn lab_run_replaces_an_open_scenario() {
+        let mut state = commands::tests::open_page(frame(9_000));
+        let opened = sent_messages(state.open_run(OtherRun::BuiltIn("figure-8".to_owned())));
+        let [ToConductor::Watch { id, .. }] = opened[..] else {
+            panic!("expected a scenario request, got {opened:?}");
+        };
+        let scenario = Box::new(replay_result_message(id, &[1_000], 1_000));
+        state.update(Event::Conductor(scenario), 0.0);
+        dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
+        open_run_from_lab(&mut state, Watch::default(), &[5_000], 5_000);
+        assert!(state.shows_lab_run() && !state.has_scenario());
+        close_run_from_lab(&mut state);
+        assert_eq!(state.frame.map(|it| it.now), Some(frame(9_000).now));
+    }
+}

@@ -1,0 +1,85 @@
+//! The state of the course test list and of the open test.
+
+pub(crate) mod update;
+
+use protocol::course::{CourseRun, CourseTest};
+use symptoms::Course;
+use types::time::VirtualTime;
+
+pub use self::update::{FILES as COURSE_FILES, PlayTest};
+use crate::Model;
+
+/// The state of the course tests.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct CourseTests {
+    /// The tests from the files loaded so far.
+    pub all: Vec<CourseTest>,
+    /// The number of test files loaded so far.
+    pub(crate) files: usize,
+    /// Whether the test files have been requested from the server.
+    pub(crate) is_requested: bool,
+    /// The open test, if any.
+    pub open: Option<OpenTest>,
+}
+
+/// The course test that is shown.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OpenTest {
+    /// The test's index in [`CourseTests::all`].
+    pub nth: usize,
+    /// Whether the test runs with its bug injected.
+    pub has_bug: bool,
+    /// The result, or `None` while the test is running.
+    pub run: Option<Box<CourseRun>>,
+}
+
+impl OpenTest {
+    /// The failure message, if the test failed at this zero-based step.
+    #[must_use]
+    pub fn failure_at(&self, step: usize) -> Option<&str> {
+        let run = self.run.as_ref();
+        let run = run.filter(|run| run.step_starts.len() == step + 1)?;
+        run.failure.as_deref()
+    }
+}
+
+impl Model {
+    /// The course test that is shown instead of the live run.
+    #[must_use]
+    pub fn shown_test(&self) -> Option<(&OpenTest, &CourseTest)> {
+        let open = self.course.open.as_ref()?;
+        let is_shown = self.past.is_some() || open.run.is_none();
+        self.course.all.get(open.nth).filter(|_| is_shown).map(|test| (open, test))
+    }
+
+    /// The position of the first test of `course` that fails with this injected bug.
+    #[must_use]
+    pub fn find_test_for_bug(&self, bug: &str, course: Course) -> Option<usize> {
+        let has_bug = |test: &CourseTest| test.bug.as_ref().is_some_and(|known| known.name == bug);
+        let mut tests = self.course.all.iter();
+        tests.position(|test| test.course == course.name() && has_bug(test))
+    }
+
+    /// The zero-based index of the course test step that is running at the displayed time.
+    #[must_use]
+    pub fn current_test_step(&self) -> Option<usize> {
+        let run = self.shown_test()?.0.run.as_ref()?;
+        let now = self.frame.as_ref()?.now;
+        let step = run.step_starts.iter().rposition(|begin| *begin <= now);
+        // Attribute the startup time before the first step to step 0.
+        Some(step.unwrap_or(0))
+    }
+
+    /// The start time of the failing step, or `None` if the shown test passed.
+    pub(crate) fn failed_step_start(&self) -> Option<VirtualTime> {
+        let run = self.shown_test()?.0.run.as_ref()?;
+        run.step_starts.last().copied().filter(|_| run.failure.is_some())
+    }
+
+    /// Whether the panel of a lesson or of a course test is beside the stage.
+    #[must_use]
+    pub fn has_side_panel(&self) -> bool {
+        let is_possible = !self.presenter.on && !self.setup.embed;
+        self.shows_lesson() || is_possible && self.shown_test().is_some()
+    }
+}

@@ -1,0 +1,240 @@
+//! Fetches and plays the course tests from TinyKV and MIT 6.824.
+
+use protocol::{OtherRun, course::CourseTest};
+
+use crate::{
+    Effect, Model, Overlay,
+    features::{lessons::course::OpenTest, search::Search, side_panel::Panel},
+};
+
+/// The files with course tests, in `scenarios/course/`.
+pub const FILES: [&str; 2] = ["tinykv.toml", "mit6824.toml"];
+
+/// A request to play a course test.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PlayTest {
+    /// The index of the test in the list of course tests.
+    pub nth: usize,
+    /// Whether to inject the bug that the test is meant to catch.
+    pub has_bug: bool,
+}
+
+impl Model {
+    /// Requests the list of course tests, unless it has already been requested.
+    pub(crate) fn fetch_tests(&mut self) -> Option<Effect> {
+        let is_requested = std::mem::replace(&mut self.course.is_requested, true);
+        (!is_requested).then_some(Effect::FetchTests)
+    }
+
+    pub(crate) fn on_tests_loaded(&mut self, tests: Vec<CourseTest>) -> Vec<Effect> {
+        self.course.all.extend(tests);
+        self.course.files += 1;
+        self.play_test_from_url()
+    }
+
+    /// Plays the test named in the URL once the cluster and the test list are available. If no test
+    /// has that name, opens the search dialog to suggest similar ones.
+    pub(crate) fn play_test_from_url(&mut self) -> Vec<Effect> {
+        let Some(name) = self.setup.test.clone().filter(|_| self.frame.is_some()) else {
+            return Vec::new();
+        };
+        let tests = &self.course.all;
+        let has_name = |test: &CourseTest| test.name == name;
+        let had_name = |test: &CourseTest| test.other_names.contains(&name);
+        let nth = tests.iter().position(has_name);
+        if let Some(nth) = nth.or_else(|| tests.iter().position(had_name)) {
+            self.setup.test = None;
+            let has_bug = false;
+            return self.play_test(PlayTest { nth, has_bug });
+        }
+        if self.course.files == FILES.len() {
+            self.setup.test = None;
+            self.overlay = Some(Overlay::Search);
+            self.dialogs.forms.search = Search { text: name, at: 0 };
+        }
+        Vec::new()
+    }
+
+    pub(crate) fn play_test(&mut self, PlayTest { nth, has_bug }: PlayTest) -> Vec<Effect> {
+        let Some(test) = self.course.all.get(nth).cloned().map(Box::new) else {
+            return Vec::new();
+        };
+        let effects = self.open_run(OtherRun::Test { test, has_bug });
+        if !effects.is_empty() {
+            if self.window.small {
+                self.dock.panel = Panel::Lesson;
+            }
+            self.course.open = Some(OpenTest { nth, has_bug, run: None });
+        }
+        effects
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{
+        DiskKind, FromConductor, Goal, ReplayResult, ToConductor,
+        course::CourseRun,
+        lesson::{FromLesson, Text},
+    };
+    use types::time::VirtualTime;
+
+    use super::*;
+    use crate::{
+        Event, Msg,
+        features::{
+            playback::PastMsg,
+            search::SearchMsg,
+            settings::appearance::{Lang, Theme},
+        },
+        fixtures::frame,
+        session::{Phase, setup::Setup},
+    };
+
+    fn course_test(name: &str) -> CourseTest {
+        let text = || Text { en: String::new(), zh: String::new() };
+        CourseTest {
+            name: name.to_owned(),
+            other_names: vec![name.replace("2B", "3B")],
+            course: "TinyKV".to_owned(),
+            checks: text(),
+            settings: Vec::new(),
+            steps: Vec::new(),
+            bug: None,
+        }
+    }
+
+    fn page_with_url_test(url_test: Option<&str>) -> Model {
+        let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
+        let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+        state.phase = Phase::Open;
+        state
+    }
+
+    fn receive_frame(state: &mut Model) -> Vec<Effect> {
+        let frame = FromConductor::Frame(Box::new(frame(9_000)));
+        state.update(Event::Conductor(Box::new(frame)), 0.0)
+    }
+
+    fn receive_tests(state: &mut Model, names: &[&str]) -> Vec<Effect> {
+        let tests = names.iter().map(|name| course_test(name)).collect();
+        state.update(Event::Lesson(FromLesson::Tests(tests)), 0.0)
+    }
+
+    fn played_test(effects: &[Effect]) -> Option<&str> {
+        effects.iter().find_map(|effect| match effect {
+            Effect::Send(message) => match &**message {
+                ToConductor::Watch { run: OtherRun::Test { test, .. }, .. } => {
+                    Some(test.name.as_str())
+                }
+                _ => None,
+            },
+            _ => None,
+        })
+    }
+
+    #[test]
+    fn tests_are_fetched_if_url_names_one() {
+        for url_test in [Some("TestBasic2B"), None] {
+            let mut state = page_with_url_test(url_test);
+            let opened = FromConductor::Opened {
+                cluster: state.setup.cluster.clone(),
+                resumed: false,
+                disks: DiskKind::IndexedDb,
+            };
+            let effects = state.update(Event::Conductor(Box::new(opened)), 0.0);
+            assert_eq!(effects.contains(&Effect::FetchTests), url_test.is_some());
+        }
+    }
+
+    #[test]
+    fn test_named_in_url_plays_regardless_of_load_order() {
+        let mut state = page_with_url_test(Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut state)), None);
+        let effects = receive_tests(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
+        assert_eq!(played_test(&effects), Some("TestBasic2B"));
+        let shown = state.shown_test().map(|(_, test)| test.name.as_str());
+        assert_eq!(shown, Some("TestBasic2B"));
+
+        // The lab number in a test's name varies between editions of the course.
+        let mut state = page_with_url_test(Some("TestBasic3B"));
+        assert_eq!(played_test(&receive_tests(&mut state, &["TestBasic2B"])), None);
+        assert_eq!(played_test(&receive_frame(&mut state)), Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut state)), None, "only once");
+    }
+
+    /// A replay result for a test that failed in its second step.
+    fn failed_test_event(id: protocol::RequestId) -> Event {
+        let step_starts = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
+        let frames = vec![frame(1_000), frame(901_000)];
+        let result = ReplayResult {
+            test: Some(Box::new(CourseRun {
+                step_starts,
+                failure: Some("request timeout".to_owned()),
+            })),
+            frames,
+            ..ReplayResult::default()
+        };
+        let result = Ok(result);
+        Event::Conductor(Box::new(FromConductor::Replay { id, result }))
+    }
+
+    fn watch_request_id(effects: &[Effect]) -> Option<protocol::RequestId> {
+        effects.iter().find_map(|effect| match effect {
+            Effect::Send(message) => match **message {
+                ToConductor::Watch { id, .. } => Some(id),
+                _ => None,
+            },
+            _ => None,
+        })
+    }
+
+    #[test]
+    fn failed_test_playback_starts_at_failing_step() {
+        let mut state = page_with_url_test(Some("TestBasic2B"));
+        receive_frame(&mut state);
+        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+            .expect("test should start");
+        state.update(failed_test_event(id), 0.0);
+        let next = state.past.as_ref().and_then(|past| past.next);
+        assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
+        assert!(state.is_playing_recording());
+        let (open, _) = state.shown_test().expect("test should stay open");
+        let failures = [open.failure_at(0), open.failure_at(1)];
+        assert_eq!(failures, [None, Some("request timeout")]);
+    }
+
+    #[test]
+    fn course_test_closed_while_loading_is_not_shown() {
+        let mut state = page_with_url_test(Some("TestBasic2B"));
+        receive_frame(&mut state);
+        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+            .expect("test should start");
+        state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
+        assert!(state.shown_test().is_none());
+        state.update(failed_test_event(id), 0.0);
+        assert!(state.past.is_none());
+    }
+
+    #[test]
+    fn unknown_url_test_opens_search_after_loading() {
+        let mut state = page_with_url_test(Some("TestBasic"));
+        receive_frame(&mut state);
+        receive_tests(&mut state, &["TestBasic2B"]);
+        assert_eq!(state.overlay, None);
+        receive_tests(&mut state, &["TestBasic3A"]);
+        assert_eq!(state.overlay, Some(Overlay::Search));
+        assert_eq!(state.dialogs.forms.search.text, "TestBasic");
+    }
+
+    #[test]
+    fn search_dialog_fetches_course_tests_once() {
+        let mut state = page_with_url_test(None);
+        let mut type_text = |text: &str| {
+            let msg = Msg::Search(SearchMsg::Type(text.to_owned()));
+            let effects = state.update(Event::Msg(msg), 0.0);
+            effects.contains(&Effect::FetchTests)
+        };
+        assert_eq!([type_text("T"), type_text("Te"), type_text("Tes")], [false, true, false]);
+    }
+}

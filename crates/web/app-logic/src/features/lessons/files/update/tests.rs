@@ -1,0 +1,139 @@
+use protocol::{
+    Run, ToConductor,
+    lesson::{FromLesson, Text},
+    scenario::ScenarioScript,
+};
+use types::{action::Action, id::StoreId, permission::Permission, settings::Settings};
+
+use super::*;
+use crate::{
+    Event, Msg, commands::tests::open_page, features::settings::ClusterMsg, fixtures::frame,
+    session::setup::Setup,
+};
+
+const URL: &str = "https://uni.example/a b.toml";
+
+fn page_with_query(query: &str) -> Model {
+    let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+    let mut state = open_page(frame(1_000));
+    state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
+    assert_eq!(state.setup.errors, []);
+    state.files.is_requested = false;
+    state
+}
+
+fn exercise_file() -> ScenarioFile {
+    let (en, zh) = ("Week 5".to_owned(), "第 5 周".to_owned());
+    ScenarioFile {
+        address: Some(URL.to_owned()),
+        name: "a b.toml".to_owned(),
+        text: "the text".to_owned(),
+        title: Text { en, zh },
+        caption: None,
+        goal: Some("leads(S2)".to_owned()),
+        allowed: Some(vec![Permission::Crash]),
+        script: Some(ScenarioScript {
+            settings: Settings { stores: 3, election_ticks: 999, ..Settings::default() },
+            lines: vec!["set election_ticks = 10".to_owned()],
+            sequel: Vec::new(),
+            line_numbers: vec![7],
+        }),
+    }
+}
+
+fn receive(state: &mut Model, message: FromLesson) -> Vec<Effect> {
+    state.update(Event::Lesson(message), 0.0)
+}
+
+fn embed_page(more: &str) -> Model {
+    let mut state = page_with_query(&format!("embed=1&scenario={URL}&{more}"));
+    assert_eq!(state.open_cluster(false), [Effect::FetchFile(URL.to_owned())]);
+    state
+}
+
+#[test]
+fn embed_options_override_scenario_file() {
+    for (more, goal, allow) in
+        [("", "leads(S2)", "crash"), ("goal=connected&allow=none", "connected", "none")]
+    {
+        let mut state = embed_page(more);
+        receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+        let options = &state.setup.options;
+        assert_eq!(options.goal.as_deref(), Some(goal));
+        assert_eq!(options.allow_parameter().as_deref(), Some(allow));
+    }
+}
+
+#[test]
+fn reset_restores_settings_from_scenario_file() {
+    let mut state = embed_page("");
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    state.phase = Phase::Open;
+    let reset = Msg::Cluster(ClusterMsg::Reset { use_url_settings: false });
+    let settings = exercise_file().script.expect("a scenario").settings;
+    let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
+    assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&expected));
+}
+
+#[test]
+fn input_is_ignored_while_exercise_is_resetting() {
+    let mut state = embed_page("");
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    state.phase = Phase::Open;
+    state.on_script_finished(Ok(false));
+    let accepts_input = |state: &mut Model| {
+        let crash = Action::Crash { store: StoreId::new(1) };
+        [state.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
+    };
+    assert_eq!(accepts_input(&mut state), [true; 2]);
+    state.update(Event::Msg(Msg::Cluster(ClusterMsg::Reset { use_url_settings: false })), 0.0);
+    assert_eq!(accepts_input(&mut state), [false; 2]);
+    state.on_script_finished(Ok(false));
+    assert_eq!(accepts_input(&mut state), [true; 2]);
+}
+
+#[test]
+fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
+    let mut rejected = embed_page("goal=connected");
+    let opened = receive(&mut rejected, FromLesson::Refused("line 3".to_owned()));
+    assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
+    let mut failed = embed_page("");
+    receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
+    failed.on_script_finished(Err("line 7: no".to_owned()));
+    for (state, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
+        assert_eq!(state.setup.options.goal, None);
+        let notice = state.notices.last().map(|notice| &notice.what);
+        assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
+    }
+}
+
+#[test]
+fn exercise_opens_in_its_own_cluster() {
+    let mut state = page_with_query(&format!("scenario={URL}"));
+    assert!(state.fetch_file_from_url().is_some() && state.fetch_file_from_url().is_none());
+    let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
+    let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
+    let mut state = page_with_query(query);
+    assert!(matches!(state.open_cluster(false)[..], [Effect::FetchFile(_)]));
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    assert_eq!(state.setup.lesson_url(None), "?cluster=default");
+}
+
+#[test]
+fn playlist_starts_only_if_all_files_are_valid() {
+    for is_invalid in [false, true] {
+        let mut state = page_with_query("playlist=week5.toml&step=2");
+        state.fetch_file_from_url();
+        let names = vec!["election".to_owned(), URL.to_owned()];
+        let fetches = receive(&mut state, FromLesson::Playlist(names));
+        assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);
+        let mut file = exercise_file();
+        file.script.take_if(|_| is_invalid);
+        let effects = receive(&mut state, FromLesson::File(Box::new(file)));
+        assert_eq!(state.presenter.on, !is_invalid);
+        assert_eq!(state.notices.len(), usize::from(is_invalid));
+        let url = "?cluster=default&playlist=week5.toml&step=2".to_owned();
+        assert_eq!(effects.contains(&Effect::ReplaceUrl(url)), !is_invalid);
+    }
+}

@@ -1,0 +1,149 @@
+//! The list of lessons, and the open lesson.
+
+pub mod course;
+pub mod files;
+pub(crate) mod update;
+
+use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
+use types::frame::Frame;
+
+pub use self::update::LessonMsg;
+use crate::{
+    Model,
+    features::{lessons::files::url_param, side_panel::Panel},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Lessons {
+    /// All lessons, or `None` until the index has been fetched.
+    pub index: Option<Index>,
+    /// The open lesson, as reported by its worker.
+    pub open: Option<Box<LessonView>>,
+    /// The error from loading the index or the lesson, if any.
+    pub failure: Option<String>,
+    /// Whether the lesson advanced to a step that the user has not seen, because another panel was
+    /// open in the small layout.
+    pub has_unseen_step: bool,
+    /// Whether the lesson named in the URL has started.
+    pub(crate) has_started: bool,
+}
+
+impl Lessons {
+    /// All lessons, in the order of the list.
+    pub fn all(&self) -> impl Iterator<Item = &Entry> {
+        let chapters = self.index.iter().flat_map(|index| &index.chapters);
+        chapters.flat_map(|chapter| &chapter.lessons)
+    }
+}
+
+impl Model {
+    /// Returns the translation of `text` for the page's language.
+    #[must_use]
+    pub fn text<'a>(&self, text: &'a Text) -> &'a str {
+        self.appearance.lang.pick(&text.en, &text.zh)
+    }
+
+    /// The URL parameters that open the lesson at its current step.
+    #[must_use]
+    pub fn lesson_parameters(&self) -> String {
+        let open = self.lessons.open.as_ref();
+        let step = open.map_or(self.setup.step, |view| view.step);
+        let step = (step > 0).then(|| step.saturating_add(1).to_string());
+        url_param("lesson", self.setup.lesson.as_deref()) + &url_param("step", step.as_deref())
+    }
+
+    /// Whether the page shows the panel of a lesson.
+    #[must_use]
+    pub fn shows_lesson(&self) -> bool {
+        self.setup.lesson.is_some() && !self.presenter.on
+    }
+
+    /// Whether the lesson is shown and is running the setup for its next step.
+    #[must_use]
+    pub fn is_preparing_step(&self) -> bool {
+        let open = self.lessons.open.as_ref().filter(|_| self.shows_lesson());
+        open.is_some_and(|view| view.state == StepState::Preparing)
+    }
+
+    /// Whether the small layout hides the checker verdicts to save vertical space. They are hidden
+    /// while a verdict's details are open, and during a lesson unless an invariant is violated.
+    #[must_use]
+    pub fn should_hide_verdicts(&self) -> bool {
+        let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
+        let is_broken = |frame: &Frame| frame.checks.broken.is_some();
+        let holds = !self.frame.as_deref().is_some_and(is_broken);
+        self.findings.verdict.is_some() || is_reading && holds
+    }
+
+    /// The id and the title of the lesson after the open one.
+    #[must_use]
+    pub fn next_lesson(&self) -> Option<(&str, &Text)> {
+        let open = self.setup.lesson.as_deref()?;
+        let mut after = { self.lessons.all() }.skip_while(|lesson| lesson.id != open).skip(1);
+        after.next().map(|lesson| (lesson.id.as_str(), &lesson.title))
+    }
+}
+
+/// Lesson fixtures and tests.
+#[cfg(test)]
+pub(crate) mod tests {
+    use std::rc::Rc;
+
+    use protocol::lesson::Lesson;
+    use types::{
+        id::StoreId,
+        verdict::{Broken, Invariant, Moment},
+    };
+
+    use super::*;
+    use crate::{commands::tests::open_page, features::checks::Verdict, fixtures::frame};
+
+    pub(crate) fn with_lesson_step(step: StepState) -> Model {
+        let text = || Text { en: String::new(), zh: String::new() };
+        let mut state = open_page(frame(1_000));
+        state.setup.lesson = Some("partition".to_owned());
+        state.dock.panel = Panel::Lesson;
+        state.lessons.open = Some(Box::new(LessonView {
+            lesson: Lesson {
+                title: text(),
+                summary: text(),
+                minutes: 3,
+                logs: false,
+                reading: text(),
+                follow_up: text(),
+            },
+            steps: 6,
+            step: 3,
+            text: text(),
+            state: step,
+            answers: Vec::new(),
+            prediction: None,
+            done: Vec::new(),
+        }));
+        state
+    }
+
+    #[test]
+    fn is_preparing_step_is_true_only_during_setup() {
+        assert!(with_lesson_step(StepState::Preparing).is_preparing_step());
+        assert!(!with_lesson_step(StepState::Reading).is_preparing_step());
+    }
+
+    #[test]
+    fn lesson_hides_verdicts_unless_invariant_is_violated() {
+        let mut state = with_lesson_step(StepState::Reading);
+        assert!(state.should_hide_verdicts());
+        let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
+        frame.checks.broken = Some(Broken {
+            invariant: Invariant::LogMatching,
+            store: StoreId::new(1),
+            moment: Moment::default(),
+        });
+        assert!(!state.should_hide_verdicts());
+        state.findings.verdict = Some(Verdict::Invariant);
+        assert!(state.should_hide_verdicts(), "open details replace the verdicts");
+        state.findings.verdict = None;
+        state.dock.panel = Panel::Timeline;
+        assert!(!state.should_hide_verdicts());
+    }
+}

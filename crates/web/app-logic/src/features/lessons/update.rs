@@ -1,0 +1,329 @@
+//! Handles lesson messages. The lesson worker observes the cluster and decides what the panel
+//! shows.
+
+use std::fmt::Display;
+
+use protocol::lesson::{FromLesson, LessonView, Press, StepState, ToLesson};
+use types::{
+    frame::Frame,
+    id::{RegionId, StoreId},
+};
+
+use crate::{
+    Effect, Model, Overlay,
+    features::side_panel::Panel,
+    session::{notices::PageNotice, setup::SetupError},
+};
+
+/// A user action on lessons.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LessonMsg {
+    /// Opens the list of all lessons.
+    List,
+    /// Opens the lesson at this index in the lesson list.
+    Open(usize),
+    /// Forwards a button press in the lesson panel to the lesson worker.
+    Press(Press),
+}
+
+impl Model {
+    pub(crate) fn update_lesson(&mut self, msg: LessonMsg) -> Vec<Effect> {
+        match msg {
+            LessonMsg::List => {
+                self.overlay = Some(Overlay::Lessons);
+                let mut effects = self.fetch_lessons();
+                effects.extend(self.fetch_tests());
+                effects
+            }
+            LessonMsg::Open(nth) => {
+                let lesson = self.lessons.all().nth(nth);
+                let url = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
+                url.map(Effect::Navigate).into_iter().collect()
+            }
+            LessonMsg::Press(press) => {
+                let answer = match press {
+                    Press::Answer(nth) => self.report_quiz_answer(nth),
+                    _ => None,
+                };
+                let press = Effect::Lesson(Box::new(ToLesson::Press(press)));
+                std::iter::once(press).chain(answer).collect()
+            }
+        }
+    }
+
+    /// Shows an error for a URL parameter whose number, such as a region id or a lesson step, is
+    /// not among the valid `choices`.
+    fn report_invalid_parameter(&mut self, name: &str, number: impl Display, choices: String) {
+        self.notify(PageNotice::Value(SetupError::Choice {
+            name: name.to_owned(),
+            text: number.to_string(),
+            choices,
+        }));
+    }
+
+    /// Shows an error if the region named in the URL does not exist in the cluster.
+    pub(crate) fn validate_url_region(&mut self, frame: &Frame) {
+        let is_known = self.host.is_ready && !frame.regions.is_empty();
+        let requested = self.setup.options.region.filter(|_| is_known);
+        let regions = frame.regions.iter().map(|entry| entry.region.id);
+        let regions: Vec<RegionId> = regions.collect();
+        if let Some(region) = requested.filter(|region| !regions.contains(region)) {
+            self.setup.options.region = None;
+            let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();
+            self.report_invalid_parameter("region", region.get(), choices.join(", "));
+        }
+    }
+
+    pub(crate) fn fetch_lessons(&self) -> Vec<Effect> {
+        match self.lessons.index {
+            Some(_) => Vec::new(),
+            None => vec![Effect::FetchLessons],
+        }
+    }
+
+    /// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
+    /// clusters itself.
+    pub(crate) fn start_lesson(&mut self) -> Vec<Effect> {
+        if !self.shows_lesson() || std::mem::replace(&mut self.lessons.has_started, true) {
+            return Vec::new();
+        }
+        let lesson = self.setup.lesson.clone().unwrap_or_default();
+        let step = self.setup.step;
+        let mut effects = self.fetch_lessons();
+        effects.push(Effect::FetchLesson(lesson, step));
+        effects
+    }
+
+    /// Zooms the timeline to the period since the current leader was elected. Lessons run so slowly
+    /// that the default scale would show only the last few heartbeats.
+    fn zoom_to_last_election(&mut self) {
+        let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
+            return;
+        };
+        if let Some(begin) = self.history.timeline.last_elected_at(frame.region.id, leader.id) {
+            let length = frame.now.since(begin);
+            self.dock.viewport.fit(length + length / 4, self.window.stage.0 * 0.6);
+        }
+    }
+
+    /// Selects the first store mentioned in `text`, so that the inspector has the buttons that the
+    /// reader needs.
+    fn select_mentioned_store(&mut self, text: &str, real_ms: f64) -> Vec<Effect> {
+        let store_of = |word: &str| {
+            let number: u64 = word.strip_prefix('S')?.parse().ok()?;
+            StoreId::try_from(number).ok()
+        };
+        let mut words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
+        let named = words.find_map(store_of);
+        let Some(store) = named.filter(|store| self.stores().contains(store)) else {
+            return Vec::new();
+        };
+        self.inspect_store(store, real_ms)
+    }
+
+    /// Handles a message from the lesson worker.
+    pub(crate) fn on_lesson_message(&mut self, message: FromLesson, real_ms: f64) -> Vec<Effect> {
+        match message {
+            FromLesson::Show(view) => {
+                self.lessons.failure = None;
+                let requested = std::mem::take(&mut self.setup.step);
+                if requested >= view.steps {
+                    self.report_invalid_parameter(
+                        "step",
+                        requested + 1,
+                        format!("1 … {}", view.steps),
+                    );
+                }
+                let previous_step = self.host.step;
+                let mut effects = self.report_lesson_step(&view);
+                if self.host.step.is_some() && self.host.step != previous_step {
+                    effects.extend(self.select_mentioned_store(&view.text.en, real_ms));
+                }
+                let was_preparing = self.is_preparing_step();
+                let stage = |view: &LessonView| {
+                    let is_open = matches!(view.state, StepState::Open { .. });
+                    (view.step, is_open)
+                };
+                let last = self.lessons.open.as_deref().map(stage);
+                let is_new = last.is_some_and(|last| last != stage(&view));
+                self.lessons.has_unseen_step |= is_new && self.dock.panel != Panel::Lesson;
+                let has_moved = last.is_some_and(|(step, _)| step != view.step);
+                self.lessons.open = Some(view);
+                effects.extend(self.update_url().filter(|_| has_moved));
+                if was_preparing && !self.is_preparing_step() {
+                    self.zoom_to_last_election();
+                }
+                return effects;
+            }
+            FromLesson::Tests(tests) => return self.on_tests_loaded(tests),
+            FromLesson::Line { id, result } => match result {
+                Ok(actions) => return self.execute_host_actions(id, actions),
+                Err(reason) => return self.reject_request(id, &reason),
+            },
+            FromLesson::Goal(result) => return self.on_goal_result(&result),
+            FromLesson::Index(index) => self.lessons.index = Some(index),
+            FromLesson::File(file) => return self.on_file_loaded(*file),
+            FromLesson::Playlist(names) => return self.on_playlist_loaded(names),
+            FromLesson::Refused(reason) if self.files.awaited > 0 => {
+                return self.reject_file(reason);
+            }
+            FromLesson::Refused(reason) => {
+                self.lessons.failure = Some(reason);
+                // Open the lesson list, which shows why the test in the URL cannot be played.
+                if self.setup.test.take().is_some() {
+                    self.overlay = Some(Overlay::Lessons);
+                }
+            }
+            // This message was already forwarded to the conductor.
+            FromLesson::Conductor(_) => {}
+        }
+        Vec::new()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use protocol::{
+        DiskKind, FromConductor,
+        lesson::{Chapter, Entry, Index, Text},
+    };
+    use types::frame::RegionFrame;
+
+    use super::*;
+    use crate::{
+        Event,
+        features::{
+            lessons::tests::with_lesson_step,
+            settings::appearance::{Lang, Theme},
+            side_panel::DockMsg,
+        },
+        fixtures::frame,
+        session::setup::Setup,
+    };
+
+    #[test]
+    fn lesson_named_in_url_starts_only_once() {
+        let pairs = [("lesson", "partition"), ("step", "3")];
+        let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
+        let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+        let mut opened = || {
+            let cluster = state.setup.cluster.clone();
+            let message =
+                FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
+            state.update(Event::Conductor(Box::new(message)), 0.0)
+        };
+        let fetch = Effect::FetchLesson("partition".to_owned(), 2);
+        assert_eq!(opened(), [Effect::FetchLessons, fetch]);
+        assert_eq!(opened(), []);
+    }
+
+    #[test]
+    fn unknown_step_and_region_are_reported() {
+        let mut state = with_lesson_step(StepState::Reading);
+        let view = state.lessons.open.clone().expect("a lesson");
+        state.setup.step = 98;
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        state.host.is_ready = true;
+        let mut frame = frame(1_000);
+        frame.regions.push(RegionFrame {
+            region: frame.region.clone(),
+            leader: None,
+            term: frame.stores[0].term,
+            size: None,
+            learners: Vec::new(),
+            joint: None,
+        });
+        for region in [frame.region.id, RegionId::new(4)] {
+            state.setup.options.region = Some(region);
+            state.validate_url_region(&frame);
+        }
+        let named = state.notices.iter().map(|notice| match &notice.what {
+            PageNotice::Value(SetupError::Choice { name, text, .. }) => format!("{name}={text}"),
+            other => panic!("{other:?}"),
+        });
+        assert_eq!(named.collect::<Vec<_>>(), ["step=99", "region=4"]);
+    }
+
+    #[test]
+    fn lesson_opens_by_index() {
+        let text = |en: &str| Text { en: en.to_owned(), zh: String::new() };
+        let entry = |id: &str| Entry {
+            id: id.to_owned(),
+            title: text(id),
+            minutes: 5,
+            reading: text("figure 8"),
+        };
+        let chapter = |id| Chapter { title: text("a subject"), lessons: vec![entry(id)] };
+        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        state.lessons.index = Some(Index {
+            chapters: vec![chapter("partition"), chapter("commit-rule")],
+            paths: Vec::new(),
+        });
+        let url = state.setup.lesson_url(Some("commit-rule"));
+        let open = state.update_lesson(LessonMsg::Open(1));
+        assert_eq!(open, [Effect::Navigate(url)]);
+        assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);
+    }
+
+    #[test]
+    fn timeline_fits_time_since_election() {
+        let mut state = with_lesson_step(StepState::Preparing);
+        let now = Rc::new(frame(3_001_000));
+        state.frame = Some(now);
+        let mut view = state.lessons.open.clone().expect("a lesson");
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        assert!(state.dock.viewport.is_default(), "script is still running");
+        view.state = StepState::Reading;
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        // The leader was elected three seconds ago.
+        let scale = state.dock.viewport.scale(50);
+        assert!(scale * 3.0 < state.window.stage.0, "{scale} pixels per second");
+    }
+
+    #[test]
+    fn new_step_selects_first_mentioned_store() {
+        let mut state = with_lesson_step(StepState::Preparing);
+        state.stage.selected = None;
+        let mut view = state.lessons.open.clone().expect("a lesson");
+        view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        assert_eq!(state.stage.selected.map(StoreId::get), None);
+        view.state = StepState::Reading;
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        assert_eq!(state.stage.selected.map(StoreId::get), Some(2));
+        // The reader may change the selection during the step.
+        state.stage.selected = None;
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        assert_eq!(state.stage.selected, None);
+    }
+
+    #[test]
+    fn new_step_is_flagged_while_lesson_panel_is_hidden() {
+        let is_open = StepState::Open { is_scripted: false, is_late: false };
+        let mut state = with_lesson_step(is_open);
+        let mut view = state.lessons.open.clone().expect("a lesson");
+        state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        assert!(!state.lessons.has_unseen_step);
+        view.step += 1;
+        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        assert!(state.lessons.has_unseen_step);
+        state.update_dock(DockMsg::Panel(Panel::Lesson), 0.0);
+        assert!(!state.lessons.has_unseen_step);
+        view.state = StepState::Reading;
+        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        assert!(!state.lessons.has_unseen_step, "lesson panel is visible");
+    }
+
+    #[test]
+    fn lesson_url_names_separate_lesson_cluster() {
+        let setup = Setup::default();
+        let url = setup.lesson_url(Some("partition"));
+        assert!(url.starts_with("?cluster=lesson"), "{url}");
+        assert!(url.ends_with("&lesson=partition"), "{url}");
+        assert!(!setup.lesson_url(None).contains("lesson"));
+    }
+}

@@ -1,0 +1,162 @@
+//! Commands for the network links between stores. A command targets one direction of a link, both
+//! directions, or all links of a store.
+
+use types::{action::Action, id::StoreId, permission::Permission};
+
+use crate::{
+    Model, Msg, Overlay,
+    cluster::links::{LinkChange, Links, Way},
+    commands::{Definition, DisabledReason, StoreCommand},
+    features::stage::NetworkMsg,
+};
+
+/// A command that targets links.
+pub type LinkCommand = Definition<Links>;
+
+/// The latency of a slow link, in milliseconds.
+const SLOW_LINK_LATENCY: LinkChange = LinkChange::Latency(200);
+/// The loss rate of a lossy link, in thousandths.
+const LOSSY_LINK_LOSS_RATE: LinkChange = LinkChange::Loss(300);
+
+/// The commands in the link menu.
+pub static LINK_COMMANDS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY_LINK, &RESET_LINK];
+
+/// Increases the latency of the links.
+pub static SLOW_LINK: LinkCommand = LinkCommand {
+    id: "slow-link",
+    allowed_by: Some(Permission::Messages),
+    icon: "hourglass",
+    label: "link-slow",
+    ..Definition::new(|state, links| state.msg_for_link_change(links, SLOW_LINK_LATENCY))
+};
+
+/// Makes the links drop a fraction of their messages.
+pub static LOSSY_LINK: LinkCommand = LinkCommand {
+    id: "lossy-link",
+    allowed_by: Some(Permission::Messages),
+    icon: "x",
+    label: "link-lossy",
+    ..Definition::new(|state, links| state.msg_for_link_change(links, LOSSY_LINK_LOSS_RATE))
+};
+
+/// Makes the links one-way by dropping all messages in the reverse direction.
+pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
+    id: "one-way",
+    allowed_by: Some(Permission::Partition),
+    icon: "transfer",
+    label: "link-one-way",
+    ..Definition::new(|state, links| {
+        let lost: Vec<Way> = match links {
+            Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
+            Links::Of(store) => {
+                let ways = state.directed_links(links).into_iter();
+                ways.filter(|(_, to)| *to == store).collect()
+            }
+        };
+        let mut ways = state.blocked_links().to_vec();
+        let new = lost.into_iter().filter(|way| !state.blocked_links().contains(way));
+        ways.extend(new);
+        if ways.len() == state.blocked_links().len() {
+            return Err(DisabledReason::LinkUnchanged);
+        }
+        ways.sort();
+        Ok(Msg::Act(Action::Block { ways }))
+    })
+};
+
+/// Resets the links to the cluster settings.
+pub static RESET_LINK: LinkCommand = LinkCommand {
+    id: "usual-link",
+    allowed_by: Some(Permission::Messages),
+    icon: "heal",
+    label: "link-usual",
+    ..Definition::new(|state, links| match state.link_change_actions(links, None).is_empty() {
+        true => Err(DisabledReason::LinkUnchanged),
+        false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
+    })
+};
+
+/// Opens the menu of all links of a store.
+pub static LINK_MENU: StoreCommand = StoreCommand {
+    id: "links",
+    allowed_by: Some(Permission::Messages),
+    icon: "settings",
+    label: "action-links",
+    ..Definition::new(|state, store| {
+        let (x, y) = state.menu_position(store);
+        Ok(Msg::Open(Overlay::LinkMenu(Links::Of(store), x, y)))
+    })
+};
+
+impl Model {
+    /// Returns the position at which to open a menu for `store`. If a store menu is already open,
+    /// its position is reused. Otherwise, the menu opens at the store's position in the cluster
+    /// diagram.
+    pub(crate) fn menu_position(&self, store: StoreId) -> (f64, f64) {
+        if let Some(Overlay::StoreMenu(_, x, y)) = self.overlay {
+            return (x, y);
+        }
+        let place = self.geometry().place(store);
+        place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
+    }
+
+    fn msg_for_link_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
+        match self.is_link_change_applied(links, change) {
+            true => Err(DisabledReason::LinkUnchanged),
+            false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        id::StoreId,
+        link::{LinkOverride, LinkPlan},
+    };
+
+    use super::*;
+    use crate::{
+        commands::tests::{dispatch_actions, open_page},
+        fixtures::frame,
+    };
+
+    const S1: StoreId = StoreId::new(1);
+    const S2: StoreId = StoreId::new(2);
+
+    #[test]
+    fn link_presets_apply_and_reset() {
+        let mut frame = frame(1_000);
+        let default = LinkPlan::from_settings(&frame.settings);
+        let lossy = LOSSY_LINK_LOSS_RATE.apply_to(default);
+        let (from, to, plan) = (S1, S2, lossy);
+        frame.links = vec![LinkOverride { from, to, plan }];
+        let mut state = open_page(frame);
+        let links = Links::Both(S1, S2);
+        let slow = |from, to, plan| Action::Link {
+            from,
+            to,
+            plan: Some(SLOW_LINK_LATENCY.apply_to(plan)),
+        };
+        let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
+        assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);
+        let again = state.availability(SLOW_LINK.on(links));
+        assert_eq!(again, Err(DisabledReason::LinkUnchanged));
+        let back = dispatch_actions(&mut state, Msg::Run(RESET_LINK.on(Links::One(S1, S2))));
+        let (from, to, plan) = (S1, S2, None);
+        assert_eq!(back, [Action::Link { from, to, plan }]);
+        let of_all = dispatch_actions(&mut state, Msg::Run(LOSSY_LINK.on(Links::Of(S1))));
+        assert_eq!(of_all.len(), 8);
+    }
+
+    #[test]
+    fn one_way_link_blocks_reverse_direction() {
+        let mut state = open_page(frame(1_000));
+        let one_way = Msg::Run(ONE_WAY_LINK.on(Links::One(S1, S2)));
+        let ways = vec![(S2, S1)];
+        assert_eq!(dispatch_actions(&mut state, one_way.clone()), [Action::Block { ways }]);
+        assert_eq!(dispatch_actions(&mut state, one_way), []);
+        let default = Msg::Run(RESET_LINK.on(Links::One(S1, S2)));
+        assert_eq!(dispatch_actions(&mut state, default), [Action::Block { ways: vec![] }]);
+    }
+}

@@ -1,0 +1,12 @@
+//! The commands that change the cluster.
+
+pub mod link;
+pub mod merge;
+pub mod network;
+pub mod recovery;
+pub mod region;
+#[cfg(test)]
+pub(crate) mod region_tests;
+pub mod scheduler;
+pub mod store;
+pub mod voters;

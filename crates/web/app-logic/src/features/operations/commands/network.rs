@@ -1,0 +1,129 @@
+//! Network commands: partitions and blocked links.
+
+use types::{action::Action, id::StoreId, permission::Permission};
+
+use crate::{
+    Model, Msg,
+    commands::{Definition, DisabledReason, Group, LINK_MENU, StoreCommand, Toggled},
+    features::stage::{NetworkMsg, Tool},
+};
+
+/// The commands for a store's links.
+pub static LINKS: Group = Group {
+    icon: "partition",
+    label: "group-links",
+    commands: &[&LINK_MENU, &DROP_OUTGOING, &DROP_INCOMING],
+};
+
+/// Toggles the partition tool.
+pub static PARTITION: Definition = Definition {
+    id: "partition",
+    allowed_by: Some(Permission::Partition),
+    icon: "partition",
+    label: "tool-partition",
+    shortcut: "P",
+    ..Definition::new(|state, ()| {
+        let tool = match state.stage.partition.tool {
+            Tool::Partition => Tool::Select,
+            Tool::Select | Tool::Voters => Tool::Partition,
+        };
+        Ok(Msg::Network(NetworkMsg::SelectTool(tool)))
+    })
+};
+
+/// Removes every partition and unblocks every link.
+pub static HEAL: Definition = Definition {
+    id: "heal",
+    allowed_by: Some(Permission::Partition),
+    icon: "heal",
+    label: "tool-heal",
+    shortcut: "H",
+    ..Definition::new(|state, ()| match state.is_partitioned() {
+        true => Ok(Msg::Network(NetworkMsg::Heal)),
+        false => Err(DisabledReason::NoPartition),
+    })
+};
+
+/// Blocks every link of the scheduler, or unblocks them.
+pub static ISOLATE_SCHEDULER: Definition = Definition {
+    id: "cut-scheduler",
+    allowed_by: Some(Permission::Partition),
+    icon: "partition",
+    label: "action-cut-scheduler",
+    toggled: Some(Toggled {
+        when: |state, ()| state.is_scheduler_isolated(),
+        id: "cut-scheduler",
+        icon: "heal",
+        label: "action-join-scheduler",
+    }),
+    ..Definition::new(|state, ()| match state.scheduler_status() {
+        None => Err(DisabledReason::NoScheduler),
+        Some(_) => Ok(Msg::Act(state.toggle_scheduler_links_action())),
+    })
+};
+
+/// Isolates a store by blocking its links to all other stores.
+pub static ISOLATE: StoreCommand = StoreCommand {
+    id: "isolate",
+    allowed_by: Some(Permission::Partition),
+    icon: "partition",
+    label: "action-isolate",
+    shortcut: "X",
+    ..Definition::new(|state, store| match state.split_partition_groups(|other| *other == store) {
+        Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+        None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
+        None => Err(DisabledReason::AlreadyIsolated),
+    })
+};
+
+/// Drops all outgoing messages of a store. Incoming messages are unaffected.
+pub static DROP_OUTGOING: StoreCommand = StoreCommand {
+    id: "mute",
+    allowed_by: Some(Permission::Partition),
+    icon: "mute",
+    label: "action-mute",
+    ..Definition::new(|state, store| {
+        Ok(Msg::Act(state.block_links_action(|from, _| from == store)))
+    })
+};
+
+/// Drops all incoming messages of a store. Outgoing messages are unaffected.
+pub static DROP_INCOMING: StoreCommand = StoreCommand {
+    id: "deafen",
+    allowed_by: Some(Permission::Partition),
+    icon: "deaf",
+    label: "action-deafen",
+    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links_action(|_, to| to == store))))
+};
+
+impl Model {
+    /// Returns the action that blocks every link between stores for which `predicate(from, to)` is
+    /// true. Links that are already blocked stay blocked.
+    pub(crate) fn block_links_action(
+        &self,
+        predicate: impl Fn(StoreId, StoreId) -> bool,
+    ) -> Action {
+        let stores = self.stores();
+        let mut ways = self.blocked_links().to_vec();
+        for &from in &stores {
+            let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
+            ways.extend(others.map(|to| (from, *to)));
+        }
+        ways.sort();
+        ways.dedup();
+        Action::Block { ways }
+    }
+
+    /// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
+    /// are unaffected.
+    fn toggle_scheduler_links_action(&self) -> Action {
+        let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
+        let mut ways = self.blocked_links().to_vec();
+        ways.retain(|way| !is_scheduler_link(way));
+        if !self.is_scheduler_isolated() {
+            ways.extend(self.scheduler_links());
+        }
+        ways.sort();
+        Action::Block { ways }
+    }
+}

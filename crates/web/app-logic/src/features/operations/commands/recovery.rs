@@ -1,0 +1,148 @@
+//! Unsafe recovery, and the warning before an action makes it necessary.
+
+use types::{action::Action, permission::Permission, recovery::Outage};
+
+use crate::{
+    Model, Msg,
+    commands::{CORRUPT_ROW, Command, Definition, DisabledReason, REMOVE_STORE, WIPE},
+    text::Message,
+};
+
+/// The locale key of the prompt for a command that destroys a quorum permanently.
+pub(crate) const QUORUM_WARNING: &str = "confirm-quorum-loss";
+
+/// Forces a new configuration on a region that has lost its quorum.
+pub static RECOVER: Definition = Definition {
+    id: "recover",
+    allowed_by: Some(Permission::Regions),
+    icon: "warn",
+    label: "region-recover",
+    question: Some("confirm-recover"),
+    ..Definition::new(|state, ()| {
+        let outage = state.outage().ok_or(DisabledReason::HasQuorum)?;
+        state.ensure_membership_can_change()?;
+        outage.survivor.ok_or(DisabledReason::NoSurvivor)?;
+        Ok(Msg::Act(Action::Recover { region: outage.region }))
+    })
+};
+
+impl Model {
+    /// The outage to recover next: a recoverable one, preferably permanent, preferably of the shown
+    /// region.
+    #[must_use]
+    pub fn outage(&self) -> Option<&Outage> {
+        let frame = self.frame.as_deref()?;
+        let rank =
+            |it: &&Outage| (it.survivor.is_some(), it.is_permanent, it.region == frame.region.id);
+        frame.recovery.outages.iter().rev().max_by_key(rank)
+    }
+
+    /// The confirmation prompt for `command`, if it would destroy a quorum permanently.
+    #[must_use]
+    pub fn quorum_warning(&self, command: Command) -> Option<Message> {
+        let destructive = [WIPE.id, CORRUPT_ROW.id, REMOVE_STORE.id];
+        let store = command.store().filter(|_| destructive.contains(&command.id()))?;
+        let critical = self.frame.as_ref()?.recovery.critical.iter();
+        let regions = critical.filter(|(it, _)| *it == store);
+        let regions: Vec<String> = regions.map(|(_, region)| region.to_string()).collect();
+        let warning = Message::new(QUORUM_WARNING).with("store", store.to_string());
+        (!regions.is_empty()).then(|| warning.with("regions", regions.join(", ")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        frame::ProcessStatus,
+        id::{ClientId, RegionId, StoreId},
+        recovery::{RecoveryFrame, RecoveryReport, Writes},
+        store::{self, Request, RequestId},
+    };
+
+    use super::*;
+    use crate::{
+        Event, Overlay, commands::tests::open_page, fixtures::frame, model::page::PageMsg,
+        text::english,
+    };
+
+    const R1: RegionId = RegionId::new(1);
+    const S1: StoreId = StoreId::new(1);
+    const S2: StoreId = StoreId::new(2);
+
+    fn page(recovery: RecoveryFrame) -> Model {
+        let mut frame = frame(1);
+        frame.stores[0].status = ProcessStatus::Crashed;
+        frame.stores[1].status = ProcessStatus::Crashed;
+        frame.recovery = recovery;
+        open_page(frame)
+    }
+
+    fn page_with_outage(is_permanent: bool, survivor: Option<StoreId>) -> Model {
+        let outages = vec![Outage { region: R1, is_permanent, missing: vec![S1, S2], survivor }];
+        page(RecoveryFrame { outages, ..RecoveryFrame::default() })
+    }
+
+    fn text(messages: &[Message]) -> String {
+        let locale = english();
+        messages.iter().map(|it| locale.translate(it)).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn destroying_a_needed_disk_asks_for_confirmation() {
+        let state = page(RecoveryFrame { critical: vec![(S1, R1)], ..RecoveryFrame::default() });
+        for command in [CORRUPT_ROW.on(S1), WIPE.on(S1)] {
+            assert_eq!(state.availability(command), Ok(Msg::Open(Overlay::Confirm(command))));
+            let warning = text(&[state.quorum_warning(command).expect("no warning")]);
+            assert!(warning.contains("S1") && warning.contains("R1"), "{warning}");
+        }
+        assert!(matches!(state.availability(CORRUPT_ROW.on(S2)), Ok(Msg::Act(_))));
+        assert_eq!(state.quorum_warning(crate::commands::START.on(S1)), None);
+    }
+
+    #[test]
+    fn recovery_needs_an_outage_and_a_survivor() {
+        let recover = |state: Model| state.msg_after_confirmation(RECOVER.command());
+        assert_eq!(recover(page(RecoveryFrame::default())), Err(DisabledReason::HasQuorum));
+        assert_eq!(recover(page_with_outage(true, None)), Err(DisabledReason::NoSurvivor));
+        let expected = Msg::Act(Action::Recover { region: R1 });
+        assert_eq!(recover(page_with_outage(false, Some(StoreId::new(3)))), Ok(expected));
+    }
+
+    #[test]
+    fn voters_cannot_change_to_corrupt_stores() {
+        let mut frame = frame(1);
+        frame.stores[2].role = types::raft::Role::Leader;
+        frame.recovery.corrupt = vec![S1];
+        let mut state = open_page(frame);
+        state.stage.partition.voters.extend([S1, S2]);
+        assert_eq!(state.change_voters_action(), Err(DisabledReason::VotersGone));
+    }
+
+    #[test]
+    fn outage_says_whether_a_restart_helps() {
+        let describe = |is_permanent| text(&page_with_outage(is_permanent, None).outage_text());
+        assert!(describe(true).contains("cannot recover by itself"));
+        assert!(describe(true).contains("S1, S2"));
+        assert!(describe(false).contains("Restart"));
+    }
+
+    #[test]
+    fn report_counts_unlisted_writes_until_dismissed() {
+        let request = Request {
+            id: RequestId { client: ClientId::new(1), seq: 1 },
+            region: R1,
+            epoch: store::RegionEpoch::default(),
+            command: store::Command::put("k", "v"),
+            session: None,
+        };
+        let lost = Writes { count: 30, listed: vec![request] };
+        let reports = vec![RecoveryReport { lost, rival: Some(S2), ..RecoveryReport::default() }];
+        let mut state = page(RecoveryFrame { reports, ..RecoveryFrame::default() });
+        let shown = text(&state.recovery_texts()[0]);
+        for part in ["lost: 30", "put k = v", "29", "Split brain", "may be incomplete"] {
+            assert!(shown.contains(part), "{part}: {shown}");
+        }
+        state.update(Event::Msg(PageMsg::DismissRecovery.into()), 0.0);
+        assert!(state.recovery_texts().is_empty());
+    }
+}

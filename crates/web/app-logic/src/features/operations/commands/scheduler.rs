@@ -1,0 +1,165 @@
+//! Commands for the scheduler, which moves replicas and leaders.
+
+use types::{
+    action::Action, frame::StoreFrame, id::StoreId, permission::Permission,
+    scheduler::OperatorRequest, settings::Settings, store::Region,
+};
+
+use crate::{
+    Model, Msg,
+    cluster::is_alive,
+    commands::{Definition, DisabledReason, ISOLATE_SCHEDULER, StoreCommand, Toggled},
+    features::{inspector::StoreMsg, settings::ClusterMsg},
+};
+
+/// The scheduler's menu.
+pub static SCHEDULER_COMMANDS: &[&Definition] =
+    &[&TOGGLE_SCHEDULER, &ISOLATE_SCHEDULER, &BALANCE, &REPAIR];
+
+/// The scheduler considers an unresponsive store down after this many virtual milliseconds.
+const STORE_DOWN_TIMEOUT_MS: u64 = 10_000;
+
+/// Crashes the scheduler if it is running, or restarts it if it is down.
+pub static TOGGLE_SCHEDULER: Definition = Definition {
+    id: "scheduler-power",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-scheduler",
+    toggled: Some(Toggled {
+        when: |state, ()| !state.scheduler_status().is_some_and(is_alive),
+        id: "scheduler-power",
+        icon: "restart",
+        label: "action-start-scheduler",
+    }),
+    ..Definition::new(|state, ()| match state.scheduler_status() {
+        None => Err(DisabledReason::NoScheduler),
+        Some(_) => Ok(Msg::Store(StoreMsg::CrashOrStart(StoreId::SCHEDULER))),
+    })
+};
+
+/// Turns balancing of regions and leaders on or off.
+pub static BALANCE: Definition = Definition {
+    id: "balance",
+    allowed_by: Some(Permission::Settings),
+    icon: "balance",
+    label: "action-balance-on",
+    shortcut: "B",
+    toggled: Some(Toggled {
+        when: |state, ()| is_balancing(state),
+        id: "balance",
+        icon: "balance",
+        label: "action-balance-off",
+    }),
+    ..Definition::new(|state, ()| {
+        state.ensure_scheduler_up()?;
+        let on = u64::from(!is_balancing(state));
+        Ok(change_settings_msg([("balance_region", on), ("balance_leader", on)]))
+    })
+};
+
+/// Turns the replacement of lost replicas on or off.
+///
+/// TiKV's scheduler (PD) waits 30 minutes before it considers a store down. That is too long for a
+/// demonstration, so this command sets a short timeout unless the user has configured one.
+pub static REPAIR: Definition = Definition {
+    id: "repair",
+    allowed_by: Some(Permission::Settings),
+    icon: "heal",
+    label: "action-repair-on",
+    toggled: Some(Toggled {
+        when: |state, ()| state.settings().repair,
+        id: "repair",
+        icon: "heal",
+        label: "action-repair-off",
+    }),
+    ..Definition::new(|state, ()| {
+        state.ensure_scheduler_up()?;
+        let settings = state.settings();
+        if settings.repair {
+            return Ok(change_settings_msg([("repair", 0)]));
+        }
+        Ok(match settings.store_down_ms == Settings::default().store_down_ms {
+            true => change_settings_msg([("store_down_ms", STORE_DOWN_TIMEOUT_MS), ("repair", 1)]),
+            false => change_settings_msg([("repair", 1)]),
+        })
+    })
+};
+
+/// Cancels the scheduler's operator for the region that is shown.
+pub static CANCEL_OPERATOR: Definition = Definition {
+    id: "cancel",
+    allowed_by: Some(Permission::Regions),
+    icon: "x",
+    label: "region-cancel",
+    ..Definition::new(|state, ()| {
+        let region = state.region().ok_or(DisabledReason::NotOpen)?.id;
+        state.ensure_scheduler_up()?;
+        Ok(operator_msg(OperatorRequest::Cancel { region }))
+    })
+};
+
+/// Makes the scheduler move every replica away from a store.
+pub static DRAIN_STORE: StoreCommand = StoreCommand {
+    id: "empty",
+    allowed_by: Some(Permission::Regions),
+    icon: "download",
+    label: "action-empty",
+    ..Definition::new(|state, store| {
+        state.ensure_drainable(store)?;
+        Ok(operator_msg(OperatorRequest::TakeOffline { store }))
+    })
+};
+
+/// Lets the scheduler use a drained store again.
+pub static UNDRAIN_STORE: StoreCommand = StoreCommand {
+    id: "reuse",
+    allowed_by: Some(Permission::Regions),
+    icon: "check",
+    label: "action-reuse",
+    ..Definition::new(|state, store| {
+        state.ensure_scheduler_up()?;
+        Ok(operator_msg(OperatorRequest::BringOnline { store }))
+    })
+};
+
+fn is_balancing(state: &Model) -> bool {
+    let settings = state.settings();
+    settings.balance_region || settings.balance_leader
+}
+
+fn change_settings_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
+    Msg::Cluster(ClusterMsg::Set(settings.to_vec()))
+}
+
+fn operator_msg(request: OperatorRequest) -> Msg {
+    Msg::Act(Action::Operator { request })
+}
+
+impl Model {
+    /// Checks that `store` can be drained: each of its replicas must either be movable to another
+    /// store or exceed its region's replica target.
+    fn ensure_drainable(&self, store: StoreId) -> Result<(), DisabledReason> {
+        self.ensure_scheduler_up()?;
+        self.ensure_membership_can_change()?;
+        if !self.settings().repair {
+            return Err(DisabledReason::NoRepair);
+        }
+        let frame = self.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
+        let max_replicas = frame.settings.scheduler_options().max_replicas;
+        let is_target = |other: &StoreFrame| {
+            other.id != store
+                && is_alive(&other.status)
+                && !self.requests.draining.contains(&other.id)
+        };
+        let is_stuck = |region: &Region| {
+            let mut others = frame.stores.iter().filter(|other| is_target(other));
+            region.peer_on(store).is_some()
+                && region.peers.len() as u64 <= max_replicas
+                && others.all(|other| region.peer_on(other.id).is_some())
+        };
+        match frame.regions.iter().any(|other| is_stuck(&other.region)) {
+            true => Err(DisabledReason::NoTargetStore),
+            false => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,316 @@
+//! Commands for a store's process and disk.
+
+use types::{
+    action::{Action, CrashMoment, Identity},
+    frame::ProcessStatus,
+    id::StoreId,
+    permission::Permission,
+    time::ClockRate,
+};
+
+use crate::{
+    Model, Msg,
+    commands::{
+        DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Toggled, UNDRAIN_STORE,
+    },
+    features::inspector::{StoreMsg, Tab},
+};
+
+/// A command that targets a store.
+pub type StoreCommand = Definition<StoreId>;
+
+/// The most common commands, shown at the top of a store's menu.
+pub static COMMON_COMMANDS: &[&StoreCommand] = &[&PAUSE, &CRASH, &START, &ISOLATE];
+
+/// The commands that take an argument, such as a target store or a bug. A store's menu lists the
+/// possible values inline.
+pub(crate) static COMMANDS_WITH_ARGUMENT: &[&StoreCommand] =
+    &[&crate::commands::MOVE_PEER, &INJECT_BUG];
+
+/// The commands that schedule a crash at a critical point.
+pub static SCHEDULED_CRASHES: Group = Group {
+    icon: "power",
+    label: "group-crash-later",
+    commands: &[&CRASH_BEFORE_VOTE, &CRASH_AFTER_APPEND, &CRASH_IN_SNAPSHOT, &CANCEL_CRASH],
+};
+/// The commands for a store's disk.
+pub static DISK: Group = Group {
+    icon: "disk",
+    label: "group-disk",
+    commands: &[&SHOW_DISK, &FILL_DISK, &STALL_DISK, &CORRUPT_ROW, &WIPE],
+};
+
+/// The commands for a store's clock.
+pub static CLOCK: Group =
+    Group { icon: "hourglass", label: "group-clock", commands: &[&SLOW_CLOCK, &FAST_CLOCK] };
+
+/// The commands that take a store out of the cluster.
+pub static REMOVAL: Group = Group {
+    icon: "power",
+    label: "group-machine",
+    commands: &[&DRAIN_STORE, &UNDRAIN_STORE, &REMOVE_STORE],
+};
+
+/// Crashes a store by killing its process.
+pub static CRASH: StoreCommand = StoreCommand {
+    id: "crash",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash",
+    done: "done-crash",
+    shortcut: "K",
+    ..Definition::new(|state, store| match state.is_down(store) {
+        true => Err(DisabledReason::Down),
+        false => Ok(Msg::Act(Action::Crash { store })),
+    })
+};
+
+/// Crashes a store after it votes but before the vote is persisted.
+pub static CRASH_BEFORE_VOTE: StoreCommand = StoreCommand {
+    id: "crash-before-vote",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-before-vote",
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::BeforeVote))
+    })
+};
+
+/// Crashes a store after it persists new entries but before it learns that they are committed.
+pub static CRASH_AFTER_APPEND: StoreCommand = StoreCommand {
+    id: "crash-after-append",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-after-append",
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::AfterAppend))
+    })
+};
+
+/// Crashes a store halfway through installing a snapshot.
+pub static CRASH_IN_SNAPSHOT: StoreCommand = StoreCommand {
+    id: "crash-in-snapshot",
+    allowed_by: Some(Permission::Crash),
+    icon: "power",
+    label: "action-crash-in-snapshot",
+    ..Definition::new(|state, store| {
+        schedule_crash_msg(state, store, Some(CrashMoment::InSnapshot))
+    })
+};
+
+/// Cancels a scheduled crash.
+pub static CANCEL_CRASH: StoreCommand = StoreCommand {
+    id: "cancel-crash",
+    allowed_by: Some(Permission::Crash),
+    icon: "x",
+    label: "action-cancel-crash",
+    ..Definition::new(|state, store| schedule_crash_msg(state, store, None))
+};
+
+/// Starts a store from its disk.
+pub static START: StoreCommand = StoreCommand {
+    id: "start",
+    allowed_by: Some(Permission::Restart),
+    icon: "restart",
+    label: "action-start",
+    done: "done-start",
+    shortcut: "R",
+    ..Definition::new(|state, store| {
+        state.ensure_down(store)?;
+        Ok(Msg::Act(Action::Start { store }))
+    })
+};
+
+/// Pauses a store's process, or resumes it.
+pub static PAUSE: StoreCommand = StoreCommand {
+    id: "pause",
+    allowed_by: Some(Permission::Pause),
+    icon: "pause",
+    label: "action-pause",
+    done: "done-pause",
+    shortcut: "Z",
+    toggled: Some(Toggled { when: is_paused, id: "pause", icon: "play", label: "action-resume" }),
+    ..Definition::new(|state, store| {
+        state.ensure_up(store)?;
+        Ok(Msg::Act(match is_paused(state, store) {
+            true => Action::Resume { store },
+            false => Action::Pause { store },
+        }))
+    })
+};
+
+/// Shows the rows on a store's disk.
+pub static SHOW_DISK: StoreCommand = StoreCommand {
+    id: "inspect",
+    icon: "read",
+    label: "action-rows",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Storage))))
+};
+
+/// Shows the list of bugs that can be injected into a store.
+pub static INJECT_BUG: StoreCommand = StoreCommand {
+    id: "inject-bug",
+    allowed_by: Some(Permission::Bugs),
+    icon: "shield",
+    label: "action-inject-bug",
+    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Store))))
+};
+
+/// Fills a store's disk, or frees space again.
+pub static FILL_DISK: StoreCommand = StoreCommand {
+    id: "fill-disk",
+    allowed_by: Some(Permission::Disks),
+    icon: "disk",
+    label: "action-fill-disk",
+    toggled: Some(Toggled {
+        when: is_disk_full,
+        id: "fill-disk",
+        icon: "disk",
+        label: "action-make-room",
+    }),
+    ..Definition::new(|state, store| {
+        let full = !is_disk_full(state, store);
+        Ok(Msg::Act(Action::FillDisk { store, full }))
+    })
+};
+
+/// Stalls a store's disk for a few seconds.
+pub static STALL_DISK: StoreCommand = StoreCommand {
+    id: "stall-disk",
+    allowed_by: Some(Permission::Disks),
+    icon: "hourglass",
+    label: "action-stall-disk",
+    done: "done-stall-disk",
+    ..Definition::new(|state, store| {
+        state.ensure_up(store)?;
+        Ok(Msg::Act(Action::StallDisk { store }))
+    })
+};
+
+/// Toggles a store's clock between half and normal speed.
+pub static SLOW_CLOCK: StoreCommand = StoreCommand {
+    id: "slow-clock",
+    allowed_by: Some(Permission::Settings),
+    icon: "hourglass",
+    label: "action-slow-clock",
+    toggled: Some(Toggled {
+        when: |state, store| has_clock_rate(state, store, ClockRate::HALF),
+        id: "slow-clock",
+        icon: "hourglass",
+        label: "action-true-clock",
+    }),
+    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::HALF)))
+};
+
+/// Toggles a store's clock between double and normal speed.
+pub static FAST_CLOCK: StoreCommand = StoreCommand {
+    id: "fast-clock",
+    allowed_by: Some(Permission::Settings),
+    icon: "hourglass",
+    label: "action-fast-clock",
+    toggled: Some(Toggled {
+        when: |state, store| has_clock_rate(state, store, ClockRate::DOUBLE),
+        id: "fast-clock",
+        icon: "hourglass",
+        label: "action-true-clock",
+    }),
+    ..Definition::new(|state, store| Ok(toggle_clock_rate_msg(state, store, ClockRate::DOUBLE)))
+};
+
+/// Flips a bit in the disk row that holds a store's last log entry.
+pub static CORRUPT_ROW: StoreCommand = StoreCommand {
+    id: "corrupt-row",
+    allowed_by: Some(Permission::Disks),
+    icon: "bolt",
+    label: "action-corrupt-row",
+    done: "done-corrupt-row",
+    ..Definition::new(|state, store| {
+        state.ensure_down(store)?;
+        let frame = state.store(store).ok_or(DisabledReason::NotOpen)?;
+        let nth = frame.last.index.get();
+        Ok(Msg::Act(Action::CorruptRow { store, nth }))
+    })
+};
+
+/// Deletes everything on a store's disk. The store then restarts with a new ID.
+pub static WIPE: StoreCommand = StoreCommand {
+    id: "wipe",
+    allowed_by: Some(Permission::Disks),
+    icon: "wipe",
+    label: "action-wipe",
+    done: "done-wipe",
+    question: Some("confirm-wipe"),
+    ..Definition::new(|state, store| {
+        state.ensure_down(store)?;
+        let identity = Identity::New;
+        Ok(Msg::Act(Action::Wipe { store, identity }))
+    })
+};
+
+/// Removes a store that holds no replica.
+pub static REMOVE_STORE: StoreCommand = StoreCommand {
+    id: "remove-store",
+    allowed_by: Some(Permission::Stores),
+    icon: "x",
+    label: "action-remove-store",
+    done: "done-remove-store",
+    question: Some("confirm-remove-store"),
+    ..Definition::new(|state, store| {
+        if state.stores().len() < 2 {
+            return Err(DisabledReason::LastStore);
+        }
+        // Check region membership rather than the peers that the store reports. A store that is
+        // down may still have removed peers, and after a reload it has not reported any peers yet.
+        let mut regions = state.frame.iter().flat_map(|frame| &frame.regions);
+        if state.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
+            state.ensure_membership_can_change()?;
+            return Err(DisabledReason::HoldsPeers);
+        }
+        Ok(Msg::Act(Action::RemoveStore { store }))
+    })
+};
+
+fn schedule_crash_msg(
+    state: &Model,
+    store: StoreId,
+    moment: Option<CrashMoment>,
+) -> Result<Msg, DisabledReason> {
+    let planned = state.store(store).and_then(|store| store.crashes_at);
+    match (planned == moment, moment) {
+        (true, Some(_)) => Err(DisabledReason::CrashPlanned),
+        (true, None) => Err(DisabledReason::NoCrashPlanned),
+        (false, _) => Ok(Msg::Act(Action::CrashAt { store, moment })),
+    }
+}
+
+fn is_paused(state: &Model, store: StoreId) -> bool {
+    state.process_state(store) == Some(ProcessStatus::Paused)
+}
+
+fn is_disk_full(state: &Model, store: StoreId) -> bool {
+    state.store(store).is_some_and(|store| store.disk_full)
+}
+
+fn has_clock_rate(state: &Model, store: StoreId, rate: ClockRate) -> bool {
+    state.store(store).is_some_and(|store| store.clock_rate == rate)
+}
+
+/// Sets a store's clock to `rate`, or back to normal if it already has that rate.
+fn toggle_clock_rate_msg(state: &Model, store: StoreId, rate: ClockRate) -> Msg {
+    let rate = match has_clock_rate(state, store, rate) {
+        true => ClockRate::NORMAL,
+        false => rate,
+    };
+    Msg::Act(Action::Drift { store, rate })
+}
+
+impl Model {
+    fn ensure_down(&self, store: StoreId) -> Result<(), DisabledReason> {
+        match self.process_state(store) {
+            Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => Ok(()),
+            Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),
+            _ => Err(DisabledReason::Up),
+        }
+    }
+}

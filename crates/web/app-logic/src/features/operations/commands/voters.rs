@@ -1,0 +1,221 @@
+//! The command that changes several voters at once using joint consensus. The user selects the new
+//! voters in the cluster diagram.
+
+use types::{action::Action, id::StoreId, permission::Permission, store::AdminCommand};
+
+use crate::{
+    Model, Msg,
+    commands::{Definition, DisabledReason},
+    features::{
+        operations::commands::region::admin_action,
+        stage::{NetworkMsg, Tool},
+    },
+};
+
+/// Toggles the tool with which the user selects new voters for the displayed region.
+pub static CHANGE_VOTERS: Definition = Definition {
+    id: "voters",
+    allowed_by: Some(Permission::Regions),
+    icon: "vote",
+    label: "region-voters-change",
+    shortcut: "J",
+    ..Definition::new(|state, ()| {
+        let tool = match state.stage.partition.tool {
+            Tool::Voters => Tool::Select,
+            Tool::Select | Tool::Partition => {
+                state.ensure_voters_can_change()?;
+                Tool::Voters
+            }
+        };
+        Ok(Msg::Network(NetworkMsg::SelectTool(tool)))
+    })
+};
+
+impl Model {
+    fn ensure_voters_can_change(&self) -> Result<StoreId, DisabledReason> {
+        self.ensure_membership_can_change()?;
+        match self.joint() {
+            Some(_) => Err(DisabledReason::Changing),
+            None => self.region_leader(),
+        }
+    }
+
+    /// The action that makes the selected stores the voters.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the leader would reject the change or could not complete it.
+    pub fn change_voters_action(&self) -> Result<Action, DisabledReason> {
+        let leader = self.ensure_voters_can_change()?;
+        let chosen: Vec<StoreId> = self.stage.partition.voters.iter().copied().collect();
+        let old = self.voting_stores();
+        if chosen.is_empty() {
+            return Err(DisabledReason::NoVoters);
+        }
+        if chosen == old {
+            return Err(DisabledReason::SameVoters);
+        }
+        if !self.has_quorum(&self.stores()) {
+            return Err(DisabledReason::NoQuorum);
+        }
+        // The region could neither complete nor revert a change to voters that cannot start.
+        let corrupt = self.frame.iter().flat_map(|frame| &frame.recovery.corrupt);
+        if 2 * corrupt.filter(|store| chosen.contains(store)).count() >= chosen.len() {
+            return Err(DisabledReason::VotersGone);
+        }
+        let remaining: Vec<StoreId> =
+            old.into_iter().filter(|store| chosen.contains(store)).collect();
+        if !remaining.is_empty() {
+            self.ensure_majority_running(&remaining)?;
+        }
+        let region = self.shown_region()?;
+        let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
+        if needs_ids && self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
+            return Err(DisabledReason::SchedulerDown);
+        }
+        let (region, command) = (region.id, AdminCommand::ChangeVoters { voters: chosen });
+        Ok(admin_action(leader, region, command))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{Run, ToConductor};
+    use types::{
+        frame::{Frame, Members, ProcessStatus, RegionFrame},
+        joint::JointVoters,
+        raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
+        until::UntilEvent,
+    };
+
+    use super::*;
+    use crate::{
+        Effect, Event,
+        cluster::voters::JointSubject,
+        commands::{
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
+        },
+        features::glossary::CommitStatus,
+        fixtures::frame,
+    };
+
+    const fn store_ids<const N: usize>(ids: [u64; N]) -> [StoreId; N] {
+        let mut stores = [StoreId::ZERO; N];
+        let mut at = 0;
+        while at < N {
+            stores[at] = StoreId::new(ids[at]);
+            at += 1;
+        }
+        stores
+    }
+
+    /// Builds a frame with five stores. The region has peers on the first three, or on all five if
+    /// `joint` is given.
+    fn frame_with_three_voters(joint: Option<JointVoters>) -> Frame {
+        let mut frame = frame(1_000);
+        if joint.is_none() {
+            frame.region.peers.truncate(3);
+        }
+        frame.stores[0].members = Some(Members { joint: joint.clone(), ..Members::default() });
+        frame.regions = vec![RegionFrame {
+            region: frame.region.clone(),
+            leader: Some(StoreId::new(1)),
+            term: Term::new(6),
+            size: None,
+            learners: Vec::new(),
+            joint,
+        }];
+        frame
+    }
+
+    fn press_key(state: &mut Model, key: &str) -> Vec<Effect> {
+        let press = KeyPress {
+            key: key.to_owned(),
+            modified: false,
+            alt: false,
+            held: false,
+            focus: Focus::Page,
+        };
+        let msg = msg_for_key(&press, state);
+        msg.map_or_else(Vec::new, |msg| state.update(Event::Msg(msg), 0.0))
+    }
+
+    #[test]
+    fn voter_change_by_keyboard_pauses_in_joint_config() {
+        let mut state = open_page(frame_with_three_voters(None));
+        press_key(&mut state, "j");
+        assert_eq!(state.change_voters_action(), Err(DisabledReason::SameVoters));
+        for key in ["1", "2", "4", "5"] {
+            press_key(&mut state, key);
+        }
+        let Ok(Action::Admin { store, request }) = state.change_voters_action() else {
+            panic!("voter change should be available")
+        };
+        let voters = store_ids([3, 4, 5]).into();
+        assert_eq!(store.get(), 1);
+        assert_eq!(request.command, AdminCommand::ChangeVoters { voters });
+        let effects = press_key(&mut state, "Enter");
+        let pauses = |effect: &Effect| match effect {
+            Effect::Send(message) => matches!(&**message,
+                ToConductor::Run(Run::Until(until)) if until.event == UntilEvent::Members),
+            _ => false,
+        };
+        assert!(effects.iter().any(pauses), "{effects:?}");
+        assert_eq!(state.stage.partition.tool, Tool::Select);
+    }
+
+    #[test]
+    fn invalid_voter_change_reports_reason() {
+        let chosen = |frame: Frame, voters: &[u64]| {
+            let mut state = open_page(frame);
+            let voters = voters.iter().copied().map(StoreId::new);
+            state.stage.partition.voters = voters.collect();
+            state.change_voters_action().err()
+        };
+        let whole = frame_with_three_voters(None);
+        assert_eq!(chosen(whole.clone(), &[4, 5]), None);
+        assert_eq!(chosen(whole.clone(), &[]), Some(DisabledReason::NoVoters));
+        let mut down = whole.clone();
+        down.stores[2].status = ProcessStatus::Crashed;
+        assert_eq!(chosen(down.clone(), &[1, 4]), None);
+        assert_eq!(chosen(down, &[3, 4]), Some(DisabledReason::TooFewLeft));
+        let [old, new] = [store_ids([1, 2, 3]), store_ids([3, 4, 5])].map(Vec::from);
+        let joint = frame_with_three_voters(Some(JointVoters { old, new }));
+        assert_eq!(chosen(joint, &[1]), Some(DisabledReason::Changing));
+    }
+
+    #[test]
+    fn joint_config_requires_both_majorities() {
+        let [old, new] = [store_ids([1, 2, 3]), store_ids([3, 4, 5])].map(Vec::from);
+        let mut frame = frame_with_three_voters(Some(JointVoters { old, new }));
+        let entry = |index| EntryBrief {
+            index: LogIndex::new(index),
+            term: Term::new(6),
+            kind: EntryKind::Normal,
+        };
+        for store in &mut frame.stores {
+            let last = if store.id.get() < 4 { 8 } else { 7 };
+            store.entries = (6..=last).map(entry).collect();
+            store.last = LogPosition { index: LogIndex::new(last), term: Term::new(6) };
+            (store.durable, store.commit) = (LogIndex::new(last), LogIndex::new(7));
+        }
+        let state = open_page(frame);
+        for (group, has) in [
+            (&store_ids([1, 2, 3])[..], false),
+            (&store_ids([3, 4, 5]), false),
+            (&store_ids([2, 3, 4]), true),
+        ] {
+            assert_eq!(state.has_quorum(group), has, "{group:?}");
+        }
+        let last = LogIndex::new(8);
+        assert_eq!(state.missing_majorities(last), Some((false, true)));
+        let progress = state.joint_progress().expect("joint configuration");
+        assert_eq!(progress.of, JointSubject::Entry(last));
+        let missing = progress.sets.each_ref().map(|set| (set.count(), set.missing_for_majority()));
+        assert_eq!(missing, [(3, 0), (1, 1)]);
+        let explanation = state.explain_entry(StoreId::new(1), last).expect("an entry");
+        assert_eq!(explanation.joint, Some([(3, 3), (1, 3)]));
+        assert_eq!(explanation.status, CommitStatus::AwaitingDisks);
+    }
+}

@@ -1,0 +1,194 @@
+//! The toolbar's commands and their default targets, and which commands a menu hides.
+
+use types::id::StoreId;
+
+use crate::{
+    Model,
+    commands::{
+        COMPACT, CRASH, Command, Definition, DisabledReason, HEAL, MEMBERSHIP, PARTITION,
+        SEND_SNAPSHOT, SPLIT, START,
+    },
+};
+
+/// The toolbar's commands that target no store. A store's menu and the inspector list them, too.
+pub static GLOBAL_OPERATIONS: &[&Definition] = &[&PARTITION, &HEAL, &COMPACT, &MEMBERSHIP, &SPLIT];
+
+impl Model {
+    /// The six main operations, and the two commands that undo a partition and a crash.
+    #[must_use]
+    pub fn toolbar_commands(&self) -> [Command; 8] {
+        let on_default = |command: &'static Definition<StoreId>| {
+            command.on(self.default_target(&|store| self.availability(command.on(store)).is_ok()))
+        };
+        [
+            PARTITION.command(),
+            HEAL.command(),
+            on_default(&CRASH),
+            on_default(&START),
+            SEND_SNAPSHOT.on(self.default_snapshot_receiver()),
+            COMPACT.command(),
+            MEMBERSHIP.command(),
+            SPLIT.command(),
+        ]
+    }
+
+    /// The store that the partition tool isolates if the user chooses none, or `None` if every
+    /// running store is already isolated.
+    #[must_use]
+    pub fn default_isolated_store(&self) -> Option<StoreId> {
+        let can_isolate =
+            |store| self.is_up(store) && self.split_partition_groups(|id| *id == store).is_some();
+        Some(self.default_target(&can_isolate)).filter(|store| can_isolate(*store))
+    }
+
+    /// A follower that can receive a snapshot now.
+    pub(crate) fn default_snapshot_receiver(&self) -> StoreId {
+        let leader = self.region_leader().ok();
+        self.default_target(&|store| {
+            let is_cut_off = |group: &Vec<StoreId>| {
+                leader.is_some_and(|leader| group.contains(&leader) != group.contains(&store))
+            };
+            self.is_up(store)
+                && !self.active_partition().iter().any(is_cut_off)
+                && self.snapshot_action(store).is_ok()
+        })
+    }
+
+    /// The first store that `is_suitable` accepts: the selected one, the leader, or any other. If
+    /// it accepts none, returns the first of them, so that the command can report its reason.
+    fn default_target(&self, is_suitable: &dyn Fn(StoreId) -> bool) -> StoreId {
+        let mut stores = self.stores();
+        let preferred = [self.region_leader().ok(), self.stage.selected];
+        for store in preferred.into_iter().flatten() {
+            stores.insert(0, store);
+        }
+        let suitable = stores.iter().find(|store| is_suitable(**store));
+        *suitable.or(stores.first()).unwrap_or(&StoreId::ZERO)
+    }
+
+    /// Whether `command` makes sense for its target. Menus hide commands that do not, such as
+    /// *Restart* for a running store. A command that only has an unmet precondition, such as *Wipe
+    /// the disk* for a running store, stays visible with its reason.
+    #[must_use]
+    pub fn is_applicable(&self, command: Command) -> bool {
+        use DisabledReason as Reason;
+        match self.availability(command) {
+            Err(Reason::Up) => command.id() != START.id,
+            Err(
+                Reason::NotAllowed
+                | Reason::Down
+                | Reason::IsLeader
+                | Reason::Learner
+                | Reason::AlreadyIsolated
+                | Reason::NoPartition
+                | Reason::NoCrashPlanned,
+            ) => false,
+            _ => true,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::{
+        action::Action,
+        frame::{Frame, ProcessStatus},
+        permission::Permission,
+    };
+
+    use super::*;
+    use crate::{
+        Msg,
+        commands::{
+            TRANSFER_LEADER, WIPE,
+            tests::{dispatch_actions, open_page},
+        },
+        features::stage::NetworkMsg,
+        fixtures::frame,
+    };
+
+    fn fresh_frame() -> Frame {
+        let mut frame = frame(1_000);
+        frame.scheduler = Some(ProcessStatus::Up);
+        frame
+    }
+
+    /// The targets of *Crash*, *Restart* and *Snapshot*, or 0 for a disabled command.
+    fn targets(state: &Model) -> [u64; 3] {
+        let [_, _, crash, start, snapshot, ..] = state.toolbar_commands();
+        [crash, start, snapshot].map(|command| match state.availability(command) {
+            Ok(_) => command.store().map_or(0, StoreId::get),
+            Err(_) => 0,
+        })
+    }
+
+    #[test]
+    fn six_operations_are_enabled_on_fresh_cluster() {
+        let state = open_page(fresh_frame());
+        let commands = state.toolbar_commands().into_iter();
+        let enabled = commands.filter(|command| state.availability(*command).is_ok());
+        let ids: Vec<_> = enabled.map(|command| command.id()).collect();
+        let six = "partition crash snapshot compact membership split";
+        assert_eq!(ids.join(" "), six);
+    }
+
+    #[test]
+    fn targets_follow_selection_where_it_makes_sense() {
+        let mut state = open_page(fresh_frame());
+        assert_eq!(targets(&state), [1, 0, 2], "the leader is selected");
+        state.stage.selected = Some(StoreId::new(4));
+        assert_eq!(targets(&state), [4, 0, 4]);
+        dispatch_actions(&mut state, Msg::Run(CRASH.on(StoreId::new(4))));
+        assert_eq!(targets(&state), [1, 4, 2]);
+    }
+
+    #[test]
+    fn default_snapshot_skips_unreachable_followers() {
+        let mut frame = fresh_frame();
+        let group = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
+        frame.cut = vec![group(&[2]), group(&[1, 3, 4, 5])];
+        frame.stores[2].status = ProcessStatus::Crashed;
+        assert_eq!(targets(&open_page(frame))[2], 4);
+    }
+
+    #[test]
+    fn partition_tool_isolates_selected_store_by_default() {
+        let mut state = open_page(fresh_frame());
+        state.stage.selected = Some(StoreId::new(5));
+        dispatch_actions(&mut state, Msg::Run(PARTITION.command()));
+        let apply = Msg::Network(NetworkMsg::Partition { one_way: false });
+        let groups = vec![(1..5).map(StoreId::new).collect(), vec![StoreId::new(5)]];
+        assert_eq!(dispatch_actions(&mut state, apply), [Action::Partition { groups }]);
+    }
+
+    #[test]
+    fn partition_tool_does_not_default_to_crashed_store() {
+        let mut frame = fresh_frame();
+        frame.stores[4].status = ProcessStatus::Crashed;
+        let mut state = open_page(frame);
+        state.stage.selected = Some(StoreId::new(5));
+        assert_eq!(state.default_isolated_store(), Some(StoreId::new(1)));
+    }
+
+    #[test]
+    fn menus_hide_pointless_but_not_blocked_commands() {
+        let (state, leader) = (open_page(fresh_frame()), StoreId::new(1));
+        for command in [START.on(leader), TRANSFER_LEADER.on(leader), HEAL.command()] {
+            assert!(!state.is_applicable(command), "{command:?}");
+        }
+        for command in [CRASH.on(leader), SEND_SNAPSHOT.on(leader), WIPE.on(leader)] {
+            assert!(state.is_applicable(command), "{command:?}");
+        }
+    }
+
+    #[test]
+    fn membership_needs_permission_for_regions_or_stores() {
+        for (permission, expected) in
+            [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
+        {
+            let mut state = open_page(fresh_frame());
+            state.setup.options.allowed = Some(vec![permission]);
+            assert_eq!(state.is_applicable(MEMBERSHIP.command()), expected);
+        }
+    }
+}

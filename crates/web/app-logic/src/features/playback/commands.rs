@@ -1,0 +1,121 @@
+//! Commands that control virtual time and navigate the cluster's history.
+
+use protocol::Goal;
+use types::until::UntilEvent;
+
+use crate::{
+    Msg,
+    commands::{Definition, Needs, Toggled},
+    features::playback::{PastMsg, TimeMsg},
+};
+
+pub(crate) static TIME_COMMANDS: &[&Definition] =
+    &[&PLAY, &STEP, &STEP_BACK, &SLOWER, &FASTER, &WHY, &SHARE];
+
+macro_rules! until {
+    ($($id:literal, $icon:literal: $msg:ident($until:ident);)*) => {
+        &[$(&Definition {
+            id: $id,
+            icon: $icon,
+            label: $id,
+            needs: Needs::OpenCluster,
+            ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::$msg(UntilEvent::$until.anywhere()))))
+        },)*]
+    };
+}
+
+/// The commands that run the cluster until an event occurs, one for each kind of event.
+pub static RUN_UNTIL: &[&Definition] = until! {
+    "until-leader", "transfer": Until(Leader);
+    "until-vote", "vote": Until(Vote);
+    "until-commit", "append": Until(Commit);
+    "until-snapshot", "snapshot": Until(Snapshot);
+    "until-members", "plus": Until(Members);
+    "until-split", "partition": Until(Split);
+};
+
+/// The commands that seek back to the most recent occurrence of an event, one for each kind of
+/// event.
+pub static SEEK_BACK_TO: &[&Definition] = until! {
+    "back-to-leader", "transfer": Last(Leader);
+    "back-to-vote", "vote": Last(Vote);
+    "back-to-commit", "append": Last(Commit);
+    "back-to-snapshot", "snapshot": Last(Snapshot);
+    "back-to-members", "plus": Last(Members);
+    "back-to-split", "partition": Last(Split);
+};
+
+/// Starts or pauses virtual time.
+pub static PLAY: Definition = Definition {
+    id: "play",
+    icon: "play",
+    label: "transport-play",
+    shortcut: "Space",
+    needs: Needs::OpenCluster,
+    toggled: Some(Toggled {
+        when: |state, ()| state.is_running(),
+        id: "play",
+        icon: "pause",
+        label: "transport-pause",
+    }),
+    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::PlayOrPause)))
+};
+
+/// Advances the cluster by one event.
+pub static STEP: Definition = Definition {
+    id: "step",
+    icon: "step",
+    label: "transport-step",
+    shortcut: ".",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Step)))
+};
+
+/// Goes back by one event.
+pub static STEP_BACK: Definition = Definition {
+    id: "step-back",
+    icon: "earlier",
+    label: "past-back",
+    shortcut: ",",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::GoTo(Goal::Back))))
+};
+
+/// Slows virtual time down.
+pub static SLOWER: Definition = Definition {
+    id: "slower",
+    icon: "minus",
+    label: "command-slower",
+    shortcut: "[",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Slower)))
+};
+
+/// Speeds virtual time up.
+pub static FASTER: Definition = Definition {
+    id: "faster",
+    icon: "plus",
+    label: "command-faster",
+    shortcut: "]",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Time(TimeMsg::Faster)))
+};
+
+/// Explains why the selected store has its role.
+pub static WHY: Definition = Definition {
+    id: "why",
+    icon: "help",
+    label: "why-label",
+    shortcut: "Y",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::Why)))
+};
+
+/// Creates a share link to the displayed point in time.
+pub static SHARE: Definition = Definition {
+    id: "share",
+    icon: "transfer",
+    label: "share-title",
+    needs: Needs::OpenCluster,
+    ..Definition::new(|_, ()| Ok(Msg::Past(PastMsg::Share)))
+};

@@ -1,0 +1,273 @@
+//! Controls virtual time: play, pause, step, speed, and running until an event.
+
+use protocol::{Goal, ReplayError, Run, ToConductor};
+use types::{
+    until::{Occurrence, Until, UntilEvent},
+    verdict::Moment,
+};
+
+use crate::{
+    Effect, Model,
+    features::events::feed::What,
+    session::{Phase, notices::PageNotice, past::Past},
+};
+
+/// The speeds that *faster* and *slower* step through, in thousandths of real time.
+const SPEEDS: [u32; 6] = [10, 100, 500, 1_000, 4_000, 10_000];
+
+/// A user action that controls virtual time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TimeMsg {
+    /// Starts or pauses virtual time. If a past moment is shown, returns to the present and
+    /// resumes.
+    PlayOrPause,
+    /// Delivers one event. If a past moment is shown, seeks to the next event instead.
+    Step,
+    /// Sets the speed, in thousandths of real time.
+    Speed(u32),
+    /// Sets the next higher speed.
+    Faster,
+    /// Sets the next lower speed.
+    Slower,
+    /// Sets the next higher speed, or the lowest one after the highest.
+    NextSpeed,
+    /// Runs until the event occurs. If a past moment is shown, seeks to the next occurrence
+    /// instead.
+    Until(Until),
+    /// Seeks to the event's previous occurrence.
+    Last(Until),
+    /// Sets the custom stop condition in the *Run until…* menu.
+    ChooseUntil(Until),
+}
+
+impl Model {
+    pub(crate) fn update_time(&mut self, msg: TimeMsg, real_ms: f64) -> Vec<Effect> {
+        match msg {
+            TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_recording) => {
+                self.toggle_playback(real_ms)
+            }
+            TimeMsg::PlayOrPause if self.is_within_slow_replay() => self.toggle_playback(real_ms),
+            TimeMsg::PlayOrPause if self.past.is_some() => self.resume_live_run(),
+            TimeMsg::PlayOrPause if self.is_running() => self.run(Run::Pause),
+            TimeMsg::PlayOrPause => self.run(Run::Play),
+            TimeMsg::Step if self.shows_state_before_reload() => {
+                let mut effects = self.go_live();
+                effects.extend(self.run(Run::Step));
+                effects
+            }
+            TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
+            TimeMsg::Step => self.run(Run::Step),
+            TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
+            TimeMsg::Faster => self.request_speed(self.next_faster_speed()),
+            TimeMsg::Slower => self.request_speed(self.next_slower_speed()),
+            TimeMsg::Until(until) => {
+                self.overlay = None;
+                match self.is_read_only() {
+                    true => self.go_to(self.seek_target(until, true)),
+                    false => self.run_until(until),
+                }
+            }
+            TimeMsg::Last(until) => {
+                self.overlay = None;
+                self.go_to(self.seek_target(until, false))
+            }
+            TimeMsg::ChooseUntil(until) => {
+                self.dialogs.until = Some(until);
+                Vec::new()
+            }
+            TimeMsg::NextSpeed => self.request_speed(self.next_faster_speed().or(Some(SPEEDS[0]))),
+        }
+    }
+
+    fn is_within_slow_replay(&self) -> bool {
+        let end = self.past.as_ref().and_then(|past| past.replay_end);
+        let now = self.frame.as_ref().map(|frame| frame.now);
+        self.is_playing_recording() || now.zip(end).is_some_and(|(now, end)| now < end)
+    }
+
+    /// Returns to the present and runs until the event occurs.
+    fn run_until(&mut self, until: Until) -> Vec<Effect> {
+        let mut effects = self.go_live();
+        effects.extend(self.run(Run::Until(until)));
+        effects
+    }
+
+    /// The seek target for the previous or next occurrence of an event. If the page has no record
+    /// of it, the replay worker searches for it.
+    fn seek_target(&self, until: Until, is_later: bool) -> Goal {
+        let now = self.frame.as_ref().map(|frame| frame.now);
+        let is_beyond = |at| match is_later {
+            true => Some(at) > now,
+            false => Some(at) < now,
+        };
+        let known = match until.event {
+            UntilEvent::Violation => {
+                let moment = self.findings.violation.as_ref().map(|found| found.moment);
+                moment.filter(|moment| is_beyond(moment.at))
+            }
+            // Only these infrequent events are listed individually in the feed.
+            UntilEvent::Leader | UntilEvent::Members | UntilEvent::Split if !is_later => {
+                let before = Default::default();
+                let lines = self.history.feed.lines.iter();
+                let lines = lines.skip_while(|line| Some(line.at) > now);
+                let mut lines = lines.take_while(|line| !matches!(line.what, What::Skipped(_)));
+                lines.find_map(|line| match &line.what {
+                    What::Fact(fact) => {
+                        let (at, event) = (fact.at, fact.fact.cause);
+                        let is_match = until.is_met(&Occurrence::Fact { fact, before });
+                        (is_match && is_beyond(at)).then_some(Moment { at, event })
+                    }
+                    _ => None,
+                })
+            }
+            _ => None,
+        };
+        known.map_or(Goal::Search { until, is_later }, |moment| Goal::Event(moment.event))
+    }
+
+    /// Handles a failed seek. `next` is the seek that was queued in the meantime.
+    pub(crate) fn on_seek_failed(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
+        let is_recording = self.shows_recording();
+        let mut keep_view = false;
+        if let ReplayError::NotFound { until, is_later } = error {
+            if let Some(next) = next {
+                return self.go_to(next);
+            }
+            // The event may still occur in the live run.
+            if is_later && !is_recording {
+                return self.run_until(until);
+            }
+            let shown = self.frame.as_ref().map(|frame| frame.now);
+            keep_view = is_recording || shown < self.live_frame().map(|frame| frame.now);
+        }
+        self.notify(PageNotice::NoMoment(error));
+        if keep_view { Vec::new() } else { self.go_live() }
+    }
+
+    fn next_faster_speed(&self) -> Option<u32> {
+        SPEEDS.into_iter().find(|speed| *speed > self.speed())
+    }
+
+    fn next_slower_speed(&self) -> Option<u32> {
+        let mut speeds = SPEEDS.into_iter().rev();
+        speeds.find(|speed| *speed < self.speed())
+    }
+
+    fn request_speed(&mut self, permille: Option<u32>) -> Vec<Effect> {
+        permille.map_or_else(Vec::new, |permille| self.run(Run::Speed(permille)))
+    }
+
+    pub(crate) fn run(&mut self, run: Run) -> Vec<Effect> {
+        if self.phase != Phase::Open || self.is_preparing_scenario() {
+            return Vec::new();
+        }
+        if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)
+            && past.is_playback()
+        {
+            // Change only the playback speed. The live cluster keeps its own speed.
+            past.speed = Some(permille);
+            return Vec::new();
+        }
+        self.set_pending_speed(run);
+        match run {
+            Run::Until(until) => (self.host.awaited, self.host.resumes) = (Some(until), None),
+            Run::Play | Run::Pause => (self.host.awaited, self.host.resumes) = (None, None),
+            Run::Step | Run::Speed(_) => {}
+        }
+        vec![Effect::send(ToConductor::Run(run))]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use types::{
+        event::EventId,
+        frame::FactFrame,
+        id::{RegionId, StoreId},
+        raft::{RaftFact, Role, RoleReason, Term},
+        time::VirtualTime,
+        view::{Fact, FactBody},
+    };
+
+    use super::*;
+    use crate::{
+        Event, Msg,
+        commands::{self, tests::open_page},
+        fixtures::frame,
+    };
+
+    fn election_fact(at: u64) -> FactFrame {
+        let body = FactBody::Raft(RaftFact::RoleChanged {
+            role: Role::Leader,
+            leader: None,
+            term: Term::new(at),
+            reason: RoleReason::Won,
+        });
+        let cause = EventId { segment: 1, seq: at };
+        FactFrame {
+            store: StoreId::new(1),
+            at: VirtualTime::new(at),
+            fact: Fact { region: RegionId::new(1), waited_for: None, cause, body },
+        }
+    }
+
+    #[test]
+    fn seek_back_uses_feed_and_run_until_uses_live_cluster() {
+        let mut now = frame(900);
+        now.facts = vec![election_fact(100), election_fact(500)];
+        let mut state = open_page(now);
+        let goal = |seq| Goal::Event(EventId { segment: 1, seq });
+        let leader = UntilEvent::Leader.anywhere();
+        assert_eq!(state.seek_target(leader, false), goal(500));
+        let back = Msg::Run(commands::SEEK_BACK_TO[0].command());
+        state.update(Event::Msg(back), 0.0);
+        assert!(state.past.is_some());
+        state.past = None;
+        let effects = state.update(Event::Msg(Msg::Run(commands::RUN_UNTIL[0].command())), 0.0);
+        let run = Effect::send(ToConductor::Run(Run::Until(leader)));
+        assert_eq!(effects, [run]);
+    }
+
+    #[test]
+    fn event_missing_from_feed_triggers_replay_search() {
+        let mut now = frame(900);
+        now.facts = vec![election_fact(500)];
+        let state = open_page(now.clone());
+        let is_searched = |state: &Model, until| {
+            let search = Goal::Search { until, is_later: false };
+            state.seek_target(until, false) == search
+        };
+        let leader = UntilEvent::Leader.anywhere();
+        let store = Some(StoreId::new(2));
+        assert!(!is_searched(&state, leader));
+        assert!(is_searched(&state, Until { store, ..leader }));
+        assert!(is_searched(&state, UntilEvent::Vote.anywhere()));
+        // The skipped facts may include a later election.
+        now.facts_skipped = 1;
+        now.facts.clear();
+        let mut state = state;
+        state.history.feed.record(&now);
+        assert!(is_searched(&state, leader));
+    }
+
+    #[test]
+    fn failed_forward_search_resumes_cluster_until_event() {
+        let mut state = open_page(frame(900));
+        state.go_to(Goal::Time(VirtualTime::new(100)));
+        let until = UntilEvent::Operation.anywhere();
+        let not_found = |is_later| ReplayError::NotFound { until, is_later };
+        let mut past = frame(100);
+        past.pace = Default::default();
+        state.frame = Some(Rc::new(past));
+        assert_eq!(state.on_seek_failed(not_found(false), None), []);
+        assert!(state.past.is_some(), "shown moment should not change");
+        assert_eq!(state.notices.len(), 1);
+        let effects = state.on_seek_failed(not_found(true), None);
+        assert!(state.past.is_none());
+        let run = Effect::send(ToConductor::Run(Run::Until(until)));
+        assert!(effects.contains(&run), "{effects:?}");
+        assert_eq!(state.notices.len(), 1);
+    }
+}

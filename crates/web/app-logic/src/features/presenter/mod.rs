@@ -1,0 +1,126 @@
+//! The presenter view, which describes the latest important event in a large headline.
+
+pub(crate) mod update;
+
+use types::{
+    action::Action,
+    raft::{CommitEvidence, LogIndex, RaftFact, Role, RoleReason},
+    store::AdminCommand,
+    time::VirtualTime,
+    view::FactBody,
+};
+
+use crate::{
+    Model,
+    features::events::feed::{Line, What},
+    session::past::ScenarioPart,
+};
+
+/// A user action in the presenter view.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Present {
+    /// Enters the presenter view.
+    Enter,
+    /// Leaves the presenter view.
+    Leave,
+    /// Goes to the next headline. If there is none yet, runs the cluster until one appears.
+    Next,
+    /// Goes to the previous headline. In a playlist, `Next` and `Previous` continue into the
+    /// adjacent chapter.
+    Previous,
+    /// Goes to a chapter of the playlist, counted from 0.
+    Chapter(usize),
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Presenter {
+    /// Whether the presenter view is open.
+    pub on: bool,
+    /// If set, the simulation pauses at the first headline whose event feed line number exceeds
+    /// this value.
+    pub(crate) until: Option<u64>,
+}
+
+/// Minimum stage width for cards beside the stores, in pixels.
+const MIN_WIDE_STAGE_WIDTH: f64 = 560.0;
+
+impl Model {
+    /// Whether the stage uses the small layout: in a small window, or in the presenter view if the
+    /// stage is narrow.
+    #[must_use]
+    pub fn is_stage_small(&self) -> bool {
+        self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE_WIDTH
+    }
+
+    /// The events that the presenter view shows as headlines, newest first.
+    pub(crate) fn headlines(&self) -> impl Iterator<Item = &Line> {
+        self.history.feed.lines.iter().filter(|line| match &line.what {
+            // Skip the campaign request, because the resulting election gets its own headline.
+            What::Action(Action::Admin { request, .. })
+                if request.command == AdminCommand::Campaign =>
+            {
+                false
+            }
+            What::Action(_) | What::Links { .. } => true,
+            What::Fact(fact) => self.is_headline(&fact.fact.body),
+            What::Late(_) | What::Skipped(_) => false,
+        })
+    }
+
+    /// The times that the presenter view steps through, in no particular order: every headline, and
+    /// the key moment and end of a scenario.
+    pub(crate) fn presenter_step_times(&self) -> impl Iterator<Item = VirtualTime> {
+        let past = self.past.as_ref().filter(|past| past.subject.is_some());
+        let scenario = past.into_iter().flat_map(|past| [past.subject, Some(past.live.now)]);
+        self.headlines().map(|line| line.at).chain(scenario.flatten())
+    }
+
+    /// Whether the displayed time is the scenario's key moment or its end. The scenario provides
+    /// its own text for both.
+    #[must_use]
+    pub fn is_at_scenario_key_moment_or_end(&self) -> bool {
+        let end = self.past.as_ref().map(|past| past.live.now);
+        let is_end = self.frame.as_ref().map(|frame| frame.now) >= end;
+        match self.scenario_part() {
+            Some(ScenarioPart::Subject) => true,
+            Some(ScenarioPart::After) => is_end,
+            Some(ScenarioPart::Before) | None => false,
+        }
+    }
+
+    /// The most recent headline event, as of the displayed time.
+    #[must_use]
+    pub fn headline(&self) -> Option<&Line> {
+        let now = self.frame.as_ref()?.now;
+        self.headlines().find(|line| line.at <= now)
+    }
+
+    fn is_headline(&self, body: &FactBody) -> bool {
+        match body {
+            FactBody::RegionChanged { .. }
+            | FactBody::RulesChanged { .. }
+            | FactBody::Crashed(_) => true,
+            FactBody::Raft(fact) => match fact {
+                RaftFact::RoleChanged { role, reason, .. } => {
+                    *role != Role::Follower || *reason == RoleReason::QuorumLost
+                }
+                RaftFact::SnapshotRestored { .. } => true,
+                RaftFact::Committed { to, evidence: CommitEvidence::Quorum { .. }, .. } => {
+                    self.is_client_entry(*to)
+                }
+                _ => false,
+            },
+            _ => false,
+        }
+    }
+
+    /// Whether the event feed shows that a client command was proposed at this log index.
+    fn is_client_entry(&self, index: LogIndex) -> bool {
+        self.history.feed.lines.iter().any(|line| match &line.what {
+            What::Fact(fact) => {
+                matches!(&fact.fact.body, FactBody::Proposed { at, .. } if at.index == index)
+            }
+            _ => false,
+        })
+    }
+}

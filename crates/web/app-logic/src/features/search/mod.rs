@@ -1,0 +1,117 @@
+//! The search over commands, scenarios and symptoms.
+
+pub(crate) mod update;
+
+pub use self::update::SearchMsg;
+use crate::{commands::CommandView, text::Locale};
+
+/// Added to the score of a match that needs a synonym, so that it ranks after matches by name.
+const SYNONYM_PENALTY: usize = 100;
+
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Search {
+    /// The text that the user typed.
+    pub text: String,
+    /// The index of the highlighted search result, which the Enter key opens.
+    pub at: usize,
+}
+
+/// Scores `text` against `query`. The score is the number of query words that are found only in the
+/// middle of a word, so lower is better. Returns `None` if a query word is not found.
+#[must_use]
+pub fn match_score(query: &str, text: &str) -> Option<usize> {
+    let text = text.to_ascii_lowercase();
+    let starts_word = |word: &str| {
+        let mut matches = text.match_indices(word);
+        matches.any(|(at, _)| !text[..at].ends_with(char::is_alphanumeric))
+    };
+    let query = query.to_ascii_lowercase();
+    query.split_whitespace().try_fold(0, |misses, word| {
+        let is_found = text.contains(word);
+        is_found.then(|| misses + usize::from(!starts_word(word)))
+    })
+}
+
+/// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`.
+#[must_use]
+pub fn command_score(
+    locale: &Locale,
+    query: &str,
+    view: &CommandView,
+    target: &str,
+) -> Option<usize> {
+    let name = format!("{} {target} {}", locale.t(view.label), view.id);
+    match_score(query, &name).or_else(|| {
+        let synonyms = locale.attribute("search-synonyms", view.id)?;
+        Some(match_score(query, &format!("{name} {synonyms}"))? + SYNONYM_PENALTY)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use types::id::StoreId;
+
+    use super::*;
+    use crate::{
+        commands::tests::open_page,
+        fixtures::frame,
+        text::{Lang, locale},
+    };
+
+    fn best_command(lang: Lang, query: &str) -> Option<&'static str> {
+        let (state, locale) = (open_page(frame(1_000)), locale(lang));
+        let commands = state.commands(&[StoreId::new(2)]).into_iter();
+        let scores = commands.filter_map(|command| {
+            let view = state.command(command);
+            Some((command_score(&locale, query, &view, "")?, view.id))
+        });
+        scores.min_by_key(|(score, _)| *score).map(|(_, id)| id)
+    }
+
+    #[test]
+    fn english_synonyms_work_in_both_languages() {
+        for (query, id) in [
+            ("member", "membership"),
+            ("reconfigure", "membership"),
+            ("kill", "crash"),
+            ("reboot", "start"),
+            ("netsplit", "partition"),
+            ("reconnect", "heal"),
+            ("truncate", "compact"),
+            ("gc", "compact"),
+            ("shard", "split"),
+            ("checkpoint", "snapshot"),
+            ("joint", "voters"),
+            // A name ranks before a synonym.
+            ("partition", "partition"),
+            ("split", "split"),
+        ] {
+            for lang in [Lang::En, Lang::Zh] {
+                assert_eq!(best_command(lang, query), Some(id), "{lang:?}: {query}");
+            }
+        }
+    }
+
+    #[test]
+    fn chinese_synonyms_find_commands() {
+        for (query, id) in [
+            ("崩溃", "crash"),
+            ("脑裂", "partition"),
+            ("截断", "compact"),
+            ("分片", "split"),
+            ("配置变更", "membership"),
+        ] {
+            assert_eq!(best_command(Lang::Zh, query), Some(id), "{query}");
+        }
+    }
+
+    #[test]
+    fn all_words_must_match_and_prefixes_rank_first() {
+        assert_eq!(match_score("snap", "Send a snapshot S2"), Some(0));
+        assert_eq!(match_score("s2 SEND", "Send a snapshot S2"), Some(0));
+        assert_eq!(match_score("shot", "Send a snapshot S2"), Some(1));
+        assert_eq!(match_score("snap s3", "Send a snapshot S2"), None);
+        assert_eq!(match_score("", "Send"), Some(0));
+        assert_eq!(match_score("宕", "让它宕机 S1"), Some(1));
+    }
+}

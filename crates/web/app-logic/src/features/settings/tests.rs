@@ -1,0 +1,238 @@
+//! Tests of the settings forms and of settings in the URL.
+
+use protocol::{DiskKind, FromConductor, ToConductor};
+use types::{
+    action::{Action, ActionOutcome, Misuse},
+    frame::Frame,
+    settings::Settings,
+};
+
+use crate::{
+    Effect, Event, Model, Msg, Overlay, commands,
+    features::settings::{
+        ClusterMsg,
+        appearance::{Lang, Theme},
+    },
+    fixtures::frame,
+    model::page::PageMsg,
+    session::{
+        Phase,
+        notices::PageNotice,
+        setup::{Setup, default_settings},
+    },
+};
+
+fn page_with_query(url: &str) -> Model {
+    let pairs = url
+        .split('&')
+        .filter_map(|pair| pair.split_once('='))
+        .map(|(name, value)| (name.to_owned(), value.to_owned()));
+    Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En)
+}
+
+fn receive(state: &mut Model, message: FromConductor) -> Vec<Effect> {
+    state.update(Event::Conductor(Box::new(message)), 0.0)
+}
+
+fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
+    state.update(Event::Msg(msg), 0.0)
+}
+
+fn frame_with_settings(settings: Settings) -> Frame {
+    Frame { settings, ..frame(1_000) }
+}
+
+/// Opens a page at `url` whose cluster has `settings`. `resumed` indicates whether the cluster
+/// already existed.
+fn opened_page(url: &str, resumed: bool, settings: Settings) -> Model {
+    let mut state = page_with_query(url);
+    let cluster = state.setup.cluster.clone();
+    let disks = DiskKind::IndexedDb;
+    receive(&mut state, FromConductor::Opened { cluster, resumed, disks });
+    receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
+    state
+}
+
+fn sent_setting_changes(effects: &[Effect]) -> Vec<(&str, u64)> {
+    fn setting_change(effect: &Effect) -> Option<(&str, u64)> {
+        let Effect::Send(message) = effect else {
+            return None;
+        };
+        match &**message {
+            ToConductor::Act { action: Action::Set { name, value }, .. } => {
+                Some((name.as_str(), *value))
+            }
+            _ => None,
+        }
+    }
+    effects.iter().filter_map(setting_change).collect()
+}
+
+fn type_setting(state: &mut Model, name: &str, text: &str) -> Vec<Effect> {
+    for end in 1..=text.len() {
+        let part = text[..end].to_owned();
+        assert_eq!(
+            dispatch(state, Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))),
+            []
+        );
+    }
+    dispatch(state, Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())))
+}
+
+#[test]
+fn live_setting_applies_on_blur() {
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut state, "loss_permille", "2000"), []);
+    let effects = type_setting(&mut state, "loss_permille", "200");
+    assert_eq!(sent_setting_changes(&effects), [("loss_permille", 200)]);
+    // Edits in the new-cluster dialog do not affect the running cluster.
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    assert_eq!(type_setting(&mut state, "loss_permille", "300"), []);
+}
+
+#[test]
+fn latency_range_applies_when_both_bounds_are_valid() {
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut state, "latency_ms_min", "50"), []);
+    assert!(state.form_settings().is_err());
+    let effects = type_setting(&mut state, "latency_ms_max", "80");
+    let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
+    assert_eq!(sent_setting_changes(&effects), both);
+}
+
+#[test]
+fn form_shows_effective_value() {
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    let shown =
+        |state: &Model| state.dialogs.forms.settings.text("loss_permille", state.settings());
+    let effects = type_setting(&mut state, "loss_permille", "200");
+    assert_eq!(shown(&state), "200");
+    // The setting was refused, so the old value is shown again.
+    let [Effect::Send(message)] = &effects[..] else {
+        panic!("expected one action, got {effects:?}")
+    };
+    let ToConductor::Act { id, .. } = **message else {
+        panic!("expected an action, got {message:?}")
+    };
+    let name = "loss_permille".to_owned();
+    let result = Err(Misuse::NotLive { name });
+    receive(&mut state, FromConductor::Acted { id, result });
+    assert_eq!((shown(&state), state.notices.len()), ("0".to_owned(), 1));
+    // The setting was accepted, so the field shows the cluster's value again.
+    type_setting(&mut state, "loss_permille", "200");
+    let id = state.requests.pending_actions.last().expect("action should be pending").request_id;
+    let result = Ok(ActionOutcome::Done);
+    receive(&mut state, FromConductor::Acted { id, result });
+    for loss_permille in [200, 7] {
+        let settings = Settings { loss_permille, ..default_settings() };
+        receive(&mut state, FromConductor::Frame(Box::new(frame_with_settings(settings))));
+    }
+    assert_eq!(shown(&state), "7");
+}
+
+#[test]
+fn existing_cluster_reports_ignored_url_settings() {
+    let url = "stores=3&preset=etcd";
+    let names = |state: &Model| {
+        let ignored_settings = state.ignored_settings();
+        ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
+    };
+    assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
+    let from_url = page_with_query(url).setup.settings;
+    assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
+    assert_eq!(names(&opened_page(url, false, default_settings())), Vec::<&str>::new());
+    let embed = format!("{url}&embed=1");
+    assert_eq!(names(&opened_page(&embed, true, default_settings())), Vec::<&str>::new());
+}
+
+#[test]
+fn reset_to_url_settings_requires_confirmation() {
+    let mut state = opened_page("stores=3&lang=zh", true, default_settings());
+    let first =
+        state.command(commands::RESET_TO_URL.command()).availability.expect("command is available");
+    assert_eq!(dispatch(&mut state, first), []);
+    assert_eq!(state.overlay, Some(Overlay::Confirm(commands::RESET_TO_URL.command())));
+    let effects = dispatch(&mut state, Msg::Confirm(commands::RESET_TO_URL.command()));
+    let settings = Settings { stores: 3, ..default_settings() };
+    let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
+    let reset = Effect::send(ToConductor::Reset { settings, is_paused: false });
+    assert_eq!(effects, [reset, Effect::ReplaceUrl(url)]);
+    assert_eq!(state.ignored_settings().len(), 0);
+}
+
+#[test]
+fn settings_conflict_lets_user_keep_or_switch_cluster() {
+    let mut state = opened_page("stores=3", true, default_settings());
+    let go = dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenAlternate));
+    let alternate = "?cluster=default-stores-3&stores=3".to_owned();
+    assert_eq!(go, [Effect::Navigate(alternate)]);
+    let keep = dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepSettings));
+    assert_eq!(keep, [Effect::ReplaceUrl("?cluster=default".to_owned())]);
+    assert_eq!(state.ignored_settings().len(), 0);
+}
+
+#[test]
+fn changed_setting_updates_url() {
+    let mut state = opened_page(
+        "loss_permille=10&stores=3",
+        false,
+        page_with_query("loss_permille=10&stores=3").setup.settings,
+    );
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    let effects = type_setting(&mut state, "loss_permille", "20");
+    let url = "?cluster=default&stores=3&loss_permille=20".to_owned();
+    assert_eq!(effects.last(), Some(&Effect::ReplaceUrl(url)));
+}
+
+#[test]
+fn theme_and_language_survive_reload() {
+    let mut state = page_with_query("lang=zh&stores=3");
+    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
+    let url = "?cluster=default&stores=3&lang=en".to_owned();
+    assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
+    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Theme(Theme::Dark)));
+    assert_eq!(chosen, [Effect::Theme(Theme::Dark)]);
+}
+
+#[test]
+fn invalid_url_fallback_keeps_cluster_and_page_options() {
+    let mut state = page_with_query("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
+    assert_eq!(state.phase, Phase::BadUrl);
+    let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
+    assert_eq!(
+        dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
+        [Effect::Navigate(plain)]
+    );
+}
+
+#[test]
+fn tracking_parameter_is_ignored_with_notice() {
+    let mut state = page_with_query("utm_source=mail&stores=3");
+    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
+    let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
+    assert_eq!(state.notices.first().map(|notice| &notice.what), Some(&ignored));
+}
+
+#[test]
+fn changing_preset_resets_derived_settings() {
+    let fixed =
+        Settings { preset: types::raft::Preset::Mit6824, replicas: 5, ..default_settings() };
+    let mut state = opened_page("cluster=x", true, fixed);
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    let mut choose = |name: &str, text: &str| {
+        dispatch(
+            &mut state,
+            Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
+        );
+        state.form_settings().map(|settings| settings.replicas)
+    };
+    for (preset, replicas) in [("tinykv", 9), ("mit6824", 9), ("etcd", 9)] {
+        assert_eq!(choose("preset", preset), Ok(replicas), "{preset}");
+    }
+    // Changing the preset keeps a replica count that the user entered.
+    assert_eq!(choose("replicas", "4"), Ok(4));
+    assert_eq!(choose("preset", "tinykv"), Ok(4));
+}

@@ -1,0 +1,268 @@
+//! Commands for a single in-flight message.
+
+use types::{
+    action::{Action, MessageAction},
+    frame::HoldReason,
+    permission::Permission,
+};
+
+use crate::{
+    Model, Msg,
+    commands::{Definition, DisabledReason, Toggled},
+    features::stage::{MessageMsg, motion::MessageKey},
+};
+
+/// A command that targets an in-flight message.
+pub type MessageCommand = Definition<MessageKey>;
+
+/// The commands in the menu of a message.
+pub static MESSAGE_COMMANDS: &[&MessageCommand] = &[&DELIVER, &HOLD, &DELAY, &DUPLICATE, &DROP];
+
+/// The delays that the message menu offers, in milliseconds.
+pub const DELAYS_MS: [u64; 3] = [100, 500, 2_000];
+
+/// An operation on an in-flight message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Handling {
+    /// Delivers the message now, releasing it if it is held.
+    Deliver,
+    /// Holds the message until the user releases it.
+    Hold,
+    /// Delays the message by this many milliseconds.
+    Delay(u64),
+    /// Sends a second copy.
+    Duplicate,
+    /// Drops the message.
+    Drop,
+}
+
+/// Delivers a message at once, or releases one that is held.
+pub static DELIVER: MessageCommand = MessageCommand {
+    id: "deliver",
+    allowed_by: Some(Permission::Messages),
+    icon: "deliver",
+    label: "action-deliver",
+    shortcut: "Enter",
+    toggled: Some(Toggled {
+        when: Model::is_held_by_user,
+        id: "release",
+        icon: "play",
+        label: "action-release",
+    }),
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Deliver))
+};
+
+/// Holds a message until it is released.
+pub static HOLD: MessageCommand = MessageCommand {
+    id: "hold",
+    allowed_by: Some(Permission::Messages),
+    icon: "pause",
+    label: "action-hold",
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Hold))
+};
+
+/// Delays a message by the shortest delay in [`DELAYS_MS`]. The message menu also offers the longer
+/// delays.
+pub static DELAY: MessageCommand = MessageCommand {
+    id: "delay",
+    allowed_by: Some(Permission::Messages),
+    icon: "hourglass",
+    label: "action-delay",
+    ..Definition::new(|state, message| {
+        state.msg_for_message_operation(message, Handling::Delay(DELAYS_MS[0]))
+    })
+};
+
+/// Sends a second copy of a message.
+pub static DUPLICATE: MessageCommand = MessageCommand {
+    id: "double",
+    allowed_by: Some(Permission::Messages),
+    icon: "double",
+    label: "action-double",
+    shortcut: "D",
+    ..Definition::new(|state, message| {
+        state.msg_for_message_operation(message, Handling::Duplicate)
+    })
+};
+
+/// Drops a message.
+pub static DROP: MessageCommand = MessageCommand {
+    id: "drop",
+    allowed_by: Some(Permission::Messages),
+    icon: "x",
+    label: "action-drop",
+    shortcut: "Del",
+    ..Definition::new(|state, message| state.msg_for_message_operation(message, Handling::Drop))
+};
+
+impl Model {
+    /// Builds the [`Msg`] that applies `handling` to `message`, or returns why that is disabled.
+    fn msg_for_message_operation(
+        &self,
+        message: MessageKey,
+        handling: Handling,
+    ) -> Result<Msg, DisabledReason> {
+        self.message_actions(message, handling)?;
+        Ok(Msg::Message(MessageMsg::Handle(message, handling)))
+    }
+
+    /// Returns the actions that apply the operation `handling` to a message, in execution order.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the operation is currently disabled.
+    pub(crate) fn message_actions(
+        &self,
+        key: MessageKey,
+        handling: Handling,
+    ) -> Result<Vec<Action>, DisabledReason> {
+        let (id, duplicate) = key;
+        let message = self.message(key).ok_or(DisabledReason::Arrived)?;
+        let holder = message.held.map(|held| held.by);
+        let actions = match (handling, holder) {
+            (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
+            (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
+            // Early delivery is not supported when the cluster runs the user's own Raft
+            // implementation.
+            (Handling::Deliver, None) if self.lab_run.is_some() => {
+                return Err(DisabledReason::OwnServers);
+            }
+            (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
+            (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
+                return Err(DisabledReason::AlreadyHeld);
+            }
+            (Handling::Hold, _) => vec![MessageAction::Hold],
+            (Handling::Delay(ms), _) => vec![MessageAction::Delay { ms }],
+            (Handling::Duplicate, _) if self.message((id, !duplicate)).is_some() => {
+                return Err(DisabledReason::AlreadyDuplicated);
+            }
+            (Handling::Duplicate, _) => vec![MessageAction::Double],
+            (Handling::Drop, _) => vec![MessageAction::Drop],
+        };
+        let action = |action| Action::Message { id, duplicate, action };
+        Ok(actions.into_iter().map(action).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{Run, ToConductor};
+    use types::{
+        action::Action,
+        frame::{Frame, Held, MessageFrame},
+        id::RegionId,
+        time::VirtualTime,
+    };
+
+    use super::*;
+    use crate::{
+        Effect, Event, Msg,
+        commands::{
+            DisabledReason, Handling,
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::{dispatch_actions, open_page},
+        },
+        features::stage::{MessageMsg, motion::key},
+        fixtures::{frame, message},
+    };
+
+    fn paused_frame(messages: Vec<MessageFrame>) -> Frame {
+        let mut frame = frame(1_000);
+        frame.pace.running = false;
+        frame.messages = messages;
+        frame
+    }
+
+    fn held_message(by: HoldReason) -> MessageFrame {
+        let since = VirtualTime::new(500);
+        MessageFrame { held: Some(Held { since, by }), ..message(1, 100, 2_000) }
+    }
+
+    fn resolve_actions(
+        state: &Model,
+        handling: Handling,
+    ) -> Result<Vec<MessageAction>, DisabledReason> {
+        let message_key = key(&message(1, 0, 0));
+        let action = |action| match action {
+            Action::Message { action, .. } => action,
+            other => panic!("unexpected action: {other:?}"),
+        };
+        let actions = state.message_actions(message_key, handling)?;
+        Ok(actions.into_iter().map(action).collect())
+    }
+
+    #[test]
+    fn message_actions_depend_on_hold_state() {
+        let free = open_page(paused_frame(vec![message(1, 100, 2_000)]));
+        let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
+        assert_eq!(resolve_actions(&free, Handling::Deliver), deliver);
+        assert_eq!(resolve_actions(&free, Handling::Drop), Ok(vec![MessageAction::Drop]));
+        let held_by_user = open_page(paused_frame(vec![held_message(HoldReason::User)]));
+        let release = Ok(vec![MessageAction::Release]);
+        assert_eq!(resolve_actions(&held_by_user, Handling::Deliver), release);
+        assert_eq!(
+            resolve_actions(&held_by_user, Handling::Hold),
+            Err(DisabledReason::AlreadyHeld)
+        );
+        assert_eq!(
+            resolve_actions(&held_by_user, Handling::Delay(5)),
+            Err(DisabledReason::AlreadyHeld)
+        );
+        let clogged = open_page(paused_frame(vec![held_message(HoldReason::Link)]));
+        assert_eq!(resolve_actions(&clogged, Handling::Deliver), Err(DisabledReason::Clogged));
+        let mut copy = message(1, 100, 2_000);
+        copy.duplicate = true;
+        let doubled = open_page(paused_frame(vec![message(1, 100, 2_000), copy]));
+        assert_eq!(
+            resolve_actions(&doubled, Handling::Duplicate),
+            Err(DisabledReason::AlreadyDuplicated)
+        );
+        let empty = open_page(paused_frame(Vec::new()));
+        assert_eq!(resolve_actions(&empty, Handling::Drop), Err(DisabledReason::Arrived));
+    }
+
+    fn press_key(state: &mut Model, name: &str) -> Vec<Action> {
+        let press = KeyPress {
+            key: name.to_owned(),
+            modified: false,
+            alt: false,
+            held: false,
+            focus: Focus::Page,
+        };
+        let msg = msg_for_key(&press, state);
+        msg.map_or_else(Vec::new, |msg| dispatch_actions(state, msg))
+    }
+
+    #[test]
+    fn shortcuts_select_and_drop_in_flight_messages() {
+        let mut other = message(7, 0, 1_500);
+        other.region = RegionId::new(2);
+        let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
+        let mut state = open_page(paused_frame(all));
+        let nth = |state: &Model| state.selected_message().map(|(id, _)| id.nth);
+        for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
+            assert_eq!(press_key(&mut state, name), []);
+            assert_eq!(nth(&state), Some(expected), "{name}");
+        }
+        let (id, duplicate) = key(&message(1, 0, 0));
+        let action = MessageAction::Drop;
+        let action = Action::Message { id, duplicate, action };
+        assert_eq!(press_key(&mut state, "Delete"), [action]);
+        assert_eq!(state.overlay, None);
+        assert_eq!(press_key(&mut state, "Delete"), []);
+    }
+
+    #[test]
+    fn selected_message_pauses_cluster_and_is_deselected_on_arrival() {
+        let mut running = paused_frame(vec![message(1, 100, 2_000)]);
+        running.pace.running = true;
+        let mut state = open_page(running);
+        let selected = key(&message(1, 0, 0));
+        let effects = state.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
+        assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Pause))));
+        assert!(state.availability(HOLD.on(selected)).is_ok());
+        let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
+        state.update(Event::Conductor(Box::new(next)), 1.0);
+        assert_eq!(state.overlay, None);
+    }
+}

@@ -1,0 +1,130 @@
+//! The network partition that the user is drawing, and the groups of stores that it creates.
+
+use types::id::StoreId;
+
+use crate::{Model, features::stage::spots::PartitionLine};
+
+/// The shortest partition line, in pixels. A shorter one counts as a click.
+const MIN_LINE_LENGTH: f64 = 24.0;
+
+impl Model {
+    /// Splits each group of the current partition in two: the stores for which `far` returns
+    /// `true`, and the rest. Returns `None` if no group is split.
+    #[must_use]
+    pub fn split_partition_groups(
+        &self,
+        far: impl Fn(&StoreId) -> bool,
+    ) -> Option<Vec<Vec<StoreId>>> {
+        let whole = [self.stores()];
+        let groups = match self.active_partition() {
+            groups if groups.len() > 1 => groups,
+            _ => &whole,
+        };
+        let sides = groups.iter().flat_map(|group| {
+            let (far, near): (Vec<_>, Vec<_>) = group.iter().copied().partition(&far);
+            [near, far]
+        });
+        let parts: Vec<_> = sides.filter(|side| !side.is_empty()).collect();
+        (parts.len() > groups.len()).then_some(parts)
+    }
+
+    /// The groups that the partition being drawn would create, or `None` if it separates no stores.
+    #[must_use]
+    pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
+        self.split_partition_groups(|store| self.stage.partition.far_side.contains(store))
+    }
+
+    /// The line being drawn, or `None` while it is short enough to count as a click.
+    #[must_use]
+    pub fn drawn_line(&self) -> Option<PartitionLine> {
+        self.stage.partition.line.filter(is_drag)
+    }
+}
+
+/// Whether the line is long enough to count as a drag rather than a click.
+pub(crate) fn is_drag((from, to): &PartitionLine) -> bool {
+    from.distance(*to) >= MIN_LINE_LENGTH
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        Msg,
+        commands::{
+            self, DisabledReason,
+            shortcuts::{self, Focus, KeyPress},
+        },
+        features::{
+            settings::appearance::{Lang, Theme},
+            stage::{NetworkMsg, Tool},
+        },
+        fixtures::frame,
+        session::{Phase, setup::Setup},
+    };
+
+    fn partitioned_page(groups: &[&[u64]]) -> Model {
+        let mut state = Model::new(Setup::default(), Theme::Auto, Lang::En);
+        let mut frame = frame(1_000);
+        frame.cut = store_groups(groups);
+        state.phase = Phase::Open;
+        state.frame = Some(frame.into());
+        state
+    }
+
+    fn store_groups(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
+        let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
+        groups.iter().map(group).collect()
+    }
+
+    #[test]
+    fn isolated_stores_stay_in_separate_groups() {
+        let mut groups = Vec::new();
+        for store in [5, 4, 3] {
+            let mut state = partitioned_page(&[]);
+            state.frame = state.frame.map(|frame| {
+                let mut frame = (*frame).clone();
+                frame.cut.clone_from(&groups);
+                frame.into()
+            });
+            let store = StoreId::new(store);
+            groups =
+                state.split_partition_groups(|other| *other == store).expect("group should split");
+        }
+        assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));
+    }
+
+    #[test]
+    fn isolated_store_cannot_be_isolated_again() {
+        let state = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
+        let isolate = |store| state.command(commands::ISOLATE.on(StoreId::new(store))).availability;
+        assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
+        assert_eq!(isolate(1), Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1)))));
+    }
+
+    #[test]
+    fn new_partition_keeps_existing_partition() {
+        let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
+        state.stage.partition.far_side = [1, 3].map(StoreId::new).into();
+        let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);
+        assert_eq!(state.partition_groups(), Some(groups));
+        state.stage.partition.far_side = [1, 2].map(StoreId::new).into();
+        assert_eq!(state.partition_groups(), None);
+    }
+
+    #[test]
+    fn partition_tool_requires_open_cluster() {
+        let mut state = partitioned_page(&[]);
+        let press = KeyPress {
+            key: "p".to_owned(),
+            modified: false,
+            alt: false,
+            held: false,
+            focus: Focus::Page,
+        };
+        let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+        assert_eq!(shortcuts::msg_for_key(&press, &state), partition);
+        state.phase = Phase::Opening;
+        assert_eq!(shortcuts::msg_for_key(&press, &state), None);
+    }
+}

@@ -1,0 +1,36 @@
+//! A *Why?* query and the replay worker's response.
+
+use protocol::RequestId;
+use types::{
+    event::EventId,
+    frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
+};
+
+use crate::{Model, features::events::feed::What};
+
+/// A *Why?* query and, once available, its answer.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Why {
+    pub topic: WhyTopic,
+    /// The store's state at the time of the query, or `None` for a query about an operation.
+    pub store: Option<Box<StoreFrame>>,
+    /// The causes, oldest first, or `None` until the replay worker responds.
+    pub reasons: Option<Vec<TimelineItem>>,
+    pub(crate) request_id: RequestId,
+}
+
+impl Model {
+    /// The event that caused a store to send this response, if it is still in the feed. The
+    /// response may have been sent later, after a disk write.
+    #[must_use]
+    pub fn response_cause(&self, response: &MessageFrame) -> Option<EventId> {
+        let causes = self.history.feed.lines.iter().filter_map(|line| match &line.what {
+            What::Fact(fact) => {
+                let is_sender = fact.store == response.from && fact.fact.region == response.region;
+                (is_sender && fact.fact.body.is_explainable()).then_some(fact.fact.cause)
+            }
+            _ => None,
+        });
+        causes.filter(|cause| *cause <= response.id.event).max()
+    }
+}

@@ -1,0 +1,100 @@
+//! Frames, stores and messages for tests.
+
+use bytes::Bytes;
+use types::{
+    event::{EventId, OutputId},
+    frame::{Frame, MessageDetail, MessageFrame, Pace, ProcessStatus, StoreFrame},
+    id::{Incarnation, PeerId, RegionId, StoreId},
+    raft::{LogIndex, LogPosition, MessageKind, Role, Term},
+    settings::Settings,
+    store::{PeerMeta, Region, RegionEpoch},
+    time::{ClockRate, VirtualTime},
+};
+
+pub(crate) fn message(nth: u32, sent: u64, due: u64) -> MessageFrame {
+    let event = EventId { segment: 1, seq: 1 };
+    MessageFrame {
+        id: OutputId { event, nth },
+        from: StoreId::new(1),
+        to: StoreId::new(2),
+        region: types::id::RegionId::new(1),
+        kind: MessageKind::Heartbeat,
+        term: Term::new(6),
+        detail: MessageDetail::Plain,
+        sent: VirtualTime::new(sent),
+        due: VirtualTime::new(due),
+        duplicate: false,
+        held: None,
+    }
+}
+
+pub(crate) fn store(id: u64) -> StoreFrame {
+    StoreFrame {
+        id: StoreId::new(id),
+        status: ProcessStatus::Up,
+        disk_full: false,
+        clock_rate: ClockRate::NORMAL,
+        crashes_at: None,
+        incarnation: Incarnation::new(1),
+        rules: None,
+        rules_in_force: None,
+        peer: Some(PeerId::new(id)),
+        regions: 1,
+        roles: Vec::new(),
+        members: None,
+        role: if id == 1 { Role::Leader } else { Role::Follower },
+        term: Term::new(6),
+        vote: Some(StoreId::new(1)),
+        leader: Some(StoreId::new(1)),
+        truncated: LogPosition::default(),
+        last: LogPosition::default(),
+        durable: LogIndex::new(6),
+        commit: LogIndex::new(6),
+        applied: LogIndex::new(6),
+        flushed: LogIndex::new(6),
+        entries: Vec::new(),
+        timer: None,
+        votes: Vec::new(),
+        progress: Vec::new(),
+        received_at: Vec::new(),
+        writing: None,
+        writes_per_second: 0,
+    }
+}
+
+pub(crate) fn frame(now: u64) -> Frame {
+    let peers =
+        (1..=5).map(|id| PeerMeta { id: PeerId::new(id + 10), store: StoreId::new(id) }).collect();
+    Frame {
+        event: EventId { segment: 1, seq: now },
+        now: VirtualTime::new(now),
+        run_hash: 7,
+        pace: Pace { running: true, requested_permille: 1_000, ..Pace::default() },
+        settings: Settings::default(),
+        regions: Vec::new(),
+        scheduler: None,
+        region: Region {
+            id: RegionId::new(1),
+            start: Bytes::new(),
+            end: Bytes::new(),
+            epoch: RegionEpoch::default(),
+            peers,
+        },
+        stores: (1..=5).map(store).collect(),
+        messages: Vec::new(),
+        lost: Vec::new(),
+        cut: Vec::new(),
+        blocked: Vec::new(),
+        links: Vec::new(),
+        operations: Vec::new(),
+        facts: Vec::new(),
+        facts_skipped: 0,
+        logged: Vec::new(),
+        costs: Vec::new(),
+        load: types::workload::LoadFrame::default(),
+        admin: Vec::new(),
+        arrived: Vec::new(),
+        checks: types::verdict::Checks::default(),
+        recovery: types::recovery::RecoveryFrame::default(),
+    }
+}

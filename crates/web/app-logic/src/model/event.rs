@@ -1,0 +1,44 @@
+//! The inputs of [`Model::update`](crate::Model::update).
+
+use lab_protocol::FromLab;
+use protocol::{FromConductor, lesson::FromLesson};
+use symptoms::Answer;
+
+use crate::Msg;
+
+/// An input to the update function.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Event {
+    /// A user action.
+    Msg(Msg),
+    /// A message from the conductor.
+    Conductor(Box<FromConductor>),
+    /// The conductor terminated with this error.
+    Died(String),
+    /// No worker could be started.
+    NoWorker(String),
+    /// A message from the conductor could not be decoded, for this reason.
+    Unreadable(String),
+    /// A periodic real-time tick, which also fires while virtual time is paused.
+    Tick,
+    /// The next playback frame is due.
+    AdvancePlayback,
+    /// The symptom finder's answer, or why it could not be loaded.
+    Finder(Result<Answer, String>),
+    /// Replies of the lab worker, or why it failed.
+    Lab(Result<Vec<FromLab>, String>),
+    /// The timer of [`Effect::StartLabTimer`] has expired.
+    LabTimeout(u32),
+    /// A message from the lesson worker.
+    Lesson(FromLesson),
+    /// The content of a scenario file. Empty if loading failed.
+    Scenario(String),
+    /// The recording named in the URL, or why it could not be fetched.
+    Recording(Result<Vec<u8>, String>),
+    /// A message from the host page, or from the embed itself.
+    Host(String),
+    /// The browser is moving the page into its back/forward cache.
+    Hidden,
+    /// The browser restored the page from its back/forward cache.
+    Restored,
+}

@@ -1,0 +1,102 @@
+//! What the user can ask for.
+
+use types::action::Action;
+
+use crate::{
+    Overlay,
+    commands::Command,
+    features::{
+        caption::ReportMsg,
+        client::ClientMsg,
+        finder::FinderMsg,
+        inspector::StoreMsg,
+        lab::LabMsg,
+        lessons::{LessonMsg, course::PlayTest},
+        playback::{PastMsg, TimeMsg},
+        presenter::Present,
+        regions::RegionMsg,
+        search::SearchMsg,
+        settings::ClusterMsg,
+        side_panel::DockMsg,
+        stage::{MessageMsg, NetworkMsg},
+    },
+    model::page::PageMsg,
+};
+
+/// A user action.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Msg {
+    /// Runs a command, if it is still available.
+    Run(Command),
+    /// Runs a command on the currently selected store.
+    RunOnSelected(Command),
+    /// Runs a command that the user has confirmed.
+    Confirm(Command),
+    /// Sends an action to the cluster.
+    Act(Action),
+    /// Opens a dialog or menu, or closes it if it is open.
+    Open(Overlay),
+    /// Closes the topmost open [`Layer`].
+    Close,
+    /// Controls virtual time: play, pause, step and speed.
+    Time(TimeMsg),
+    /// Seeks to a past moment or opens another run.
+    Past(PastMsg),
+    /// Selects and inspects stores.
+    Store(StoreMsg),
+    /// Shows or splits regions.
+    Region(RegionMsg),
+    /// An action in the report on the user's latest action.
+    Report(ReportMsg),
+    /// Changes network partitions and links.
+    Network(NetworkMsg),
+    /// Selects or manipulates an in-flight message.
+    Message(MessageMsg),
+    /// Edits or submits the client form.
+    Client(ClientMsg),
+    /// Changes settings, and starts clusters.
+    Cluster(ClusterMsg),
+    /// An action in the dock.
+    Dock(DockMsg),
+    /// Changes the page's layout or appearance.
+    Page(PageMsg),
+    /// An action in the symptom finder.
+    Finder(FinderMsg),
+    /// An action in the lesson list or the open lesson.
+    Lesson(LessonMsg),
+    /// Plays a course test.
+    CourseTest(PlayTest),
+    /// An action in *Run your own Raft*.
+    Lab(LabMsg),
+    /// An action in the search dialog.
+    Search(SearchMsg),
+    /// An action in the presenter view.
+    Presenter(Present),
+}
+
+macro_rules! msg_from {
+    ($($family:ident: $type:ty;)*) => {
+        $(impl From<$type> for Msg {
+            fn from(msg: $type) -> Self {
+                Self::$family(msg)
+            }
+        })*
+    };
+}
+
+msg_from! {
+    Time: TimeMsg;
+    Past: PastMsg;
+    Store: StoreMsg;
+    Region: RegionMsg;
+    Report: ReportMsg;
+    Network: NetworkMsg;
+    Message: MessageMsg;
+    Client: ClientMsg;
+    Cluster: ClusterMsg;
+    Dock: DockMsg;
+    Page: PageMsg;
+    Finder: FinderMsg;
+    Lab: LabMsg;
+    Search: SearchMsg;
+}

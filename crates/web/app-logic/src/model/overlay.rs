@@ -1,0 +1,46 @@
+//! The dialogs and menus that commands open.
+
+use types::id::StoreId;
+
+use crate::{cluster::links::Links, commands::Command, features::stage::motion::MessageKey};
+
+/// A dialog or menu.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Overlay {
+    /// The menu of a store, at this position in page pixels.
+    StoreMenu(StoreId, f64, f64),
+    /// The menu for one or more network links, at this position in page pixels.
+    LinkMenu(Links, f64, f64),
+    /// The workload dialog.
+    Workload,
+    /// The menu of a message in flight.
+    MessageMenu(MessageKey),
+    /// The menu of the region that is shown, with the list of regions.
+    RegionMenu,
+    /// The menu of membership changes for the region that is shown.
+    MembershipMenu,
+    /// The menu of the scheduler.
+    SchedulerMenu,
+    /// The dialog that asks the user to confirm a command.
+    Confirm(Command),
+    /// The form that asks for a split key.
+    Split,
+    /// The cluster's menu.
+    ClusterMenu,
+    /// The form for creating a new cluster.
+    NewCluster,
+    /// The settings of the running cluster.
+    Settings,
+    /// The menu of events at which virtual time can pause.
+    UntilMenu,
+    /// The list of shortcuts.
+    Shortcuts,
+    /// The symptom finder.
+    Finder,
+    /// The *Share* dialog.
+    Share,
+    /// The list of lessons.
+    Lessons,
+    /// The search dialog.
+    Search,
+}

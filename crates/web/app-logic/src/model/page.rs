@@ -1,0 +1,108 @@
+//! Updates panels, dialogs and the appearance of the page.
+
+use crate::{
+    Effect, Model, Overlay,
+    features::{
+        checks::Verdict,
+        glossary::Explanation,
+        settings::appearance::{Lang, Theme},
+        stage::Tool,
+    },
+    model::forms::Forms,
+};
+
+/// A user action on the page's layout or appearance.
+#[derive(Debug, Clone, PartialEq)]
+pub enum PageMsg {
+    /// Opens the details of a correctness check's verdict. `None` closes them.
+    ShowVerdict(Option<Verdict>),
+    /// Opens the details of this verdict, or closes them if they are open.
+    ToggleVerdict(Verdict),
+    /// Shows the explanation of the hovered or focused term. `None` hides it.
+    Explain(Option<Explanation>),
+    /// Shows or hides the scheduler and the run statistics.
+    Details(bool),
+    /// Changes the theme.
+    Theme(Theme),
+    /// Switches to the next theme.
+    NextTheme,
+    /// Changes the language.
+    Lang(Lang),
+    /// Enables or disables single-character shortcuts.
+    Letters(bool),
+    /// Sets whether the page is enlarged for a projector.
+    Projector(bool),
+    /// Dismisses the notice with this number.
+    Dismiss(u64),
+    /// Dismisses the reports of past recoveries.
+    DismissRecovery,
+}
+
+impl Model {
+    pub(crate) fn update_page(&mut self, msg: PageMsg, real_ms: f64) -> Vec<Effect> {
+        match msg {
+            PageMsg::ShowVerdict(verdict) => {
+                self.findings.verdict = verdict;
+                return self.poll_inspector(real_ms);
+            }
+            PageMsg::ToggleVerdict(verdict) => {
+                self.findings.verdict = (self.findings.verdict != Some(verdict)).then_some(verdict);
+                return self.poll_inspector(real_ms);
+            }
+            PageMsg::Explain(explanation) => self.explanation = explanation,
+            PageMsg::Details(on) => self.details = on,
+            PageMsg::Theme(theme) => return self.set_theme(theme),
+            PageMsg::NextTheme => return self.set_theme(self.appearance.theme.next()),
+            PageMsg::Lang(lang) => {
+                self.appearance.lang = lang;
+                let named = self.setup.lang.as_mut().map(|named| *named = lang);
+                let url_update = named.and_then(|()| self.update_url());
+                return std::iter::once(Effect::Lang(lang)).chain(url_update).collect();
+            }
+            PageMsg::Letters(on) => {
+                self.appearance.letters = on;
+                return vec![Effect::Letters(on)];
+            }
+            PageMsg::Projector(on) => {
+                self.appearance.projector = on;
+                return vec![Effect::Projector(on)];
+            }
+            PageMsg::DismissRecovery => {
+                let reports = self.frame.as_ref().map(|it| it.recovery.reports.clone());
+                self.findings.dismissed_reports = reports.unwrap_or_default();
+            }
+            PageMsg::Dismiss(number) => self.notices.retain(|notice| notice.number != number),
+        }
+        Vec::new()
+    }
+
+    fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
+        self.appearance.theme = theme;
+        let named = self.setup.theme.as_mut().map(|named| *named = theme);
+        let url_update = named.and_then(|()| self.update_url());
+        let theme = std::iter::once(Effect::Theme(theme));
+        theme.chain(url_update).collect()
+    }
+
+    pub(crate) fn open_overlay(&mut self, overlay: Overlay) -> Vec<Effect> {
+        if self.overlay.as_ref() == Some(&overlay) {
+            self.overlay = None;
+            return Vec::new();
+        }
+        // Keep the form input for a confirmation dialog, because its command may need that input.
+        if !matches!(overlay, Overlay::Confirm(_)) {
+            self.dialogs.forms = Forms::default();
+        }
+        match &overlay {
+            // This menu is anchored to the scheduler, so the scheduler must be visible.
+            Overlay::SchedulerMenu => self.details = true,
+            Overlay::StoreMenu(store, ..) if self.stage.partition.tool == Tool::Select => {
+                self.stage.selected = Some(*store);
+            }
+            _ => {}
+        }
+        let is_finder = overlay == Overlay::Finder;
+        self.overlay = Some(overlay);
+        if is_finder { self.query_finder() } else { Vec::new() }
+    }
+}

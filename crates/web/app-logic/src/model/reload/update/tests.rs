@@ -1,0 +1,192 @@
+//! Tests for restoring the view state and exercises after a page reload.
+
+use protocol::{
+    DiskKind, FromConductor, ReplayResult, Run, ToConductor,
+    lesson::{FromLesson, StepState},
+    scenario::ScenarioScript,
+};
+use types::{
+    action::Action,
+    event::EventId,
+    frame::Frame,
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+};
+
+use super::*;
+use crate::{
+    Event, Msg,
+    commands::{
+        self,
+        tests::{dispatch_actions, open_page},
+    },
+    features::{
+        inspector::Tab,
+        lessons::tests::with_lesson_step,
+        settings::appearance::{Lang, Theme},
+    },
+    fixtures::frame,
+    session::setup::Setup,
+};
+
+const S3: StoreId = StoreId::new(3);
+const EXERCISE_URL_PARAMS: [(&str, &str); 3] =
+    [("cluster", "exercise"), ("disks", "simulated"), ("scenario", "a.toml")];
+
+fn load_page(pairs: &[(&str, &str)], place: Option<Place>) -> Model {
+    let pairs = pairs.iter().map(|&(name, text)| (name.to_owned(), text.to_owned()));
+    let mut state = Model::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
+    if let Some(place) = place {
+        state.restore(Place::decode(&place.encode()).expect("a valid text"));
+    }
+    state
+}
+
+fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
+    let message = |effect| match effect {
+        Effect::Send(message) => Some(*message),
+        _ => None,
+    };
+    effects.into_iter().filter_map(message).collect()
+}
+
+fn receive(state: &mut Model, message: FromConductor) -> Vec<ToConductor> {
+    sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
+}
+
+/// Opens the cluster, and returns what the page sends up to its first frame.
+fn open_cluster(state: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
+    let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
+    let mut messages = sent_messages(state.open_cluster(false));
+    messages.extend(receive(state, FromConductor::Opened { cluster, resumed, disks }));
+    messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
+    messages
+}
+
+fn paused_frame(now: u64) -> Frame {
+    let mut frame = frame(now);
+    frame.pace.running = false;
+    frame
+}
+
+/// The first frame after a reload of a cluster that was paused at `now`.
+fn first_frame_after_reload(now: u64) -> Frame {
+    let event = EventId { segment: 2, seq: 0 };
+    Frame { event, ..paused_frame(now) }
+}
+
+fn find_replay_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
+    messages.iter().find_map(|message| match message {
+        ToConductor::Replay { id, job: job @ (ReplayJob::Go { .. } | ReplayJob::Share { .. }) } => {
+            Some((*id, job))
+        }
+        _ => None,
+    })
+}
+
+#[test]
+fn reload_restores_paused_moment_and_accepts_commands() {
+    let mut before = paused_frame(5_000);
+    (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
+    let mut old = open_page(before.clone());
+    (old.stage.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
+
+    let mut state = load_page(&[], old.view_state());
+    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
+    assert!(matches!(messages[0], ToConductor::Open { is_paused: true, .. }));
+    assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
+    assert!(messages.contains(&ToConductor::Show(before.region.id)));
+    assert!(!messages.contains(&ToConductor::Run(Run::Play)));
+    let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
+    let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
+    assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
+    assert_eq!(
+        (state.stage.selected, state.inspector.tab, state.dock.panel),
+        (Some(S3), Tab::Log, Panel::Client)
+    );
+
+    let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
+    receive(&mut state, FromConductor::Replay { id, result });
+    assert!(state.shows_state_before_reload());
+    let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
+    assert_eq!(crash, [Action::Crash { store: S3 }]);
+    assert!(state.past.is_none());
+}
+
+#[test]
+fn saved_state_of_another_run_is_not_restored() {
+    let place = open_page(paused_frame(5_000)).view_state();
+    let messages =
+        open_cluster(&mut load_page(&[], place.clone()), true, first_frame_after_reload(9_000_000));
+    assert_eq!(find_replay_job(&messages), None, "another tab has run the cluster");
+    let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
+    assert!(messages.contains(&ToConductor::Run(Run::Play)), "a new cluster should start running");
+    assert_eq!(load_page(&[("embed", "1")], place).view_state(), None);
+}
+
+#[test]
+fn invalid_saved_state_is_rejected_or_clamped() {
+    let mut place = open_page(paused_frame(5_000)).view_state().expect("a place");
+    let text = place.encode();
+    for end in 0..text.len() {
+        assert_eq!(Place::decode(&text[..end]), None);
+    }
+    (place.speed, place.selected) = (u32::MAX, Some(StoreId::new(1 << 50)));
+    place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
+    let mut state = load_page(&[], Some(place));
+    let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
+    assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
+    assert_eq!((find_replay_job(&messages), state.stage.selected), (None, Some(StoreId::new(1))));
+}
+
+#[test]
+fn lesson_step_is_kept_in_the_url() {
+    let mut state = with_lesson_step(StepState::Reading);
+    let mut view = state.lessons.open.clone().expect("a lesson");
+    view.step = 2;
+    let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
+    let url = "?cluster=default&lesson=partition&step=3".to_owned();
+    assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
+}
+
+fn open_exercise(place: Option<Place>) -> (Model, Vec<ToConductor>) {
+    let mut state = load_page(&EXERCISE_URL_PARAMS, place);
+    state.host.script = ScenarioScript::parse("before = ['campaign S1']");
+    let messages = open_cluster(&mut state, false, paused_frame(5_000));
+    (state, messages)
+}
+
+fn saved_state_of_solved_exercise() -> Option<Place> {
+    let (mut state, _) = open_exercise(None);
+    let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
+    let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
+    let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
+    receive(&mut state, FromConductor::Replay { id, result });
+    let mut place = state.view_state()?;
+    place.exercise.as_mut()?.is_reached = Some(true);
+    Some(place)
+}
+
+#[test]
+fn exercise_continues_after_a_reload_until_it_is_reset() {
+    let (mut state, messages) = open_exercise(saved_state_of_solved_exercise());
+    assert_eq!(state.worker_role(), "continued");
+    assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
+    assert!(!messages.iter().any(|message| matches!(message, ToConductor::Script { .. })));
+    receive(&mut state, FromConductor::Scripted(Ok(true)));
+    assert!(state.can_submit());
+
+    let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
+    assert_eq!(effects, [Effect::StartWorker]);
+    assert_eq!((state.worker_role(), state.reload.exercise), ("simulated", None));
+}
+
+#[test]
+fn exercise_restarts_if_its_saved_run_is_damaged() {
+    let refused = FromConductor::Scripted(Err("damaged".to_owned()));
+    for event in [Event::Conductor(Box::new(refused)), Event::Died("panic".to_owned())] {
+        let (mut state, _) = open_exercise(saved_state_of_solved_exercise());
+        assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
+        assert_eq!((state.worker_role(), state.notices.len()), ("simulated", 1));
+    }
+}

@@ -1,0 +1,474 @@
+//! Tests for `Model::update` that run without a browser.
+
+use protocol::{
+    Answer, BUILD, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor,
+};
+use types::{
+    action::{Action, Misuse},
+    disk::DiskImage,
+    export,
+    frame::{Frame, ProcessStatus},
+    id::{RegionId, StoreId},
+    raft::{LogIndex, Role, Term},
+    time::VirtualTime,
+    verdict::{Invariant, Moment, Violation},
+};
+
+use crate::{
+    Effect, Event, Model, Msg, Overlay, commands,
+    features::{
+        checks::Verdict,
+        client::{ClientMsg, CommandKind, Field},
+        events::feed::What,
+        inspector::{StoreMsg, Tab},
+        playback::TimeMsg,
+        settings::{
+            ClusterMsg,
+            appearance::{Lang, Theme},
+        },
+        side_panel::{DockMsg, Panel},
+        stage::{NetworkMsg, Tool},
+    },
+    fixtures::frame,
+    model::page::PageMsg,
+    session::{Phase, setup::Setup},
+};
+
+fn new_page() -> Model {
+    Model::new(Setup::default(), Theme::Auto, Lang::En)
+}
+
+fn receive(state: &mut Model, message: FromConductor) -> Vec<Effect> {
+    state.update(Event::Conductor(Box::new(message)), 0.0)
+}
+
+fn dispatch(state: &mut Model, msg: Msg) -> Vec<Effect> {
+    state.update(Event::Msg(msg), 0.0)
+}
+
+fn opened_page() -> Model {
+    let mut state = new_page();
+    let cluster = state.setup.cluster.clone();
+    receive(
+        &mut state,
+        FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb },
+    );
+    receive_frame(&mut state, frame(1_000));
+    state
+}
+
+fn receive_frame(state: &mut Model, frame: Frame) -> Vec<Effect> {
+    receive(state, FromConductor::Frame(Box::new(frame)))
+}
+
+fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
+    effects
+        .iter()
+        .filter_map(|effect| match effect {
+            Effect::Send(message) => Some(message.as_ref()),
+            _ => None,
+        })
+        .collect()
+}
+
+fn sent_action(effects: &[Effect]) -> Option<&Action> {
+    let mut messages = sent_messages(effects);
+    // Skip the queries that read the disks before an action.
+    messages.retain(|message| !matches!(message, ToConductor::Query { .. }));
+    match messages[..] {
+        [ToConductor::Act { action, .. }] => Some(action),
+        _ => None,
+    }
+}
+
+#[test]
+fn cluster_opens_after_hello() {
+    let mut state = new_page();
+    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
+    let build = BUILD.to_owned();
+    let effects = receive(&mut state, FromConductor::Hello { build });
+    assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
+    assert_eq!(state.phase, Phase::Opening);
+}
+
+#[test]
+fn worker_with_mismatched_build_is_stopped() {
+    let mut state = new_page();
+    let build = "another".to_owned();
+    let effects = receive(&mut state, FromConductor::Hello { build });
+    assert_eq!(effects, [Effect::StopWorker]);
+    assert_eq!(state.phase, Phase::WrongBuild);
+}
+
+#[test]
+fn invalid_url_does_not_start_cluster() {
+    let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
+    let mut state = Model::new(setup, Theme::Auto, Lang::En);
+    assert_eq!(state.phase, Phase::BadUrl);
+    assert_eq!(state.initial_effects(), [Effect::StopWorker]);
+    assert_eq!(state.update(Event::Restored, 0.0), []);
+}
+
+#[test]
+fn cluster_open_elsewhere_can_be_taken_over() {
+    let mut state = new_page();
+    receive(&mut state, FromConductor::OpenElsewhere);
+    assert_eq!(state.phase, Phase::Elsewhere);
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
+    assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: true, .. }]));
+    let mut other = opened_page();
+    assert_eq!(receive(&mut other, FromConductor::TakenOver), [Effect::StopWorker]);
+}
+
+#[test]
+fn conductor_panic_is_shown_and_restartable() {
+    let mut state = opened_page();
+    let message = "injected".to_owned();
+    receive(&mut state, FromConductor::Fatal { message });
+    state.update(Event::Died("unreachable".to_owned()), 0.0);
+    assert_eq!(state.phase, Phase::Died("injected".to_owned()));
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)), [Effect::StartWorker]);
+    assert_eq!(state.phase, Phase::Booting);
+}
+
+#[test]
+fn play_toggle_uses_running_state_of_latest_frame() {
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Pause)]);
+    let mut paused = frame(2_000);
+    paused.pace.running = false;
+    receive_frame(&mut state, paused);
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Play)]);
+}
+
+#[test]
+fn speed_changes_between_frames_accumulate() {
+    let mut state = opened_page();
+    for (msg, run) in [
+        (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
+        (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
+        (Msg::Time(TimeMsg::Faster), Run::Speed(4_000)),
+        (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
+        (Msg::Time(TimeMsg::NextSpeed), Run::Speed(10)),
+    ] {
+        let effects = dispatch(&mut state, msg);
+        assert_eq!(sent_messages(&effects), [&ToConductor::Run(run)]);
+    }
+    // The conductor's frames override what the page expected.
+    for _ in 0..2 {
+        receive_frame(&mut state, frame(2_000));
+    }
+    assert_eq!((state.is_running(), state.speed()), (true, 1_000));
+}
+
+#[test]
+fn speed_is_clamped() {
+    let mut state = opened_page();
+    let mut fast = frame(2_000);
+    fast.pace.requested_permille = 10_000;
+    receive_frame(&mut state, fast);
+    assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Faster)), []);
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::Slower));
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Speed(4_000))]);
+}
+
+#[test]
+fn partition_separates_selected_stores() {
+    let mut state = opened_page();
+    dispatch(&mut state, Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
+    // A side that has every store separates nothing.
+    state.stage.partition.far_side = state.stores().into_iter().collect();
+    assert_eq!(dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false })), []);
+    for store in [1, 2, 3, 4, 4] {
+        dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))));
+    }
+    let effects = dispatch(&mut state, Msg::Network(NetworkMsg::Partition { one_way: false }));
+    let groups = vec![[1, 2, 3].map(StoreId::new).to_vec(), [4, 5].map(StoreId::new).to_vec()];
+    assert_eq!(sent_action(&effects), Some(&Action::Partition { groups }));
+    assert_eq!(
+        (state.stage.partition.tool, state.stage.partition.far_side.len()),
+        (Tool::Select, 0)
+    );
+}
+
+#[test]
+fn crash_or_start_toggles_store() {
+    let store = StoreId::new(2);
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    assert_eq!(sent_action(&effects), Some(&Action::Crash { store }));
+    let mut down = frame(2_000);
+    down.stores[1].status = ProcessStatus::Crashed;
+    receive_frame(&mut state, down);
+    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    assert_eq!(sent_action(&effects), Some(&Action::Start { store }));
+}
+
+#[test]
+fn rejected_command_shows_error_in_form() {
+    let mut state = opened_page();
+    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())));
+    let effects = dispatch(&mut state, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
+    let [ToConductor::Act { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one action, got {effects:?}");
+    };
+    let (id, result) = (*id, Err(Misuse::EmptyKey));
+    receive(&mut state, FromConductor::Acted { id, result });
+    assert_eq!(state.client.error, Some(Misuse::EmptyKey));
+    assert_eq!(state.notices.len(), 0);
+    dispatch(&mut state, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
+    assert_eq!(state.client.error, None);
+}
+
+#[test]
+fn inspector_defaults_to_leader_and_polls_periodically() {
+    let mut state = opened_page();
+    assert_eq!(state.stage.selected, Some(StoreId::new(1)));
+    state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
+    let effects = state.update(Event::Msg(Msg::Store(StoreMsg::Tab(Tab::Storage))), 5_000.0);
+    assert_eq!(state.overlay, None);
+    let queries: Vec<_> = sent_messages(&effects)
+        .into_iter()
+        .map(|message| match message {
+            ToConductor::Query { id, query } => (*id, *query),
+            other => panic!("expected a query, got {other:?}"),
+        })
+        .collect();
+    let store = StoreId::new(1);
+    assert_eq!(queries[0].1, Query::Store(store));
+    assert_eq!(queries[1].1, Query::Rows(store));
+    for (id, _) in queries {
+        let result: Result<Answer, _> = Err(QueryError::Unresponsive { store });
+        receive(&mut state, FromConductor::Answer { id, result });
+    }
+    assert_eq!(state.inspector.error, None, "a busy store is not an error");
+    assert_eq!(state.update(Event::Tick, 5_300.0), []);
+    assert_eq!(sent_messages(&state.update(Event::Tick, 6_100.0)).len(), 2);
+}
+
+#[test]
+fn new_cluster_keeps_or_replaces_current() {
+    let mut state = opened_page();
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    let stores =
+        |count: &str| Msg::Cluster(ClusterMsg::EditSetting("stores".to_owned(), count.to_owned()));
+    dispatch(&mut state, stores("12"));
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
+    dispatch(&mut state, stores("7"));
+    let url = "?cluster=new&stores=7&scheduler=off".to_owned();
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
+    let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
+    dispatch(&mut state, name);
+    let url = "?cluster=exam&stores=7&scheduler=off&new=1".to_owned();
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), [Effect::Navigate(url)]);
+    dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::Start));
+    assert!(matches!(
+        sent_messages(&effects)[..],
+        [ToConductor::Reset { settings, .. }] if settings.stores == 7
+    ));
+}
+
+#[test]
+fn generated_cluster_name_is_written_to_url() {
+    let open = |query: &str, named: &str, resumed: bool| {
+        let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+        let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let mut state = new_page();
+        state.setup = Setup::from_pairs(pairs);
+        let message = FromConductor::Opened {
+            cluster: ClusterName::try_from(named.to_owned()).expect("a name"),
+            resumed,
+            disks: DiskKind::IndexedDb,
+        };
+        let effects = receive(&mut state, message);
+        (effects, state.setup.is_new)
+    };
+    let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
+    let chosen = open("cluster=new&stores=3", "cluster-4", false);
+    assert_eq!(chosen, (url("?cluster=cluster-4&stores=3"), false));
+    let created = open("cluster=exam&new=1", "exam", false);
+    assert_eq!(created, (url("?cluster=exam"), false));
+    // The cluster already exists, so `is_new` stays set and a banner asks the user what to do.
+    assert_eq!(open("cluster=exam&new=1", "exam", true), (Vec::new(), true));
+    assert_eq!(open("cluster=exam", "exam", true), (Vec::new(), false));
+}
+
+#[test]
+fn opening_panel_closes_verdict_in_small_layout() {
+    let mut state = opened_page();
+    for small in [false, true] {
+        state.window.small = small;
+        dispatch(&mut state, Msg::Page(PageMsg::ShowVerdict(Some(Verdict::History))));
+        dispatch(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
+        let card = (!small).then_some(Verdict::History);
+        assert_eq!((state.findings.verdict, state.dock.panel), (card, Panel::Client));
+    }
+}
+
+#[test]
+fn files_are_named_after_the_cluster() {
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveRecording));
+    let [ToConductor::Query { id, query }] = sent_messages(&effects)[..] else {
+        panic!("expected one query, got {effects:?}");
+    };
+    assert_eq!(*query, Query::Recording);
+    let (id, result) = (*id, Ok(Answer::Recording(vec![1, 2])));
+    let effects = receive(&mut state, FromConductor::Answer { id, result });
+    let (name, bytes) = ("default.raftrec".to_owned(), vec![1, 2]);
+    assert_eq!(effects, [Effect::Save { name, bytes }]);
+}
+
+#[test]
+fn downloaded_disk_file_can_be_decoded() {
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
+    let [ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one query, got {effects:?}");
+    };
+    let disks = vec![(StoreId::new(1), DiskImage::default())];
+    let (id, result) = (*id, Ok(Answer::Disks(disks.clone())));
+    let effects = receive(&mut state, FromConductor::Answer { id, result });
+    let [Effect::Save { bytes, .. }] = &effects[..] else {
+        panic!("expected one file, got {effects:?}");
+    };
+    assert_eq!(export::decode(bytes), Ok(disks));
+}
+
+#[test]
+fn page_restored_from_cache_restarts_conductor() {
+    let mut state = opened_page();
+    assert_eq!(state.update(Event::Hidden, 0.0), [Effect::StopWorker]);
+    assert_eq!(state.update(Event::Restored, 0.0), [Effect::StartWorker]);
+}
+
+#[test]
+fn enabling_repair_shortens_default_store_down_timeout() {
+    let settings = |state: &mut Model| -> Vec<(String, u64)> {
+        let effects = dispatch(state, Msg::Run(commands::REPAIR.command()));
+        let set = |message| match message {
+            &ToConductor::Act { action: Action::Set { ref name, value }, .. } => {
+                (name.clone(), value)
+            }
+            other => panic!("{other:?}"),
+        };
+        sent_messages(&effects).into_iter().map(set).collect()
+    };
+    let repair = |on| ("repair".to_owned(), on);
+    let mut defaults = frame(1_000);
+    defaults.scheduler = Some(ProcessStatus::Up);
+    let mut chosen = defaults.clone();
+    chosen.settings.store_down_ms = 60_000;
+    let mut state = opened_page();
+    receive_frame(&mut state, defaults);
+    let sooner = ("store_down_ms".to_owned(), 10_000);
+    assert_eq!(settings(&mut state), [sooner, repair(1)]);
+    assert_eq!(settings(&mut state), [repair(0)]);
+    let mut state = opened_page();
+    receive_frame(&mut state, chosen);
+    assert_eq!(settings(&mut state), [repair(1)]);
+}
+
+#[test]
+fn store_is_shown_as_late_only_after_threshold() {
+    let mut state = opened_page();
+    let mut late = frame(2_000);
+    late.stores[1].status = ProcessStatus::Late;
+    let mut state_after = |frame: &Frame, real_ms: f64| {
+        let message = FromConductor::Frame(Box::new(frame.clone()));
+        state.update(Event::Conductor(Box::new(message)), real_ms);
+        state.process_state(StoreId::new(2))
+    };
+    for (at, status) in
+        [(0.0, ProcessStatus::Up), (900.0, ProcessStatus::Up), (1_100.0, ProcessStatus::Late)]
+    {
+        assert_eq!(state_after(&late, at), Some(status), "after {at} ms");
+    }
+    assert_eq!(state_after(&frame(2_000), 1_200.0), Some(ProcessStatus::Up));
+    assert_eq!(state_after(&late, 1_300.0), Some(ProcessStatus::Up));
+}
+
+#[test]
+fn feed_reports_store_lag_exceeding_election_timeout() {
+    let mut state = opened_page();
+    let lateness = |state: &Model| {
+        let lines = state.history.feed.lines.iter();
+        let late = lines.filter(|line| matches!(line.what, What::Late(_)));
+        late.map(|line| line.at.get()).collect::<Vec<_>>()
+    };
+    for (now_ms, is_late, expected) in [
+        (1_000, true, vec![]),
+        (1_400, false, vec![]),
+        (2_000, true, vec![]),
+        (2_400, true, vec![]),
+        (2_600, true, vec![2_000_000]),
+        (3_000, false, vec![2_000_000]),
+        (4_000, true, vec![2_000_000]),
+        // The store has recovered, but its lag may have exceeded the timeout between frames.
+        (5_000, false, vec![4_000_000, 2_000_000]),
+    ] {
+        let mut frame = frame(now_ms * 1_000);
+        if is_late {
+            frame.stores[0].status = ProcessStatus::Late;
+        }
+        receive_frame(&mut state, frame);
+        assert_eq!(lateness(&state), expected, "at {now_ms} ms");
+    }
+}
+
+fn receive_violation(state: &mut Model) {
+    let violation = Violation {
+        invariant: Invariant::ElectionSafety,
+        store: StoreId::new(1),
+        region: RegionId::new(1),
+        term: Term::new(6),
+        index: LogIndex::ZERO,
+        moment: Moment { at: VirtualTime::new(2_000), ..Moment::default() },
+        message: String::new(),
+        trace: Vec::new(),
+    };
+    receive(state, FromConductor::Violated(violation.into()));
+}
+
+#[test]
+fn covered_inspector_is_not_polled_until_it_reappears() {
+    let mut state = opened_page();
+    receive_violation(&mut state);
+    assert_eq!(state.update(Event::Tick, 5_000.0), []);
+    let effects = state.update(Event::Msg(Msg::Close), 5_000.0);
+    assert!(matches!(
+        sent_messages(&effects)[..],
+        [ToConductor::Query { query: Query::Store(_), .. }]
+    ));
+}
+
+#[test]
+fn violation_banner_stays_after_closing_details() {
+    let mut state = opened_page();
+    receive_violation(&mut state);
+    let mut stopped = frame(2_000);
+    stopped.pace.running = false;
+    receive_frame(&mut state, stopped.clone());
+    dispatch(&mut state, Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))));
+    assert_eq!(state.findings.verdict, None);
+    assert!(state.pausing_violation().is_some());
+    // The cluster is now paused at a later time, so the violation is no longer the cause.
+    stopped.now = VirtualTime::new(3_000);
+    receive_frame(&mut state, stopped);
+    assert_eq!(state.pausing_violation(), None);
+}
+
+#[test]
+fn leaderless_warning_is_hidden_in_lessons() {
+    let mut state = opened_page();
+    let mut slow = frame(2_000);
+    slow.settings.election_ticks = 1_000;
+    slow.stores.iter_mut().for_each(|store| store.role = Role::Follower);
+    receive_frame(&mut state, slow);
+    assert!(state.election_warning().is_some());
+    state.setup.lesson = Some("partition".to_owned());
+    assert_eq!(state.election_warning(), None);
+}

@@ -1,0 +1,55 @@
+//! Notifications that stay until the user closes them.
+
+use protocol::Notice;
+use types::{
+    action::{Action, CrashMoment, Misuse},
+    admin::{AdminError, AdminId},
+    id::StoreId,
+};
+
+use crate::{commands::DisabledReason, session::setup::SetupError};
+
+/// A notice that stays until the user closes it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ShownNotice {
+    /// The id of the notice, which does not change when other notices are closed.
+    pub number: u64,
+    pub what: PageNotice,
+}
+
+/// A notification for the user.
+#[derive(Debug, Clone, PartialEq, Eq, strum::IntoStaticStr)]
+pub enum PageNotice {
+    /// A notice from the conductor.
+    Notice(Notice),
+    /// An action was rejected.
+    Misuse(Misuse),
+    /// The scheduler received a request, but cannot act on it yet for this reason.
+    Waits(DisabledReason),
+    /// An administrative request failed.
+    AdminFailed(AdminId, Action, AdminError),
+    /// A store reached its scheduled crash point.
+    Crashed(StoreId, CrashMoment),
+    /// A message from a worker could not be decoded.
+    Unreadable(String),
+    /// A file could not be created.
+    NoFile(protocol::QueryError),
+    /// Unknown URL parameters.
+    Ignored(Vec<String>),
+    /// The user tried to change the cluster while viewing a past state.
+    InThePast,
+    /// The recording is too large to fit in a share link.
+    TooLong,
+    /// A recording from a file cannot be shown.
+    NoRecording(protocol::ReplayError),
+    /// A past state could not be shown.
+    NoMoment(protocol::ReplayError),
+    /// The URL refers to something that the cluster or lesson does not have.
+    Value(SetupError),
+    /// A request from the host page was rejected for this reason.
+    Host(String),
+    /// A custom file is unusable for this reason.
+    File(String),
+    /// The `allow` parameter forbids the action.
+    NotAllowed,
+}

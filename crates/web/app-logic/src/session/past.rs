@@ -1,0 +1,180 @@
+//! State for viewing past moments and recordings.
+
+use std::{cmp::Ordering, rc::Rc};
+
+use protocol::{Goal, RequestId};
+use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violation};
+
+use crate::{
+    Model,
+    features::{events::feed::Feed, stage::ring::Ring, timeline::Timeline},
+    session::requests::Purpose,
+};
+
+/// Election timeouts above this limit are assumed to be set by a script to suppress elections.
+const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
+
+/// Where a point in time lies relative to a scenario's key moment, which is the time at which the
+/// scenario opens by default.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ScenarioPart {
+    /// Before the scenario's key moment.
+    Before,
+    /// The key moment.
+    Subject,
+    /// After the key moment.
+    After,
+}
+
+/// The playback state while a past state or a recording is displayed instead of the present.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Past {
+    /// The start time of a recording or a prepared run.
+    pub(crate) begin: VirtualTime,
+    /// The key moment of a scenario.
+    pub(crate) subject: Option<VirtualTime>,
+    /// The real time of the last playback step in milliseconds, or `None` while paused.
+    pub(crate) played_ms: Option<f64>,
+    /// The speed that the user chose for the playback, in thousandths of real time.
+    pub(crate) speed: Option<u32>,
+    /// The time at which the slow replay of an action stops, or `None` if none was started.
+    pub(crate) replay_end: Option<VirtualTime>,
+    /// The newest frame of the live run.
+    pub live: Rc<Frame>,
+    /// Whether the live run continues when the user returns to the present.
+    pub(crate) resumes: bool,
+    /// The pending seek request.
+    pub(crate) pending_seek: Option<RequestId>,
+    /// The next seek target. Only the latest one is kept.
+    pub(crate) next: Option<Goal>,
+    /// The page's own run, saved while a recording is shown.
+    pub(crate) own: Option<Box<LiveRun>>,
+}
+
+/// The state of the page's own run, restored when the recording is closed.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct LiveRun {
+    pub(crate) frame: Option<Rc<Frame>>,
+    pub(crate) feed: Feed,
+    pub(crate) timeline: Timeline,
+    pub(crate) ring: Ring,
+    pub(crate) violation: Option<Rc<Violation>>,
+}
+
+impl Past {
+    /// Whether a recorded run is shown, rather than the past of the page's own cluster.
+    #[must_use]
+    pub const fn is_recording(&self) -> bool {
+        self.own.is_some()
+    }
+
+    /// Whether the play and speed controls apply to the playback instead of the live cluster.
+    pub(crate) const fn is_playback(&self) -> bool {
+        self.is_recording() || self.replay_end.is_some()
+    }
+}
+
+impl Model {
+    /// Whether a recording, a prepared run or the slow replay of an action is being played.
+    #[must_use]
+    pub fn is_playing_recording(&self) -> bool {
+        self.past.as_ref().is_some_and(|past| past.played_ms.is_some())
+    }
+
+    /// Whether a recording or a prepared run is shown instead of the page's own cluster.
+    #[must_use]
+    pub fn shows_recording(&self) -> bool {
+        self.past.as_ref().is_some_and(Past::is_recording)
+    }
+
+    /// Whether a heading is displayed for the current recording. Scenarios, injected bugs and
+    /// course tests have one.
+    #[must_use]
+    pub fn has_run_heading(&self) -> bool {
+        let is_named = self.has_scenario() || self.demo.shown_bug.is_some();
+        let has_step = !self.window.small && self.current_test_step().is_some();
+        self.shows_recording() && self.demo.comparison.is_none() && (is_named || has_step)
+    }
+
+    /// Whether the displayed time is before, at or after the scenario's key moment. Returns `None`
+    /// if no scenario is open.
+    #[must_use]
+    pub fn scenario_part(&self) -> Option<ScenarioPart> {
+        if self.host.part.is_some() && !self.shows_recording() {
+            return self.host.part;
+        }
+        let (past, frame) = (self.past.as_ref()?, self.frame.as_ref()?);
+        let subject = past.subject.filter(|_| self.has_scenario())?;
+        Some(match frame.now.cmp(&subject) {
+            Ordering::Less => ScenarioPart::Before,
+            Ordering::Equal => ScenarioPart::Subject,
+            Ordering::Greater => ScenarioPart::After,
+        })
+    }
+
+    /// The id of the displayed scenario, and the displayed time formatted in seconds. The time is
+    /// `None` at the scenario's key moment, where it opens by default.
+    #[must_use]
+    pub fn scenario_and_time(&self) -> Option<(&'static str, Option<String>)> {
+        let (scenario, part) = (self.demo.scenario?, self.scenario_part()?);
+        let now = self.frame.as_ref()?.now.get();
+        let at = || format!("{}.{:06}", now / 1_000_000, now % 1_000_000);
+        Some((scenario, (part != ScenarioPart::Subject).then(at)))
+    }
+
+    /// The settings for a new cluster that continues from the displayed state. Prepared runs often
+    /// suppress elections with a very long timeout. In that case the election and client timeouts
+    /// are reset to their defaults.
+    #[must_use]
+    pub fn settings_for_continuation(&self) -> Option<Settings> {
+        let mut settings = self.frame.as_ref()?.settings;
+        let timeout_ms = settings.election_ticks * settings.tick_ms;
+        if self.shows_recording() && timeout_ms > MAX_NORMAL_ELECTION_TIMEOUT_MS {
+            let defaults = Settings::default();
+            settings.election_ticks = defaults.election_ticks;
+            settings.client_timeout_ms = defaults.client_timeout_ms;
+        }
+        Some(settings)
+    }
+
+    /// Whether the shown scenario is one that compares the logs of the stores.
+    #[must_use]
+    pub fn is_log_scenario(&self) -> bool {
+        let compares_logs = |scenario| ["longest-log", "figure-7", "figure-8"].contains(&scenario);
+        self.shows_recording() && self.demo.scenario.is_some_and(compares_logs)
+    }
+
+    /// Whether the shown scenario is about the workload graphs below the timeline.
+    pub(crate) fn is_workload_scenario(&self) -> bool {
+        self.shows_recording() && self.demo.scenario == Some("batching")
+    }
+
+    /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
+    /// scenario or lesson needs the logs or the graphs.
+    #[must_use]
+    pub fn is_dock_collapsed(&self) -> bool {
+        let lesson = self.lessons.open.as_ref();
+        let needs_logs = self.is_log_scenario() || lesson.is_some_and(|view| view.lesson.logs);
+        let is_low = self.window.low && !needs_logs && !self.is_workload_scenario();
+        self.dock.folded.unwrap_or(is_low)
+    }
+
+    /// The newest frame of the live run, even while the past is shown.
+    #[must_use]
+    pub fn live_frame(&self) -> Option<&Rc<Frame>> {
+        let past = self.past.as_ref().map(|past| &past.live);
+        past.or(self.frame.as_ref())
+    }
+
+    /// Whether another run is loading. The previous one is still shown.
+    #[must_use]
+    pub fn is_opening_run(&self) -> bool {
+        self.requests.is_pending(&Purpose::OpenRun)
+    }
+
+    /// Whether a seek is pending.
+    #[must_use]
+    pub fn is_seeking(&self) -> bool {
+        self.past.as_ref().is_some_and(|past| past.pending_seek.is_some())
+    }
+}

@@ -1,0 +1,155 @@
+//! Actions that the page has sent and that no frame shows yet. If the user presses two keys
+//! quickly, the second one must apply to the result of the first.
+
+use protocol::{RequestId, Run};
+use types::{
+    action::Action,
+    frame::{ProcessStatus, StoreFrame},
+    id::StoreId,
+    settings::{SettingSpec, Settings},
+};
+
+use crate::{Model, session::Phase};
+
+/// An action that the conductor has not acknowledged, or that was applied after the latest frame.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct PendingAction {
+    pub(crate) request_id: RequestId,
+    action: Action,
+    is_done: bool,
+}
+
+/// The most recently requested speed, kept until a frame reflects it. The next frame may have been
+/// sent before the request arrived, so only the second frame is guaranteed to reflect it.
+#[derive(Debug, Clone, Copy, PartialEq, Default)]
+pub(crate) struct PendingSpeed {
+    running: Option<bool>,
+    permille: Option<u32>,
+    is_next_frame_late: bool,
+}
+
+impl Model {
+    pub(crate) fn set_pending_speed(&mut self, run: Run) {
+        match run {
+            Run::Play | Run::Until(_) => self.requests.pending_speed.running = Some(true),
+            Run::Pause => self.requests.pending_speed.running = Some(false),
+            Run::Speed(permille) => self.requests.pending_speed.permille = Some(permille),
+            Run::Step => return,
+        }
+        self.requests.pending_speed.is_next_frame_late = true;
+    }
+
+    /// Whether virtual time is running.
+    #[must_use]
+    pub fn is_running(&self) -> bool {
+        let shown = match &self.past {
+            // The page drives the playback of a recording, so the frame's pace does not apply.
+            Some(past) if past.is_playback() => Some(past.played_ms.is_some()),
+            _ => self.frame.as_ref().map(|frame| frame.pace.running),
+        };
+        self.phase == Phase::Open && self.requests.pending_speed.running.or(shown).unwrap_or(false)
+    }
+
+    /// The requested speed, in thousandths of real time.
+    #[must_use]
+    pub fn speed(&self) -> u32 {
+        let chosen = self.past.as_ref().and_then(|past| past.speed);
+        let shown = self.frame.as_ref().map(|frame| frame.pace.requested_permille);
+        let shown = chosen.or(shown);
+        self.requests.pending_speed.permille.or(shown).unwrap_or(1_000)
+    }
+
+    /// Clears the pending speed on the second call after it was requested, because the first frame
+    /// may predate the request. Called once per frame, or once per frame interval while paused.
+    pub(crate) fn expire_pending_speed(&mut self) {
+        if !std::mem::take(&mut self.requests.pending_speed.is_next_frame_late) {
+            self.requests.pending_speed = PendingSpeed::default();
+        }
+    }
+
+    pub(crate) fn add_pending_action(&mut self, id: RequestId, action: &Action) {
+        let (action, is_done) = (action.clone(), false);
+        self.requests.pending_actions.push(PendingAction { request_id: id, action, is_done });
+    }
+
+    /// Handles the conductor's response to an action. The next frame shows its result.
+    pub(crate) fn acknowledge_action(&mut self, id: RequestId, is_accepted: bool) {
+        self.requests.pending_actions.retain(|pending| is_accepted || pending.request_id != id);
+        let matching =
+            self.requests.pending_actions.iter_mut().filter(|pending| pending.request_id == id);
+        matching.for_each(|pending| pending.is_done = true);
+    }
+
+    /// Drops the pending actions that a new frame reflects.
+    pub(crate) fn drop_applied_actions(&mut self) {
+        self.requests.pending_actions.retain(|pending| !pending.is_done);
+        self.expire_pending_speed();
+    }
+
+    /// Applies `read` to the pending actions, newest first, and returns the first `Some` result.
+    pub(crate) fn find_pending_action<'a, T>(
+        &'a self,
+        read: impl Fn(&'a Action) -> Option<T>,
+    ) -> Option<T> {
+        self.requests.pending_actions.iter().rev().find_map(|pending| read(&pending.action))
+    }
+
+    /// The process state of a store or the scheduler, or `None` if it does not exist. A slow
+    /// process is reported as `Up` until its delay is long enough to be shown.
+    #[must_use]
+    pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
+        // In a student's cluster, the first server has the same id as the scheduler.
+        let status = match self.store(machine) {
+            Some(store) => &store.status,
+            None => self.scheduler_status().filter(|_| machine == StoreId::SCHEDULER)?,
+        };
+        let is_late = self.history.late_stores.get(&machine).is_some_and(|late| late.is_shown);
+        let status = match status {
+            ProcessStatus::Late if !is_late => &ProcessStatus::Up,
+            status => status,
+        };
+        let pending = self.find_pending_action(|action| match action {
+            Action::Crash { store } if *store == machine => Some(ProcessStatus::Crashed),
+            Action::Start { store } if *store == machine => Some(ProcessStatus::Starting),
+            Action::Pause { store } if *store == machine => Some(ProcessStatus::Paused),
+            Action::Resume { store } if *store == machine => Some(ProcessStatus::Up),
+            _ => None,
+        });
+        Some(pending.unwrap_or_else(|| status.clone()))
+    }
+
+    /// Whether the store is running and not paused.
+    pub(crate) fn is_up(&self, store: StoreId) -> bool {
+        let status = self.process_state(store);
+        matches!(status, Some(ProcessStatus::Up | ProcessStatus::Late))
+    }
+
+    /// Whether the store has crashed or stopped itself.
+    pub(crate) fn is_down(&self, store: StoreId) -> bool {
+        use ProcessStatus::{Crashed, Stopped};
+        matches!(self.process_state(store), Some(Crashed | Stopped(_)))
+    }
+
+    /// The name of the bug injected into a store, if any.
+    #[must_use]
+    pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {
+        let pending = self.find_pending_action(|action| match action {
+            Action::Rule { store, name } if *store == shown.id => Some(name.as_deref()),
+            _ => None,
+        });
+        pending.unwrap_or(shown.rules.as_deref())
+    }
+
+    /// Returns `settings` with the pending changes applied.
+    pub(crate) fn with_pending_settings(&self, mut settings: Settings) -> Settings {
+        for pending in &self.requests.pending_actions {
+            if let Action::Set { name, value } = &pending.action
+                && let Ok(spec) = SettingSpec::by_name(name)
+            {
+                // The cluster refuses values out of range, so they are ignored here, too.
+                let _ = spec.set(&mut settings, *value);
+            }
+        }
+        settings
+    }
+}

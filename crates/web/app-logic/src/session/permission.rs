@@ -1,0 +1,140 @@
+//! Permissions of an embed's reader and host page.
+
+use types::{
+    action::Action,
+    permission::{NONE, PERMISSIONS, Permission},
+};
+
+use crate::{Model, session::options::Options};
+
+impl Options {
+    /// Whether the `allow` parameter grants `permission`.
+    #[must_use]
+    pub fn allows(&self, permission: Permission) -> bool {
+        let allowed = self.allowed.as_ref();
+        allowed.is_none_or(|allowed| allowed.contains(&permission))
+    }
+
+    /// The value of the `allow` parameter, or `None` if everything is allowed.
+    #[must_use]
+    pub fn allow_parameter(&self) -> Option<String> {
+        let allowed = self.allowed.as_ref()?;
+        let names = PERMISSIONS.iter().filter(|(_, permission)| allowed.contains(permission));
+        let names: Vec<&str> = names.map(|(name, _)| *name).collect();
+        Some(match names.is_empty() {
+            true => NONE.to_owned(),
+            false => names.join("+"),
+        })
+    }
+}
+
+impl Model {
+    /// Whether the `allow` parameter permits `action`.
+    #[must_use]
+    pub fn allows(&self, action: &Action) -> bool {
+        self.setup.options.allows(action.permission())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::lesson::FromLesson;
+    use types::id::StoreId;
+
+    use super::*;
+    use crate::{
+        Effect, Event, Msg,
+        commands::{
+            self, DisabledReason,
+            tests::{actions, dispatch_actions, open_page},
+        },
+        features::settings::ClusterMsg,
+        fixtures::frame,
+        session::{notices::PageNotice, setup::Setup},
+    };
+
+    const STORE: StoreId = StoreId::new(1);
+
+    fn page_allowing(allowed: &[Permission]) -> Model {
+        let mut state = open_page(frame(1_000));
+        state.setup.options.allowed = Some(allowed.to_vec());
+        state
+    }
+
+    #[test]
+    fn disallowed_actions_are_rejected() {
+        let mut state = page_allowing(&[Permission::Crash]);
+        let (crash, pause) = (Action::Crash { store: STORE }, Action::Pause { store: STORE });
+        assert_eq!(dispatch_actions(&mut state, Msg::Act(pause)), []);
+        assert_eq!(state.notices.last().map(|notice| &notice.what), Some(&PageNotice::NotAllowed));
+        assert_eq!(dispatch_actions(&mut state, Msg::Act(crash.clone())), [crash]);
+        let start = Msg::Cluster(ClusterMsg::Start);
+        state.dialogs.forms.keeps_cluster = false;
+        assert_eq!(state.update(Event::Msg(start), 0.0), []);
+    }
+
+    #[test]
+    fn command_permission_matches_its_actions() {
+        let mut frame = frame(1_000);
+        frame.scheduler = Some(types::frame::ProcessStatus::Up);
+        frame.stores[1].status = types::frame::ProcessStatus::Crashed;
+        let state = open_page(frame);
+        let mut count = 0;
+        for command in state.commands(&[STORE, StoreId::new(2)]) {
+            // Skip confirmation dialogs.
+            let Ok(msg) = state.msg_after_confirmation(command) else {
+                continue;
+            };
+            for action in dispatch_actions(&mut state.clone(), msg) {
+                assert_eq!(command.allowed_by(), Some(action.permission()), "{command:?}");
+                count += 1;
+            }
+        }
+        assert!(count > 10, "only {count} actions");
+    }
+
+    #[test]
+    fn disallowed_commands_are_disabled() {
+        let state = page_allowing(&[Permission::Crash]);
+        let refusal = Err(DisabledReason::NotAllowed);
+        assert!(state.availability(commands::CRASH.on(STORE)).is_ok());
+        assert_eq!(state.availability(commands::PAUSE.on(STORE)), refusal);
+        for command in [&commands::PARTITION, &commands::SETTINGS] {
+            assert_eq!(state.availability(command.command()), refusal, "{}", command.id);
+        }
+    }
+
+    #[test]
+    fn host_page_has_same_permissions_as_reader() {
+        let mut state = page_allowing(&[Permission::Crash]);
+        let mut request = |action: Action| {
+            let result = Ok(vec![action]);
+            state.update(Event::Lesson(FromLesson::Line { id: 7, result }), 0.0)
+        };
+        let refused = request(Action::Pause { store: STORE });
+        assert_eq!(refused, [Effect::RejectHostRequest(7, PageNotice::NotAllowed)]);
+        let crash = Action::Crash { store: STORE };
+        assert_eq!(actions(&request(crash.clone())), [crash]);
+    }
+
+    #[test]
+    fn permissions_appear_in_docs_and_embed_builder() {
+        let page = include_str!("../../../../../docs/reference/embed-api.md");
+        let form = include_str!("../../../../../www/examples/build.html");
+        for (name, _) in PERMISSIONS {
+            assert!(page.contains(&format!("`{name}`")), "{name}");
+            assert!(form.contains(&format!("value=\"{name}\" checked")), "{name}");
+        }
+    }
+
+    #[test]
+    fn allow_parameter_is_parsed() {
+        let parse = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
+        let setup = parse("restart crash");
+        assert_eq!(setup.options.allow_parameter().as_deref(), Some("crash+restart"));
+        assert_eq!(parse("none").options.allowed, Some(Vec::new()));
+        assert_eq!(Setup::default().options.allow_parameter(), None);
+        // A misspelled name is an error, so it never grants extra permissions.
+        assert_eq!(parse("crash restrat").errors.len(), 1);
+    }
+}
