@@ -31,14 +31,8 @@
     true,
   );
 
-  if (query.get("view") === "submissions") {
-    var styles = document.createElement("link");
-    styles.rel = "stylesheet";
-    styles.href = "./submissions.css";
-    document.head.append(styles);
-    // The submissions view runs no cluster, so skip starting the cluster worker.
-    return;
-  }
+  // The submission checker runs no cluster.
+  if (query.get("view") === "submissions") return;
 
   // Start the worker now, so that the engine compiles in parallel with the app, and buffer its
   // messages until the app listens. An iframe with an opaque origin cannot start a worker from a

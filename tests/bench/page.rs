@@ -369,7 +369,7 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
         let program = build_lab(dir.path(), None).await?;
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
-        page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
+        page.find_within(&by("lab-stop"), SAMPLE_WINDOW).await?;
         page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
         tokio::time::sleep(SAMPLE_WINDOW).await;
         let frames: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
@@ -411,7 +411,7 @@ async fn open_saved_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     let session = start_chromium(fixture).await?.session;
     let page = Page::new(session, &fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1")));
     page.open().await?;
-    page.find(&by("own-file")).await?;
+    page.find(&by("lab-file")).await?;
     page.eval_async::<Value>(MEASURE_RUN_LOAD, &[]).await?;
     choose_file(&page, file).await?;
     let opened = page.eval_async("return await window.opened;", &[]).await?;

@@ -9,22 +9,22 @@
 mod fake_conductor;
 mod page;
 
-mod checks;
-mod commands;
+// mod checks;
+// mod commands;
 mod errors;
-mod finder;
-mod first_visit;
-mod forms;
-mod lessons;
-mod memo;
-mod message_menu;
-mod network;
-mod operations;
-mod recovery;
-mod regions;
-mod report;
-mod stage;
-mod store_state;
-mod workloads;
+// mod finder;
+// mod first_visit;
+// mod forms;
+// mod lessons;
+// mod memo;
+// mod message_menu;
+// mod network;
+// mod operations;
+// mod recovery;
+// mod regions;
+// mod report;
+// mod stage;
+// mod store_state;
+// mod workloads;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

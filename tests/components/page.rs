@@ -3,20 +3,16 @@
 use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
 use app::{
-    platform::lab::Assets,
-    view::{
-        self,
-        context::{Ui, ViewContext},
-    },
+    app::{Root, RootProps},
+    platform::browser,
+    store::Store,
 };
 use app_logic::{
-    Effect, Event as PageEvent, Model, Msg,
-    commands::shortcuts::{self, Focus, KeyPress},
-    features::{settings::appearance::Theme, stage::geometry::Geometry},
-    session::setup::Setup,
-    text::{Lang, Locale},
+    Effect, Event as PageEvent, Model, Msg, features::settings::appearance::Theme,
+    session::setup::Setup, text::Lang,
 };
-use js_sys::{Function, Promise, Reflect};
+use gloo_timers::future::TimeoutFuture;
+use js_sys::Reflect;
 use protocol::{BUILD, FromConductor, ToConductor};
 use types::{
     action::Action,
@@ -26,9 +22,8 @@ use types::{
     settings::Settings,
     store::Command,
 };
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{Element, HtmlElement, MouseEvent, MouseEventInit};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};
 use yew::{AppHandle, prelude::*};
 
 use crate::fake_conductor::FakeConductor;
@@ -38,14 +33,8 @@ const FRAME_MS: u64 = 50;
 /// Virtual-time limit of [`Page::run_until`], in milliseconds.
 const TIMEOUT_MS: u64 = 60_000;
 
-macro_rules! locale {
-    ($lang:expr, $($file:literal),*) => {
-        Rc::new(Locale::parse(
-            $lang,
-            concat!($(include_str!(concat!("../../www/locales/", $file))),*),
-        ))
-    };
-}
+/// The page's stylesheets, as concatenated by `build.rs`.
+const STYLES: &str = include_str!(concat!(env!("OUT_DIR"), "/app.css"));
 
 /// Returns the CSS selector of the element with this test ID.
 pub(crate) fn by(id: &str) -> String {
@@ -57,81 +46,12 @@ pub(crate) fn store_selector(id: StoreId) -> String {
     format!("[data-testid='store'][data-store='{}']", id.get())
 }
 
-/// The state that the test and the mounted component share.
-struct Model {
-    state: Model,
-    /// The view to mount.
-    view: fn(ViewContext<'_>) -> Html,
-    send: Callback<Msg>,
-}
-
-impl Model {
-    fn render(&self, view: impl FnOnce(ViewContext<'_>) -> Html) -> Html {
-        thread_local! {
-            static EN: Rc<Locale> = locale!(Lang::En, "en.ftl", "more.en.ftl", "terms.en.ftl");
-            static ZH: Rc<Locale> =
-                locale!(Lang::Zh, "zh-CN.ftl", "more.zh-CN.ftl", "terms.zh-CN.ftl");
-        }
-        let (state, send) = (&self.state, &self.send);
-        state.appearance.lang.pick(&EN, &ZH).with(|locale| {
-            view(ViewContext {
-                state,
-                ui: Ui { locale, send },
-                terms: Some(locale),
-                lab: &Assets::default(),
-            })
-        })
-    }
-}
-
-#[derive(Properties)]
-struct RootProps {
-    model: Rc<RefCell<Model>>,
-}
-
-impl PartialEq for RootProps {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.model, &other.model)
-    }
-}
-
-/// Renders the views as `App` does, but without workers, timers or global listeners. The
-/// component's Yew message is a callback to run after the next render.
-struct Root {
-    on_rendered: Option<Function>,
-}
-
-impl Component for Root {
-    type Message = Function;
-    type Properties = RootProps;
-
-    fn create(_: &Context<Self>) -> Self {
-        Self { on_rendered: None }
-    }
-
-    fn update(&mut self, _: &Context<Self>, on_rendered: Function) -> bool {
-        self.on_rendered = Some(on_rendered);
-        true
-    }
-
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        let model = ctx.props().model.borrow();
-        model.render(model.view)
-    }
-
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if let Some(on_rendered) = self.on_rendered.take() {
-            let result = on_rendered.call0(&JsValue::NULL);
-            result.expect("resolving a promise does not throw");
-        }
-    }
-}
-
-/// The mounted views, connected to a simulated cluster. It has no style sheet and no animation.
+/// The mounted page, connected to a simulated cluster instead of workers.
 pub(crate) struct Page {
     root: Element,
     handle: Option<AppHandle<Root>>,
-    model: Rc<RefCell<Model>>,
+    store: Store,
+    onmessage: Callback<Msg>,
     /// Messages that the views have emitted and that are waiting to be applied to the state.
     emitted: Rc<RefCell<VecDeque<Msg>>>,
     conductor: FakeConductor,
@@ -147,15 +67,11 @@ impl Page {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let setup = Setup::from_pairs(pairs.map(|(name, value)| (name.into(), value.into())));
         let lang = setup.lang.unwrap_or(Lang::En);
-        let mut state = Model::new(setup, Theme::Auto, lang);
-        state.window.stage = (1_000.0, 520.0);
+        let store = Store::new(Model::new(setup, Theme::Auto, lang));
         let emitted = Rc::new(RefCell::new(VecDeque::new()));
         let queue = Rc::clone(&emitted);
-        let model = Rc::new(RefCell::new(Model {
-            state,
-            view: view::render_page,
-            send: Callback::from(move |msg| queue.borrow_mut().push_back(msg)),
-        }));
+        let onmessage = Callback::from(move |msg| queue.borrow_mut().push_back(msg));
+
         let document = web_sys::window().and_then(|window| window.document());
         let document = document.expect("the test runs in a window");
         // Remove the previous test's page, which is still mounted if that test panicked.
@@ -166,19 +82,25 @@ impl Page {
         root.set_id("app");
         let body = document.body().expect("the document has a body");
         body.append_child(&root).expect("the body accepts a child");
-        let props = RootProps { model: Rc::clone(&model) };
+        if document.get_element_by_id("styles").is_none() {
+            let style = format!("<style id='styles'>{STYLES}</style>");
+            body.insert_adjacent_html("beforeend", &style).expect("the markup is valid");
+        }
+        let props =
+            RootProps { store: store.clone(), onmessage: onmessage.clone(), children: None };
         let handle = yew::Renderer::with_root_and_props(root.clone(), props).render();
         let mut page = Self {
             root,
             handle: Some(handle),
-            model,
+            store,
+            onmessage,
             emitted,
             conductor: FakeConductor::new(Settings::default(), true),
             real_ms: 0.0,
             actions: Vec::new(),
             effects: Vec::new(),
         };
-        let effects = page.model.borrow_mut().state.initial_effects();
+        let effects = page.store.write(Model::initial_effects);
         page.run_effects(effects);
         page.settle().await;
         page
@@ -192,7 +114,7 @@ impl Page {
     }
 
     fn update_state(&mut self, event: PageEvent) {
-        let effects = self.model.borrow_mut().state.update(event, self.real_ms);
+        let effects = self.store.write(|model| model.update(event, self.real_ms));
         self.run_effects(effects);
     }
 
@@ -219,7 +141,7 @@ impl Page {
             ToConductor::Reset { settings, is_paused } => {
                 self.conductor.handle(ToConductor::Open {
                     build: BUILD.to_owned(),
-                    cluster: self.model.borrow().state.setup.cluster.clone(),
+                    cluster: self.read(|model| model.setup.cluster.clone()),
                     settings,
                     take_over: false,
                     is_paused,
@@ -241,15 +163,14 @@ impl Page {
     }
 
     /// Handles the emitted messages, delivers a frame, and renders.
-    async fn settle(&mut self) {
-        let emitted = self.emitted.take();
-        for msg in emitted {
+    pub(crate) async fn settle(&mut self) {
+        for msg in self.emitted.take() {
             self.update_state(PageEvent::Msg(msg));
         }
         self.deliver_frame();
-        let handle = self.handle.as_ref().expect("the page is mounted");
-        let rendered = Promise::new(&mut |resolve, _| handle.send_message(resolve));
-        JsFuture::from(rendered).await.expect("the page renders");
+        self.store.notify();
+        // Yew renders in microtasks, which all run before a timer.
+        TimeoutFuture::new(0).await;
     }
 
     /// Applies an external event, such as a worker's response, to the application state.
@@ -258,26 +179,32 @@ impl Page {
         self.settle().await;
     }
 
-    /// Changes the state directly, for example to set the window size.
+    /// Changes the model directly.
     pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut Model)) {
-        change(&mut self.model.borrow_mut().state);
+        self.store.write(change);
+        self.settle().await;
+    }
+
+    /// Reads the model.
+    pub(crate) fn read<T>(&self, read: impl FnOnce(&Model) -> T) -> T {
+        self.store.read(read)
+    }
+
+    /// Sends a message without involving the components.
+    pub(crate) async fn dispatch(&mut self, msg: impl Into<Msg>) {
+        self.onmessage.emit(msg.into());
         self.settle().await;
     }
 
     /// Mounts `view` in place of the whole page.
-    pub(crate) async fn set_view(&mut self, view: fn(ViewContext<'_>) -> Html) {
-        self.model.borrow_mut().view = view;
+    pub(crate) async fn set_view(&mut self, view: Html) {
+        let props = RootProps {
+            store: self.store.clone(),
+            onmessage: self.onmessage.clone(),
+            children: Some(view),
+        };
+        self.handle.as_mut().expect("the page is mounted").update(props);
         self.settle().await;
-    }
-
-    /// Returns the virtual DOM of `view` for the current state, without mounting it.
-    pub(crate) fn render(&self, view: impl FnOnce(ViewContext<'_>) -> Html) -> Html {
-        self.model.borrow().render(view)
-    }
-
-    /// Returns the positions of the stores on the stage.
-    pub(crate) fn geometry(&self) -> Geometry {
-        self.model.borrow().state.geometry()
     }
 
     /// Takes the actions that the page has sent to the cluster.
@@ -295,7 +222,7 @@ impl Page {
 impl Page {
     /// Returns the latest frame that the page has received.
     pub(crate) fn frame(&self) -> Rc<Frame> {
-        let frame = self.model.borrow().state.frame.clone();
+        let frame = self.read(|model| model.frame.clone());
         frame.expect("the cluster is open")
     }
 
@@ -448,17 +375,18 @@ impl Page {
         }
     }
 
-    /// Presses a key while no control has the focus.
+    /// Presses a key on the focused element, or on the page. Default actions, such as activating a
+    /// button, do not run.
     pub(crate) async fn press(&mut self, key: &str) {
-        let press = KeyPress {
-            key: key.to_owned(),
-            modified: false,
-            alt: false,
-            held: false,
-            focus: Focus::Page,
-        };
-        let msg = shortcuts::msg_for_key(&press, &self.model.borrow().state);
-        self.emitted.borrow_mut().extend(msg);
+        let init = KeyboardEventInit::new();
+        init.set_key(key);
+        init.set_bubbles(true);
+        init.set_cancelable(true);
+        let event = KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init);
+        let target = browser::focused_element().map_or_else(|| self.root.clone(), Element::from);
+        target
+            .dispatch_event(&event.expect("the event is valid"))
+            .expect("the event is dispatched");
         self.settle().await;
     }
 }

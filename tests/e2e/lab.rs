@@ -82,10 +82,10 @@ fn module_with_wrong_kit_version() -> Vec<u8> {
 /// Stops the search for failing schedules, which would otherwise take a CPU core from other tests
 /// for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
-    page.find_within(&by("own-stop"), TIMEOUT * 4).await?;
-    page.click(&by("own-stop")).await?;
+    page.find_within(&by("lab-stop"), TIMEOUT * 4).await?;
+    page.click(&by("lab-stop")).await?;
     // Results that arrive until the search has stopped can still move the page's buttons.
-    page.find(&by("own-go-on")).await.map(drop)
+    page.find(&by("lab-go-on")).await.map(drop)
 }
 
 async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
@@ -123,13 +123,13 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
         ];
         for (name, bytes, text) in cases {
             drop_file(&page, name, &bytes).await?;
-            wait_for_text(&page, "own-refused", text).await?;
+            wait_for_text(&page, "lab-refused", text).await?;
         }
         audit_page(&page, fixture.kind, "a rejected file").await?;
         // Switch the language without a reload.
         page.click(&by("settings-open")).await?;
         page.click(&by("lang-zh")).await?;
-        wait_for_text(&page, "own-refused", "js.wasm 没有启动").await
+        wait_for_text(&page, "lab-refused", "js.wasm 没有启动").await
     })
     .await
 }
@@ -141,7 +141,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
         let leader = page.wait_for_leader().await?;
         page.put("apple", "red").await?;
         page.click(&by("lab-open")).await?;
-        page.find(&by("own-kit")).await?;
+        page.find(&by("lab-kit")).await?;
         let paused_at = |frame: &Frame| (!frame.pace.running).then_some(frame.now);
         let now = page.wait_for_frame("the cluster is paused", paused_at).await?;
         // Keyboard shortcuts must not affect the cluster while the lab view hides it.
@@ -202,38 +202,38 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         page.wait_for_leader().await?;
         page.click(&by("lab-open")).await?;
         choose_file(&page, &bad).await?;
-        page.find_within(&by("own-watch"), SEARCH_TIMEOUT).await?;
-        page.click(&by("own-watch")).await?;
-        wait_for_text(&page, "own-run", BUGGY_LINE).await?;
+        page.find_within(&by("lab-watch"), SEARCH_TIMEOUT).await?;
+        page.click(&by("lab-watch")).await?;
+        wait_for_text(&page, "lab-run", BUGGY_LINE).await?;
         // The stage shows the run at the second vote and marks the voter.
         page.find(&by("store").with("mark", "is-broken")).await?;
-        wait_for_text(&page, "own-output", "=== RUN").await?;
+        wait_for_text(&page, "lab-output", "=== RUN").await?;
         audit_page(&page, fixture.kind, "a run").await?;
-        page.click(&by("own-moment")).await?;
-        wait_for_text(&page, "own-output", "0.").await?;
-        wait_for_text(&page, "own-fields", "votedFor").await?;
+        page.click(&by("lab-moment")).await?;
+        wait_for_text(&page, "lab-output", "0.").await?;
+        wait_for_text(&page, "lab-fields", "votedFor").await?;
         // The playback buttons control the student's run, not the cluster in the background.
         let _: serde_json::Value = page.eval_async(OBSERVE_PLAYBACK, &[]).await?;
-        page.click(&by("own-play")).await?;
+        page.click(&by("lab-play")).await?;
         until("playback has started", TIMEOUT, || async {
             let has_played: bool = page.eval("return !!window.hasPlayed", &[]).await?;
             Ok(has_played.then_some(()))
         })
         .await?;
-        page.click(&by("own-back")).await?;
+        page.click(&by("lab-back")).await?;
         // Every further failing schedule would have to be rerun with the fixed build.
         stop_search(&page).await?;
-        wait_for_text(&page, "own-title", "found").await?;
+        wait_for_text(&page, "lab-title", "found").await?;
         audit_page(&page, fixture.kind, "the tests").await?;
         // Load the fixed build while a run of the buggy build is on the stage.
-        page.click(&by("own-watch")).await?;
+        page.click(&by("lab-watch")).await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         choose_file(&page, &good).await?;
-        page.find_within(&by("own-earlier").with("fate", "gone"), SEARCH_TIMEOUT).await?;
+        page.find_within(&by("lab-earlier").with("fate", "gone"), SEARCH_TIMEOUT).await?;
         ensure!(!page.is_visible(&by("store")).await?, "the old run is still shown");
         stop_search(&page).await?;
-        page.click(&by("own-go-on")).await?;
-        page.find(&by("own-stop")).await?;
+        page.click(&by("lab-go-on")).await?;
+        page.find(&by("lab-stop")).await?;
         page.click(&by("lab-leave")).await?;
         page.put("apple", "red").await
     })
@@ -280,10 +280,10 @@ async fn skipped_test_is_shown_as_inconclusive() -> Result<()> {
             build_patched_lab(dir.path(), "mutex/test_test.go", Some((signature, &skipped)));
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program.await?).await?;
-        let row = by("own-test").with("verdict", "inconclusive");
+        let row = by("lab-test").with("verdict", "inconclusive");
         page.find_within(&row, SEARCH_TIMEOUT).await?;
         stop_search(&page).await?;
-        wait_for_text(&page, "own-title", "inconclusive").await?;
+        wait_for_text(&page, "lab-title", "inconclusive").await?;
         audit_page(&page, fixture.kind, "an inconclusive test").await
     })
     .await

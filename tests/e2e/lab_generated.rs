@@ -127,25 +127,25 @@ async fn page_shows_shrunk_failure_as_steps() -> Result<()> {
         let program = build_lab(dir.path(), Some(STATE_NOT_RESTORED)).await?;
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
-        page.find_within(&by("own-select"), SHRINK_TIMEOUT).await?;
+        page.find_within(&by("lab-select"), SHRINK_TIMEOUT).await?;
         page.eval_async::<Value>(SELECT_TEST, &[]).await?;
-        page.find_within(&by("own-watch"), SHRINK_TIMEOUT).await?;
+        page.find_within(&by("lab-watch"), SHRINK_TIMEOUT).await?;
         let steps = until("the run has been shrunk", SHRINK_TIMEOUT, || async {
-            page.click(&by("own-watch")).await?;
-            let story = page.find_within(&by("own-story"), SHRINK_TIMEOUT).await?;
+            page.click(&by("lab-watch")).await?;
+            let story = page.find_within(&by("lab-story"), SHRINK_TIMEOUT).await?;
             let text = story.text().await?;
             if text.contains("shrunk from") {
                 return Ok(Some(text));
             }
-            page.click(&by("own-back")).await.map(|()| None)
+            page.click(&by("lab-back")).await.map(|()| None)
         })
         .await?;
         // The crashed server leads the first term, and needs a partition to acknowledge one.
         let is_minimal = steps.starts_with("5 steps on 3 servers");
         ensure!(is_minimal && steps.contains("crashes"), "{steps}");
-        page.click(&by("own-story-step")).await?;
-        page.click(&by("own-story-copy")).await?;
-        wait_for_text(&page, "own-story-copy", "Copied").await
+        page.click(&by("lab-story-step")).await?;
+        page.click(&by("lab-story-copy")).await?;
+        wait_for_text(&page, "lab-story-copy", "Copied").await
     })
     .await
 }

@@ -257,7 +257,7 @@ const CLICK_IF_ON_TOP: &str = "
 /// Advances paused servers by one step, and waits for the result.
 async fn step_forward(page: &Page) -> Result<()> {
     page.click(&by("past-forward")).await?;
-    page.wait_for_data(&by("own-transport"), "moving", "false").await
+    page.wait_for_data(&by("lab-transport"), "moving", "false").await
 }
 
 /// Checks that a held message stays in flight while time passes, until the user releases it.
@@ -304,23 +304,23 @@ async fn interactive_servers_accept_commands_and_faults() -> Result<()> {
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &program).await?;
         stop_search(&page).await?;
-        page.click(&by("own-servers")).await?;
-        page.find(&by("own-live")).await?;
+        page.click(&by("lab-servers")).await?;
+        page.find(&by("lab-live")).await?;
         page.click(&by("store").with("store", "1")).await?;
-        page.find(&by("own-fields").with("server", "1")).await?;
-        page.click(&by("own-command-send")).await?;
-        wait_for_text(&page, "own-fields", "commitIndex 1").await?;
+        page.find(&by("lab-fields").with("server", "1")).await?;
+        page.click(&by("lab-command-send")).await?;
+        wait_for_text(&page, "lab-fields", "commitIndex 1").await?;
         // Hold a message before crashing a server, because messages to a crashed server may be
         // lost.
         check_message_hold_and_release(&page).await?;
         page.click(&by("transport-play")).await?;
         page.click(&by("store").with("store", "1")).await?;
-        page.find(&by("own-fields").with("server", "1")).await?;
+        page.find(&by("lab-fields").with("server", "1")).await?;
         page.click(&by("do-crash")).await?;
         page.find(&by("store").with("store", "1").with("life", "crashed")).await?;
         audit_page(&page, fixture.kind, "live servers").await?;
-        page.click(&by("own-back")).await?;
-        page.find(&by("own-title")).await?;
+        page.click(&by("lab-back")).await?;
+        page.find(&by("lab-title")).await?;
         Ok(())
     })
     .await

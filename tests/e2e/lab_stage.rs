@@ -55,21 +55,21 @@ async fn lesson_traces_wrong_vote_to_source_line() -> Result<()> {
         let page = fixture.page("&lab=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.
-        let evidence = "return document.querySelector('#own-evidence').textContent";
+        let evidence = "return document.querySelector('#lab-evidence').textContent";
         let evidence: String = page.eval(evidence, &[]).await?;
         ensure!(evidence.contains("LastLogTerm") && evidence.contains("votedFor"), "{evidence}");
-        wait_for_text(&page, "own-faults", "test_test.go").await?;
+        wait_for_text(&page, "lab-faults", "test_test.go").await?;
         for (line, guess) in [
             ("rf.mu.Lock()", "missed"),
             ("rf.votedFor = args.CandidateId", "near"),
             ("isUpToDate :=", "found"),
         ] {
             let _: serde_json::Value = page.eval_async(CLICK_LINE, &[line.into()]).await?;
-            page.find(&by("own-guess").with("guess", guess)).await?;
+            page.find(&by("lab-guess").with("guess", guess)).await?;
         }
         audit_page(&page, fixture.kind, "the lesson").await?;
-        page.click(&by("own-lesson-done")).await?;
-        page.find(&by("own-kit")).await.map(drop)
+        page.click(&by("lab-lesson-done")).await?;
+        page.find(&by("lab-kit")).await.map(drop)
     })
     .await
 }

@@ -60,9 +60,9 @@ async fn failed_unit_test_shows_the_call_that_broke_a_rule() -> Result<()> {
         std::fs::write(&file, source.replace("Reject: !granted", "Reject: true"))?;
         let page = fixture.page("&lab=1").await?;
         choose_file(&page, &run_raftkit(dir.path(), "./raft").await?).await?;
-        wait_for_text(&page, "own-bug", "rejects an eligible candidate").await?;
-        wait_for_text(&page, "own-bug", "handleRequestVote").await?;
-        wait_for_text(&page, "own-bug", "Call: ").await
+        wait_for_text(&page, "lab-bug", "rejects an eligible candidate").await?;
+        wait_for_text(&page, "lab-bug", "handleRequestVote").await?;
+        wait_for_text(&page, "lab-bug", "Call: ").await
     })
     .await
 }
@@ -99,30 +99,30 @@ async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> 
     let page = fixture.page("&lab=1").await?;
     choose_file(&page, program).await?;
     stop_search(&page).await?;
-    page.click(&by("own-servers")).await?;
-    page.fill(&by("own-key"), "colour").await?;
-    page.fill(&by("own-value"), "green").await?;
-    page.click(&by("own-put")).await?;
+    page.click(&by("lab-servers")).await?;
+    page.fill(&by("lab-key"), "colour").await?;
+    page.fill(&by("lab-value"), "green").await?;
+    page.click(&by("lab-put")).await?;
     let store = by("store").with("store", "2");
     page.click(&store).await?;
-    page.find(&by("own-disk").with("store", "2")).await?;
-    wait_for_text(&page, "own-rows", "data colour").await?;
-    page.find(&by("own-state-field").with("field", "applied_index")).await?;
+    page.find(&by("lab-disk").with("store", "2")).await?;
+    wait_for_text(&page, "lab-rows", "data colour").await?;
+    page.find(&by("lab-state-field").with("field", "applied_index")).await?;
     page.click(&by("do-crash")).await?;
     page.find(&store.with("life", "crashed")).await?;
-    page.click(&by("own-get")).await?;
-    wait_for_text(&page, "own-answer", "green").await?;
+    page.click(&by("lab-get")).await?;
+    wait_for_text(&page, "lab-answer", "green").await?;
     change_peers_and_split(&page).await?;
     audit_page(&page, fixture.kind, "live stores").await
 }
 
 /// Removes store 4 from the region, adds it back, and splits the region between two keys.
 async fn change_peers_and_split(page: &Page) -> Result<()> {
-    page.fill(&by("own-key"), "shape").await?;
-    page.click(&by("own-put")).await?;
+    page.fill(&by("lab-key"), "shape").await?;
+    page.click(&by("lab-put")).await?;
     let store = || by("store").with("store", "4");
     page.click(&store()).await?;
-    wait_for_text(page, "own-rows", "data shape").await?;
+    wait_for_text(page, "lab-rows", "data shape").await?;
     page.click(&by("do-remove-peer")).await?;
     page.find(&store().with("role", "none")).await?;
     // Store 4 may have been the leader, and the fixture's scheduler never retries an operator.

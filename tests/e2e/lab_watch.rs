@@ -101,7 +101,7 @@ impl Source {
 }
 
 async fn wait_for_fate(page: &Page, fate: &str) -> Result<()> {
-    let status = by("own-earlier").with("fate", fate);
+    let status = by("lab-earlier").with("fate", fate);
     page.find_within(&status, BUILD_TIMEOUT).await.map(drop)
 }
 
@@ -118,20 +118,20 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
         let url = fixture.page_url(&format!("{SIMULATED_DISKS}&lab=1"));
         let page = Page::new(fixture.browser(&options).await?, &url);
         page.open().await?;
-        page.click(&by("own-kit")).await?;
+        page.click(&by("lab-kit")).await?;
         Kit::compile(lab).await?;
         let (mut kit, link) = Kit::start(lab).await?;
         page.session.driver.goto(link.as_str()).await?;
         kit.wait_for_line("Built").await?;
-        page.find_within(&by("own-select"), BUILD_TIMEOUT).await?;
+        page.find_within(&by("lab-select"), BUILD_TIMEOUT).await?;
         page.eval_async::<Value>(SELECT_TEST, &[]).await?;
-        let skipped = by("own-test").with("verdict", "skipped");
+        let skipped = by("lab-test").with("verdict", "skipped");
         page.find(&skipped).await?;
 
         source.save("", DOUBLE_LOCK)?;
         kit.wait_for_line("Built").await?;
         wait_for_fate(&page, "new").await?;
-        wait_for_text(&page, "own-bug", "Deadlock").await?;
+        wait_for_text(&page, "lab-bug", "Deadlock").await?;
 
         // The bug moves to another line. Its status changes when the first rerun has finished.
         let saved = Instant::now();
@@ -143,12 +143,12 @@ async fn saving_a_file_retests_its_bugs() -> Result<()> {
 
         source.save("", "missing()")?;
         kit.wait_for_line("undefined: missing").await?;
-        wait_for_text(&page, "own-refused", "undefined: missing").await?;
+        wait_for_text(&page, "lab-refused", "undefined: missing").await?;
         stop_search(&page).await?;
         audit_page(&page, fixture.kind, "a compile error").await?;
 
         kit.process.kill().await?;
-        wait_for_text(&page, "own-refused", "Not connected").await?;
+        wait_for_text(&page, "lab-refused", "Not connected").await?;
         source.save("", APPEND)?;
         let (_kit, same_link) = Kit::start(lab).await?;
         ensure!(same_link == link);

@@ -62,7 +62,7 @@ pub async fn run_raftkit(lab: &Path, solution: &str) -> Result<PathBuf> {
 
 /// Chooses a file in the *Run your own Raft* dialog.
 pub async fn choose_file(page: &Page, file: &Path) -> Result<()> {
-    let field = page.find(&by("own-file")).await?;
+    let field = page.find(&by("lab-file")).await?;
     field.send_keys(file.to_string_lossy()).await?;
     Ok(())
 }

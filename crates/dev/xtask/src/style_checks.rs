@@ -43,9 +43,9 @@ const BANNED_TYPES: [&str; 6] = [
 
 /// The UI languages. The keys of the others are compared against the first.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
-/// File name prefixes of the locale files. Each must exist in every language.
-const LOCALE_FILE_PREFIXES: [&str; 7] =
-    ["", "checker.", "more.", "lab.", "scripts.", "submissions.", "terms."];
+/// File name prefixes of the shared locale files. Each must exist in every language. `app-logic`
+/// tests the files of the page's features.
+const LOCALE_FILE_PREFIXES: [&str; 3] = ["checker.", "scripts.", "submissions."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &StepDisplay) -> Result<()> {
@@ -140,11 +140,11 @@ fn check_css_classes(root: &Path) -> Result<Vec<String>> {
     for dir in ["web/app", "web/app-logic", "web/lab-worker"] {
         sources.extend(find_sources(&root.join("crates").join(dir), "rs")?);
     }
-    let sheets = read_concatenated(&find_sources(&www.join("styles"), "css")?)?;
+    let sheets = read_concatenated(&crate::page::styles::stylesheets()?)?;
     let usages = read_concatenated(&sources)?;
     Ok(unused_classes(&sheets, &usages)
         .into_iter()
-        .map(|class| format!("www/styles: unused class `{class}`"))
+        .map(|class| format!("unused CSS class `{class}`"))
         .collect())
 }
 
@@ -154,7 +154,7 @@ fn read_concatenated(files: &[PathBuf]) -> Result<String> {
 
 /// Returns the classes in `sheets` that do not occur as a word in `usages`.
 fn unused_classes<'a>(sheets: &'a str, usages: &str) -> BTreeSet<&'a str> {
-    let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     let used: BTreeSet<&str> = usages.split(|c| !is_name_char(c)).collect();
     let selectors = sheets.split('{').filter_map(|text| text.rsplit('}').next());
     selectors

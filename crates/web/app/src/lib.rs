@@ -1,16 +1,38 @@
-//! The playground's web UI. It displays the cluster and sends user actions to it, but holds no
-//! state that the cluster depends on.
+//! The playground's page. It displays the cluster and sends user actions to it, but holds no state
+//! that the cluster depends on.
 //!
-//! * [`view`]: components that render the state as HTML.
-//! * [`animation`]: animates messages and timers between two frames from the cluster.
-//! * [`platform`]: wrappers around browser APIs for workers, files, storage and focus.
+//! * [`app`] and [`route`]: the context providers, and which page is shown.
+//! * [`pages`]: the layouts.
+//! * [`features`]: one directory per feature, with its components, styles and texts.
+//! * [`ui`]: buttons, dialogs, menus and tabs, which know nothing about Raft.
+//! * [`hooks`]: how components read the model, send messages and observe the browser.
+//! * [`store`] and [`runtime`]: hold the model, and perform its effects.
+//! * [`platform`]: wrappers around browser APIs.
 //!
-//! Browser-independent code (state, commands and UI text) is in the `app_logic` crate.
+//! The model and its update functions need no browser, and are in the `app_logic` crate.
 
-#![allow(clippy::match_bool, clippy::disallowed_names, reason = "the page is about to be rebuilt")]
-
-pub mod animation;
+pub mod app;
+pub mod features;
+pub mod hooks;
+pub mod pages;
 pub mod platform;
-pub mod view;
+pub mod route;
+pub mod runtime;
+pub mod store;
+pub mod ui;
 
-use app_logic::{commands, flow, i18n, motion, state, update};
+use platform::browser;
+
+/// Renders the page into the element `#app`.
+///
+/// # Panics
+///
+/// Panics if there is no such element.
+pub fn start() {
+    yew::set_custom_panic_hook(Box::new(|info| {
+        console_error_panic_hook::hook(info);
+        browser::set_root_attribute("data-failed", "panic");
+    }));
+    let root = browser::document().get_element_by_id("app").expect("index.html has #app");
+    yew::Renderer::<app::App>::with_root(root).render();
+}

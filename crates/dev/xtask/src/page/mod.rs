@@ -3,6 +3,7 @@
 mod book;
 mod offline;
 mod raftkit;
+pub(crate) mod styles;
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -148,6 +149,7 @@ pub(crate) fn post_process_page() -> Result<()> {
         // Relax the content security policy for the inline reload script that `trunk serve` adds.
         files.replace_text(INDEX_HTML, "script-src ", "script-src 'unsafe-inline' ")?;
     }
+    files.add_stylesheet()?;
     files.add_raftkit()?;
     files.add_offline_manifest()?;
     files.write(&dir)

@@ -185,3 +185,12 @@ impl Model {
             || self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
     }
 }
+
+/// Opens the list of scenarios.
+pub static SCENARIOS: Definition = Definition {
+    id: "scenarios",
+    icon: "play",
+    label: "top-bar-scenarios",
+    needs: Needs::Nothing,
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::ClusterMenu)))
+};

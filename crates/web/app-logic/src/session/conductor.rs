@@ -38,6 +38,7 @@ impl Model {
     /// The effects to perform when the page has just loaded.
     pub fn initial_effects(&mut self) -> Vec<Effect> {
         match self.phase {
+            _ if self.setup.submissions => Vec::new(),
             // The worker may have started before the URL was parsed.
             Phase::BadUrl => vec![Effect::StopWorker],
             _ if self.overlay == Some(Overlay::Finder) => {

@@ -60,6 +60,8 @@ pub struct Setup {
     pub bug: Option<String>,
     /// Whether the page shows *Run your own Raft* instead of the cluster.
     pub lab: bool,
+    /// Whether to show the submission checker, which runs no cluster.
+    pub submissions: bool,
     /// Whether *Run your own Raft* starts with its lesson.
     pub lab_lesson: bool,
     /// Unknown parameters that are ignored because they do not look like a typo of a known one.
@@ -137,6 +139,7 @@ impl Setup {
             symptom: None,
             bug: None,
             lab: false,
+            submissions: false,
             lab_lesson: false,
             ignored: Vec::new(),
             errors: Vec::new(),
@@ -166,6 +169,7 @@ impl Setup {
                 "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, BUG_EXAMPLE),
                 "lab" if text == "lesson" => (setup.lab, setup.lab_lesson) = (true, true),
                 "lab" => setup.lab = setup.parse_flag(&name, &text),
+                "view" if text == "submissions" => setup.submissions = true,
                 "new" => setup.is_new = setup.parse_flag(&name, &text),
                 "take_over" => setup.take_over = setup.parse_flag(&name, &text),
                 "welcome" => setup.welcome = Some(setup.parse_flag(&name, &text)),

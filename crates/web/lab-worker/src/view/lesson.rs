@@ -33,10 +33,10 @@ fn guess_feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Gue
     };
     let is_found = guess == Guess::Found;
     let button = if is_found {
-        Some(new_button("own-lesson-done", "play", t("start-title"), Command::Back))
+        Some(new_button("lab-lesson-done", "play", t("start-title"), Command::Back))
     } else if lesson.guesses.len() >= GUESSES_BEFORE_REVEAL {
         lesson::buggy_line(program)
-            .map(|line| new_button("own-answer", "help", t("find-answer"), Command::Guess(line)))
+            .map(|line| new_button("lab-answer", "help", t("find-answer"), Command::Guess(line)))
     } else {
         None
     };

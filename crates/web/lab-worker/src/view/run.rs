@@ -115,7 +115,7 @@ fn add_group_controls(card: &mut Card, sharded: &ShardedRun) {
     });
     for &group in sharded.groups.iter().filter(|group| **group != sharded.shown) {
         card.buttons.push(new_button(
-            "own-group",
+            "lab-group",
             "chevron",
             name(group),
             Command::ShowGroup(group),
@@ -221,11 +221,11 @@ fn run_navigation_buttons(state: &State) -> Vec<Button> {
             ("count", count_arg(length.faults)),
         ];
         let show = Command::Show(schedule_id(schedule));
-        new_button("own-shorter", "earlier", tr("run-shorter", length), show)
+        new_button("lab-shorter", "earlier", tr("run-shorter", length), show)
     });
     let next = state
         .next_failed_run()
-        .map(|_| new_button("own-next", "chevron", t("run-next"), Command::Next));
+        .map(|_| new_button("lab-next", "chevron", t("run-next"), Command::Next));
     shorter.into_iter().chain(next).collect()
 }
 

@@ -107,12 +107,12 @@ pub(super) fn describe_remaining_time(search: &Search) -> Text {
 
 fn search_control_button(search: &Search) -> Button {
     if search.is_running {
-        new_button("own-stop", "pause", t("tests-stop"), Command::Stop)
+        new_button("lab-stop", "pause", t("tests-stop"), Command::Stop)
     } else if search.is_done() {
         let label = tr("tests-more", [("count", count_arg(EXTRA_RUNS))]);
-        new_button("own-more", "play", label, Command::More)
+        new_button("lab-more", "play", label, Command::More)
     } else {
-        new_button("own-go-on", "play", t("tests-go-on"), Command::Resume)
+        new_button("lab-go-on", "play", t("tests-go-on"), Command::Resume)
     }
 }
 
@@ -158,7 +158,7 @@ fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], 
         return (items, None);
     }
     let label = tr(key, [("count", (items.len() - limit).into())]);
-    let more = new_button("own-unfold", "", label, Command::Unfold(fold));
+    let more = new_button("lab-unfold", "", label, Command::Unfold(fold));
     (&items[..limit], Some(more))
 }
 

@@ -1,5 +1,5 @@
 //! The Yew application.
 
 fn main() {
-    app::view::start();
+    app::start();
 }

@@ -3,6 +3,7 @@
 pub mod appearance;
 pub mod commands;
 pub mod form;
+pub mod labels;
 pub mod setting_groups;
 #[cfg(test)]
 pub(crate) mod tests;

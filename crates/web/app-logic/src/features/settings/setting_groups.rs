@@ -109,7 +109,6 @@ mod tests {
         const TABLE_HEADER: &str = "| Name | Description | Values | Default | \
             Changeable at runtime |\n| --- | --- | --- | --- | --- |\n";
         let locale = english();
-        let locale = locale.with_source(include_str!("../../../../../../www/locales/more.en.ftl"));
         let mut expected = format!(
             "{TABLE_HEADER}{}{}",
             docs_table_row(&locale, "stores"),

@@ -1,0 +1,279 @@
+//! Checks the Fluent files against each other and against the code that uses them.
+
+use std::{collections::BTreeSet, fs, path::Path, sync::LazyLock};
+
+use types::{id::StoreId, raft::Role};
+
+use super::*;
+use crate::features::bugs::injected_bugs;
+
+static EN: LazyLock<String> = LazyLock::new(|| read_texts(Lang::En));
+static ZH: LazyLock<String> = LazyLock::new(|| read_texts(Lang::Zh));
+
+/// The Fluent files of all features.
+fn read_texts(lang: Lang) -> String {
+    let pattern = format!("{}/../app/src/**/{}.ftl", env!("CARGO_MANIFEST_DIR"), lang.tag());
+    read_files(&pattern)
+}
+
+fn read_files(pattern: &str) -> String {
+    glob::glob(pattern)
+        .expect("the pattern is valid")
+        .map(|path| {
+            fs::read_to_string(path.expect("a readable directory")).expect("a readable file")
+        })
+        .collect()
+}
+
+pub(crate) fn locale(lang: Lang) -> Locale {
+    Locale::parse(lang, lang.pick(&EN, &ZH))
+}
+
+pub(crate) fn english() -> Locale {
+    locale(Lang::En)
+}
+
+fn message_keys(text: &str) -> BTreeSet<String> {
+    text.lines()
+        .filter(|line| line.starts_with(|ch: char| ch.is_ascii_lowercase()))
+        .filter_map(|line| line.split_once(" ="))
+        .map(|(key, _)| key.to_owned())
+        .collect()
+}
+
+fn message_variables(text: &str) -> BTreeSet<(String, String)> {
+    let mut found = BTreeSet::new();
+    let mut key = String::new();
+    for line in text.lines() {
+        if let Some((name, _)) = line.split_once(" =")
+            && line.starts_with(|ch: char| ch.is_ascii_lowercase())
+        {
+            key = name.to_owned();
+        }
+        for part in line.split("{ $").skip(1) {
+            let name: String =
+                part.chars().take_while(|ch| ch.is_ascii_alphanumeric() || *ch == '-').collect();
+            found.insert((key.clone(), name));
+        }
+    }
+    found
+}
+
+#[test]
+fn both_languages_have_same_keys_and_variables() {
+    assert_eq!(message_keys(&EN), message_keys(&ZH));
+    assert_eq!(message_variables(&EN), message_variables(&ZH));
+    for lang in [Lang::En, Lang::Zh] {
+        let texts = locale(lang);
+        for key in message_keys(&EN) {
+            assert!(texts.has_message(&key), "{lang:?} lacks {key}");
+        }
+    }
+}
+
+/// The source directories that reference locale keys.
+const SOURCE_DIRS: [&str; 4] = [
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../lab-worker/src"),
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../lab-protocol/src"),
+    concat!(env!("CARGO_MANIFEST_DIR"), "/src"),
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
+];
+
+/// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
+/// settings.
+fn explained_terms() -> BTreeSet<String> {
+    let fields = message_keys(&EN)
+        .into_iter()
+        .filter(|key| key.starts_with("field-") && key != "field-of-ticks");
+    let roles = [Role::Follower, Role::PreCandidate, Role::Candidate, Role::Leader]
+        .map(|role| variants::role_key(role).to_owned());
+    let settings = types::settings::TABLE
+        .iter()
+        .map(|spec| format!("settings-{}", spec.name.replace('_', "-")));
+    fields.chain(roles).chain(settings).collect()
+}
+
+#[test]
+fn every_term_is_explained() {
+    let known = message_keys(&EN);
+    let mut missing = explained_terms();
+    missing.retain(|key| !known.contains(&format!("glossary-{key}")));
+    assert_eq!(missing, BTreeSet::new());
+}
+
+#[test]
+fn every_kind_of_message_is_explained() {
+    let (_, kinds) =
+        include_str!("variants.rs").split_once("fn message_key(").expect("message_key exists");
+    let (kinds, _) = kinds.split_once("\n}").expect("the function ends");
+    let kinds: Vec<&str> = kinds.split('"').skip(1).step_by(2).collect();
+    assert!(kinds.len() >= 20, "{kinds:?}");
+    for kind in kinds {
+        assert!(english().has_message(&format!("glossary-{kind}")), "{kind}");
+    }
+}
+
+#[test]
+fn no_key_is_defined_twice() {
+    let mut seen = BTreeSet::new();
+    let keys = EN.lines().filter(|line| line.starts_with(|ch: char| ch.is_ascii_lowercase()));
+    let repeated: Vec<&str> = keys
+        .filter_map(|line| Some(line.split_once(" =")?.0))
+        .filter(|key| !seen.insert(*key))
+        .collect();
+    assert_eq!(repeated, Vec::<&str>::new());
+}
+
+/// The locale keys in the sources: string literals passed directly to a translation call.
+fn collect_used_keys(dir: &Path, found: &mut BTreeSet<String>) {
+    for entry in fs::read_dir(dir).expect("source directory should exist") {
+        let path = entry.expect("readable directory entry").path();
+        if path.is_dir() {
+            collect_used_keys(&path, found);
+            continue;
+        }
+        let text = fs::read_to_string(&path).expect("a readable source");
+        let text = text.replace(char::is_whitespace, "");
+        for start in [
+            ".t(\"",
+            ".tr(\"",
+            "Message::new(\"",
+            "named(\"",
+            "store_message(\"",
+            "with_reason(\"",
+            "\"field-",
+            "\"fact-",
+        ] {
+            for (at, _) in text.match_indices(start) {
+                let quote = start.find('"').expect("each start opens a literal");
+                let rest = &text[at + quote + 1..];
+                let key = rest.split('"').next().unwrap_or_default();
+                found.insert(key.to_owned());
+            }
+        }
+    }
+}
+
+#[test]
+fn every_used_key_is_defined() {
+    let mut found = BTreeSet::new();
+    for dir in SOURCE_DIRS {
+        collect_used_keys(Path::new(dir), &mut found);
+    }
+    found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
+    let mut known = message_keys(&EN);
+    known.extend(message_keys(include_str!("../../../../../www/locales/submissions.en.ftl")));
+    let missing: Vec<_> = found.difference(&known).collect();
+    assert_eq!(missing, Vec::<&String>::new());
+    assert!(found.len() > 100, "only {} keys were found", found.len());
+}
+
+#[test]
+fn every_key_is_used_somewhere_in_the_sources() {
+    let mut text = String::new();
+    for dir in SOURCE_DIRS {
+        read_sources(Path::new(dir), &mut text);
+    }
+    let literals: BTreeSet<&str> = text.split('"').collect();
+    let unused: Vec<_> = message_keys(&EN)
+        .into_iter()
+        .filter(|key| {
+            !["settings-", "bug-", "scenario-", "blocked-", "glossary-"]
+                .iter()
+                .any(|prefix| key.starts_with(prefix))
+        })
+        .filter(|key| {
+            !literals.contains(key.as_str()) && !literals.contains(key.trim_end_matches("-more"))
+        })
+        .collect();
+    assert_eq!(unused, Vec::<String>::new());
+}
+
+#[test]
+fn every_scenario_has_name_and_texts() {
+    let scenarios = protocol::BUILT_IN_SCENARIOS.into_iter();
+    let expected = scenarios
+        .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scenario-{id}{end}")));
+    let known = message_keys(&EN).into_iter().filter(|key| key.starts_with("scenario-"));
+    assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
+}
+
+#[test]
+fn every_setting_has_a_name_and_an_explanation() {
+    for spec in types::settings::TABLE {
+        let key = format!("settings-{}", spec.name.replace('_', "-"));
+        assert!(message_keys(&EN).contains(&key), "{key}");
+        // These two settings need no `help` attribute, because the form describes them inline.
+        let is_plain = ["stores", "preset"].contains(&spec.name);
+        for lang in [Lang::En, Lang::Zh] {
+            let help = locale(lang).attribute(&key, "help");
+            assert!(is_plain || help.is_some(), "{lang:?}: {key}");
+        }
+    }
+}
+
+#[test]
+fn every_injected_bug_has_name_and_symptom() {
+    let bugs_of = |chapter: &(&str, &'static [&'static str])| chapter.1;
+    let rules = injected_bugs::CHAPTERS.iter().flat_map(bugs_of);
+    let named: BTreeSet<String> =
+        rules.map(|name| format!("bug-{}", name.replace('_', "-"))).collect();
+    let known: BTreeSet<String> =
+        message_keys(&EN).into_iter().filter(|key| key.starts_with("bug-")).collect();
+    // Every selectable bug needs a title. The reverse does not hold, because some bugs with a
+    // title appear only in the symptom finder.
+    let unknown: Vec<_> = named.difference(&known).collect();
+    assert_eq!(unknown, Vec::<&String>::new());
+    for lang in [Lang::En, Lang::Zh] {
+        let texts = locale(lang);
+        for name in injected_bugs::CHAPTERS.iter().flat_map(bugs_of) {
+            assert!(!injected_bugs::symptom(&texts, name).is_empty(), "{lang:?}: {name}");
+        }
+    }
+}
+
+fn read_sources(dir: &Path, text: &mut String) {
+    for entry in fs::read_dir(dir).expect("source directory should exist") {
+        let path = entry.expect("readable directory entry").path();
+        if path.is_dir() {
+            read_sources(&path, text);
+        } else {
+            text.push_str(&fs::read_to_string(&path).expect("a readable source"));
+        }
+    }
+}
+
+#[test]
+fn count_of_one_uses_singular_form() {
+    let texts = english();
+    let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
+    assert_eq!(format("history-behind", 1), "checking 1 event");
+    assert_eq!(format("checks-hold", 1), "invariants hold · 1 check");
+    assert_eq!(format("checks-hold", 3_296), "invariants hold · 3\u{2009}296 checks");
+}
+
+#[test]
+fn no_text_has_exclamation_mark() {
+    for text in [&*EN, &*ZH] {
+        assert!(!text.contains('!') && !text.contains('！'));
+    }
+}
+
+#[test]
+fn blocked_scheduler_links_get_summary_text() {
+    let way = |from, to| (StoreId::new(from), StoreId::new(to));
+    let scheduler = [way(0, 1), way(1, 0)];
+    let format =
+        |blocked: &[_], unblocked: &[_]| variants::describe_link_change(blocked, unblocked).key;
+    assert_eq!(format(&scheduler, &[]), "done-cut-scheduler");
+    assert_eq!(format(&[], &scheduler), "done-join-scheduler");
+    assert_eq!(format(&[way(1, 2)], &[]), "done-block");
+    assert_eq!(format(&[], &[way(1, 2), way(0, 1)]), "done-unblock");
+}
+
+#[test]
+fn chinese_uses_standard_terms() {
+    for wrong in ["领导者", "跟随者", "候选人", "区域", "副本节点", "Store"] {
+        assert!(!ZH.contains(wrong), "{wrong}");
+    }
+}

@@ -1,0 +1,130 @@
+//! The root components: the context providers and the router.
+
+use app_logic::{Model, Msg};
+use yew::prelude::*;
+
+use crate::{
+    features::{
+        client::ClientDialogs,
+        embed::FigurePage,
+        finder::FinderDialog,
+        glossary::GlossaryTooltip,
+        lab::LabPage,
+        lessons::LessonDialogs,
+        notices::{BlockingScreen, Notices},
+        operations::OperationDialogs,
+        playback::PlaybackDialogs,
+        presenter::PresenterPage,
+        search::SearchDialog,
+        settings::SettingsDialogs,
+        share::ShareDialog,
+        stage::StageDialogs,
+        submissions::SubmissionsPage,
+        why::WhyDialog,
+    },
+    hooks::{
+        Dispatch, Translator, use_dropped_files, use_root_attributes, use_selector, use_shortcuts,
+    },
+    pages::{LessonPage, PlaygroundPage},
+    route::Route,
+    runtime::{self, Runtime},
+    store::Store,
+    ui::IconSprite,
+};
+
+/// The page, connected to its workers.
+#[function_component]
+pub fn App() -> Html {
+    let store = use_memo((), |()| Store::new(runtime::initial_model()));
+    let onmessage = use_memo((), |()| Runtime::spawn(Store::clone(&store)));
+    html! { <Root store={Store::clone(&store)} onmessage={Callback::clone(&onmessage)} /> }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct RootProps {
+    pub store: Store,
+    /// Receives the user's actions.
+    pub onmessage: Callback<Msg>,
+    /// Replaces the current page. Tests use this to mount a single component.
+    #[prop_or_default]
+    pub children: Option<Html>,
+}
+
+/// Provides the model, the dispatcher and the translations. It starts no worker.
+#[function_component]
+pub fn Root(props: &RootProps) -> Html {
+    html! {
+        <ContextProvider<Store> context={props.store.clone()}>
+            <ContextProvider<Dispatch> context={Dispatch::new(props.onmessage.clone())}>
+                <TranslationProvider>
+                    <IconSprite />
+                    { props.children.clone().unwrap_or_else(|| html! { <Router /> }) }
+                </TranslationProvider>
+            </ContextProvider<Dispatch>>
+        </ContextProvider<Store>>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct TranslationProviderProps {
+    children: Html,
+}
+
+#[function_component]
+fn TranslationProvider(props: &TranslationProviderProps) -> Html {
+    let lang = use_selector(|model: &Model| model.appearance.lang);
+    let translator = use_memo(*lang, |lang| Translator::new(*lang));
+    html! {
+        <ContextProvider<Translator> context={Translator::clone(&translator)}>
+            { props.children.clone() }
+        </ContextProvider<Translator>>
+    }
+}
+
+#[function_component]
+fn Router() -> Html {
+    let route = *use_selector(Route::of);
+    let is_blocked = *use_selector(BlockingScreen::is_shown);
+    use_root_attributes();
+
+    let page = match route {
+        Route::Playground => html! { <PlaygroundPage /> },
+        Route::Lesson => html! { <LessonPage /> },
+        Route::Figure => html! { <FigurePage /> },
+        Route::Presenter => html! { <PresenterPage /> },
+        Route::Lab => html! { <LabPage /> },
+        Route::Submissions => return html! { <SubmissionsPage /> },
+    };
+    html! {
+        <div class="app" data-testid="app" data-route={route.name()}>
+            <div class="app__page" inert={is_blocked}>{ page }</div>
+            if is_blocked {
+                <BlockingScreen />
+            }
+            <Overlays />
+        </div>
+    }
+}
+
+/// The dialogs, menus, notices and shortcuts that all pages with a cluster share.
+#[function_component]
+fn Overlays() -> Html {
+    use_shortcuts();
+    use_dropped_files();
+    html! {
+        <>
+            <ClientDialogs />
+            <FinderDialog />
+            <LessonDialogs />
+            <OperationDialogs />
+            <PlaybackDialogs />
+            <SearchDialog />
+            <SettingsDialogs />
+            <ShareDialog />
+            <StageDialogs />
+            <WhyDialog />
+            <GlossaryTooltip />
+            <Notices />
+        </>
+    }
+}

@@ -1,0 +1,83 @@
+client-title = Client
+client-sub = every write goes through the log
+client-key-hint = key
+client-value-hint = value
+client-expected-hint = old value
+client-end-hint = end key
+client-limit-hint = limit
+client-put = Put
+client-compare-and-set = Compare and set
+client-append = Append
+client-default-family-only = default column family only
+client-get = Get
+client-delete = Delete
+client-scan = Scan
+client-family = Column family
+client-via = Send to the leader or to one store
+client-via-leader = via leader
+client-via-store = via { $store }
+client-replica = Replica and consistency for Get and Scan
+client-leader-read = leader read
+client-follower-read = follower read on { $store }
+client-stale-read = stale read on { $store }
+
+workload-title = Workload
+workload-explained = Simulated clients read and write continuously, and their results are checked. The timeline shows how faults affect throughput, latency and batch size.
+workload-per-second = Operations per second
+workload-write-percent = Writes (%)
+workload-keys = Keys
+workload-value-bytes = Value size (B)
+workload-clients = Clients
+workload-done = { $count } acknowledged
+workload-rate-name = throughput
+workload-latency-name = p99, p50 latency (log)
+workload-batch-name = batch size
+workload-backpressure = backpressure: too many requests in flight
+workload-overloaded = this computer cannot keep up: lower the rate
+workload-rate = Throughput: acknowledged operations per second
+workload-batch = Batch size: log entries per disk write
+workload-p50 = p50 latency: half of the operations take at most this long (log scale, 1 ms to 4 s)
+workload-p99 = p99 latency: 99% of the operations take at most this long (log scale, 1 ms to 4 s)
+
+operation-open = waiting
+operation-done = done
+operation-failed = failed
+operation-unknown = unknown
+operation-never-sent = not accepted
+operation-twice = { $part } twice:
+operation-nothing-there = no value
+operation-swapped = written; the old value matched
+operation-not-swapped = not written; found { $value }
+operation-unknown-explained = no definite reply; the operation may still take effect
+operation-never-sent-explained = the client gave up; nothing was changed
+operation-looks-for-leader = looking for the leader
+operation-paused = time is paused
+operation-queued = waiting for the previous operation
+operation-asked = sent to { $store }
+operation-asked-often = sent { $times } times, last to { $store }
+operation-cost = { $how }, { $count ->
+    [one] 1 Raft message
+   *[other] { $count } Raft messages
+}
+
+served-by-log = through the log
+served-by-read-index = ReadIndex
+served-by-lease = lease read
+served-by-follower-read = follower read
+served-by-stale-read = stale read
+
+reply-not-leader = not the leader; no leader is known
+reply-not-leader-hint = not the leader; try { $store }
+reply-epoch-not-match = the region was split or its membership changed
+reply-key-not-in-region = the key is not in { $region }
+reply-region-not-found = { $region } is not on this store
+reply-stale-command = not executed; another leader replaced the entry in term { $term }
+reply-busy-dirty-data = too much applied data is waiting to be flushed
+reply-busy-uncommitted = too many commands are uncommitted
+reply-busy-merging = the region is being merged
+reply-value-too-long = the value would be { $bytes } bytes long; the limit is { $limit }
+reply-awaiting-snapshot = this replica has no data until its snapshot is installed
+reply-no-read-index = no leader confirmed the read; retry, or choose a stale read
+reply-lagging = this replica did not catch up in time; retry, or choose another one
+reply-undetermined = { $region }: the peer was removed or got a snapshot, so the result is unknown
+reply-session-ahead = this session has already executed a later operation ({ $seq })

@@ -1,0 +1,60 @@
+//! A command as a button.
+
+use app_logic::{
+    Msg,
+    commands::{Command, DisabledReason},
+};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Variant},
+};
+
+#[derive(Properties, PartialEq)]
+pub struct CommandButtonProps {
+    pub command: Command,
+    #[prop_or_default]
+    pub variant: Variant,
+    #[prop_or_default]
+    pub small: bool,
+    #[prop_or_default]
+    pub icon_only: bool,
+    #[prop_or_default]
+    pub pressed: Option<bool>,
+    #[prop_or_default]
+    pub class: Classes,
+}
+
+#[function_component]
+pub fn CommandButton(props: &CommandButtonProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let command = props.command;
+    let view = use_selector(move |model| model.command(command));
+
+    let reason = view.availability.as_ref().err();
+    if reason == Some(&DisabledReason::NotAllowed) {
+        return Html::default();
+    }
+    let label = t.t(view.label);
+    let title = match view.shortcut {
+        "" => label.clone(),
+        key => format!("{label} ({key})"),
+    };
+    let variant = match props.variant {
+        Variant::Default if view.question.is_some() => Variant::Danger,
+        variant => variant,
+    };
+    html! {
+        <Button icon={view.icon} {variant} {title} small={props.small} pressed={props.pressed}
+            class={classes!(props.icon_only.then_some("button--icon"), props.class.clone())}
+            label={props.icon_only.then(|| label.clone())}
+            disabled_reason={reason.map(|reason| t.t(reason.key()))}
+            test_id={format!("do-{}", view.id)} onclick={dispatch.on(Msg::Run(command))}>
+            if !props.icon_only {
+                { label }
+            }
+        </Button>
+    }
+}

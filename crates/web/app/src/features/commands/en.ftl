@@ -1,0 +1,1 @@
+regions-led = { $regions } here, leads { $leads }

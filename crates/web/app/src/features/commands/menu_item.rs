@@ -1,0 +1,60 @@
+//! A command as a menu item.
+
+use app_logic::{
+    Msg,
+    commands::{Command, DisabledReason},
+};
+use types::id::StoreId;
+use yew::prelude::*;
+
+use crate::{
+    features::why::WhyButton,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::MenuItem,
+};
+
+#[derive(Properties, PartialEq)]
+pub struct CommandMenuItemProps {
+    pub command: Command,
+    /// Whether to hide a command that makes no sense now, such as *Restart* for a running store.
+    #[prop_or_default]
+    pub hide_inapplicable: bool,
+    /// The store to name in the label, in a menu that lists the command for several stores.
+    #[prop_or_default]
+    pub store: Option<StoreId>,
+}
+
+#[function_component]
+pub fn CommandMenuItem(props: &CommandMenuItemProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let CommandMenuItemProps { command, hide_inapplicable, store } = *props;
+    let view = use_selector(move |model| {
+        (!hide_inapplicable || model.is_applicable(command)).then(|| model.command(command))
+    });
+
+    let Some(view) = &*view else { return Html::default() };
+    let reason = view.availability.as_ref().err();
+    if reason == Some(&DisabledReason::NotAllowed) {
+        return Html::default();
+    }
+    let test_id = match store {
+        Some(store) => format!("menu-{}-{store}", view.id),
+        None => format!("menu-{}", view.id),
+    };
+    html! {
+        <div class="command-item">
+            <MenuItem icon={view.icon} shortcut={view.shortcut} {test_id}
+                disabled_reason={reason.map(|reason| t.t(reason.key()))}
+                onclick={dispatch.on(Msg::Run(command))}>
+                if let Some(store) = store {
+                    { format!("{store}: ") }
+                }
+                { t.t(view.label) }
+            </MenuItem>
+            if let Some(topic) = reason.and_then(|reason| reason.why_topic(command.store())) {
+                <WhyButton {topic} />
+            }
+        </div>
+    }
+}

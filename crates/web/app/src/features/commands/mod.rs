@@ -1,0 +1,8 @@
+//! Buttons and menu items for the commands of [`app_logic::commands`].
+//!
+//! They render nothing for a command that an embed does not allow.
+
+mod button;
+mod menu_item;
+
+pub use self::{button::CommandButton, menu_item::CommandMenuItem};

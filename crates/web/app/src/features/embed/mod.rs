@@ -1,0 +1,8 @@
+//! The embed.
+
+use yew::prelude::*;
+
+#[function_component]
+pub fn FigurePage() -> Html {
+    Html::default()
+}

@@ -1,0 +1,13 @@
+welcome-label = 欢迎
+welcome-title = 标签页里的 Raft 集群
+welcome-text = { $stores } 个节点保存同一份数据，有节点宕机也不受影响。
+welcome-crash = { $store } 是 Leader，试试让它宕机。
+welcome-crash-more = 其余 { $others } 个节点会选出新的 Leader。
+welcome-finder-more = 查询报错及可能的原因
+welcome-lessons-more = 互动课程，每课 5 到 8 分钟
+welcome-wait = 节点正在选举 Leader。
+welcome-wait-more = 大约需要一秒。
+welcome-play = 时间已暂停。
+welcome-play-more = 点击播放，消息才会传递。
+welcome-restart = { $store } 已宕机，重启它。
+welcome-restart-more = 运行中的节点太少，选不出 Leader。

@@ -1,0 +1,109 @@
+inspector-label = Inspector
+inspector-empty = Select a store to inspect it.
+inspector-peer = peer { $peer }
+inspector-no-peer = This store has no peer of { $region }.
+inspector-last-said = Showing the last known state.
+inspector-disk-left = You can still read its disk.
+
+heading-store = Store
+heading-region = Region
+heading-regions = Regions
+heading-apply = Apply state
+heading-peer = Peer state
+heading-progress = Replication progress
+heading-votes = Votes in term { $term }
+heading-pre-votes = Pre-votes for term { $term }
+heading-hashes = Hashes
+heading-disk = Disk
+heading-states = States on disk
+heading-rows = Rows on disk
+heading-data = Keys and values
+heading-changes = Since your action
+
+field-range = keys
+field-generation = epoch generation
+field-conf-ver = epoch conf_ver
+field-version = epoch version
+field-voters = voters
+field-learners = learners
+field-outgoing = outgoing voters
+field-term = term
+field-vote = vote
+field-role = role
+field-leader = leader
+field-commit = commit
+field-applied = applied
+field-last = last
+field-persisted = on disk
+field-truncated = truncated
+field-flushed = applied on disk
+field-snapshot = snapshot
+field-heartbeat = heartbeat
+field-election = election
+field-peer = peer
+field-of-ticks = of { $ticks } ticks
+field-on-disk = on disk
+field-merge = merge
+field-life = state
+field-incarnation = starts
+field-now = clock
+field-written = last write
+field-durable = last synced
+field-tick = tick
+field-state-hash = memory
+field-conductor-hash = engine
+field-run-hash = run
+field-event = event
+field-last-on-disk = log on disk
+field-rows = rows
+
+progress-self = self
+progress-level = all acknowledged
+progress-silent = no reply for { $seconds } s
+progress-unknown = unknown
+progress-behind = { $count } behind
+progress-quorum = quorum { $quorum } of { $voters }
+progress-none = { $store } is stalled
+progress-peer = { $store } is a member of { $region } but has had no peer for { $seconds } s.
+progress-snapshot = { $region } on { $store } has waited { $seconds } s for a snapshot.
+progress-snapshot-sent = { $region } on { $store } has waited { $seconds } s for a snapshot. { $snapshots ->
+    [one] The leader has sent one, and { $store } has not used it.
+   *[other] The leader has sent { $snapshots }, and { $store } has not used them.
+}
+progress-entries = { $region } on { $store } has not received committed entries for { $seconds } s.
+
+vote-self = self
+vote-granted = granted
+vote-refused = refused
+vote-would-grant = would grant
+vote-would-refuse = would refuse
+vote-silent = no reply yet
+
+votes-needed = needs { $quorum } of { $voters }
+
+column-store = store
+column-state = state
+column-index = index
+column-term = term
+column-entry = entry
+column-held = copies
+column-key = key
+column-meaning = meaning
+column-bytes = bytes
+column-value = value
+
+rows-counts = { $deleted } deleted, { $added } added, { $changed } changed
+rows-more = { $count } more
+rows-note = keys as in TinyKV
+
+row-deleted = deleted
+row-added = added
+row-changed = changed
+
+data-note = applied { $index }
+data-empty = No keys yet.
+data-more = Showing { $shown } of { $all } keys.
+
+query-no-such-store = { $store } does not exist.
+query-silent = { $store } is not responding.
+query-disk = The disk cannot be read: { $reason }

@@ -1,0 +1,337 @@
+lab-offline = Could not load this page. Check your network connection.
+lab-title = Run your own Raft
+lab-more = Stress-test your 6.824 or TinyKV lab
+
+start-title = Run your own Raft
+start-intro = Run the MIT 6.5840, 6.824 or TinyKV tests on your Go code hundreds of times, reordering messages and goroutines each time. See which rule is violated first, and on which line.
+start-save = Save the kit next to your `raft` directory
+start-download = Download raftkit.go
+start-run = Run it there
+start-copy = Copy
+start-copied = Copied
+start-run-more = This writes `raft.wasm` and does not modify your code. For later labs, use `./kvraft`, `./shardctrler` or `./shardkv`.
+start-run-tinykv = TinyKV: `go run raftkit.go .` also writes `store.wasm`, for 2B, 2C and 3B.
+start-run-watch = To rebuild on every save, run `go run raftkit.go -watch ./raft` and open the link that it prints.
+start-bring = Open the file here
+start-choose = Choose the .wasm file
+start-drop = or drop it anywhere on this page
+start-private = Your code stays in this browser.
+start-opening = Opening { $file }
+
+help-title = If step 2 prints an error
+help-no-go = Go is not installed.
+help-no-go-more = Install it, then open a new terminal:
+help-old-go = Upgrade Go.
+help-old-go-more = The lab also works with newer Go versions.
+help-compile = Your code does not compile.
+help-compile-more = Fix this line, then run the command again.
+help-folder = Wrong directory.
+help-folder-more = Specify the directory with `raft.go` and the tests, such as `./src/raft`. For TinyKV, use the one with `go.mod`.
+
+example-label = Example result
+example-title = S1 votes twice in term 1: for S2, then for S0
+example-first = S1 votes for S2
+example-clear = A heartbeat from S2 clears its vote
+example-second = S1 votes for S0
+
+refused-no-module = { $file } is not a WebAssembly module
+refused-no-kit = { $file } was not built with the kit
+refused-other-kit = { $file } was built with a different version of the kit
+refused-forbidden = { $file } was blocked
+refused-steps = Follow steps 1 and 2, then choose `raft.wasm`.
+refused-again = Download the latest raftkit.go and run it again.
+refused-import = The file imports `{ $name }`. Programs built with the kit may only use the clock, random numbers and console output.
+
+no-worker = Your program cannot run in this browser
+no-worker-more = The browser could not start a worker: { $reason }
+
+kit-missing = raftkit.go could not be downloaded
+kit-missing-more = Check your connection and try again.
+kit-connecting = Connecting to the kit
+kit-building = Building your code
+kit-ready = Save a file to rebuild and retest.
+kit-failed = Build failed
+kit-offline = Not connected to the kit
+kit-offline-more = Run the `-watch` command again, and this page reconnects. If it is running, open the link that it printed, and allow this site to access your local network.
+
+select-label = Tests to run
+select-started = Parts you have started
+select-all = All tests
+select-part = Part { $part }
+select-skipped = Skipping { $parts }, where the code is still the skeleton.
+
+tests-label = Test results
+tests-first = Running the first schedules
+tests-bugs = { $count ->
+    [one] 1 bug found
+   *[other] { $count } bugs found
+}
+tests-all-skipped = No part to test yet
+tests-none-yet = No bugs yet
+tests-none = { $count ->
+    [one] No bugs in 1 schedule
+   *[other] No bugs in { $count } schedules
+}
+tests-inconclusive = { $count ->
+    [one] 1 test is inconclusive
+   *[other] { $count } tests are inconclusive
+}
+tests-not-run = { $count ->
+    [one] 1 test has not run yet
+   *[other] { $count } tests have not run yet
+}
+tests-time = The same runs would take { $time } with `go test`.
+tests-progress = { $done } of { $all } schedules
+tests-left = { $time } left
+tests-stopped = stopped
+tests-shorter = minimizing failures
+tests-stop = Stop
+tests-go-on = Resume
+tests-more = Run { $count } more
+
+time-ms = { $count } ms
+time-hours = { $count ->
+    [one] 1 hour
+   *[other] { $count } hours
+}
+time-minutes = { $count ->
+    [one] 1 minute
+   *[other] { $count } minutes
+}
+time-seconds = { $count ->
+    [one] 1 second
+   *[other] { $count } seconds
+}
+
+worker-restarted = The worker that ran your servers crashed or stopped responding, so the tests started over.
+
+memory-full = Low on memory.
+memory-full-more = Fewer schedules run in parallel, so testing takes longer. Close other tabs to free memory.
+
+bug-watch = Watch it happen
+bug-later = Later in one of these runs:
+bug-fails = fails in { $count } of { $all } schedules
+bug-breaks = passes but violates the rule in { $count } of { $all } schedules
+bug-both = fails in { $count } of { $all } schedules and passes but violates the rule in { $passed }
+
+schedule-label = Schedule { $number } of { $test }
+
+more-schedules = { $count } more
+more-tests = { $count ->
+    [one] 1 more test
+   *[other] { $count } more tests
+}
+
+all-tests = { $count ->
+    [one] 1 test
+   *[other] All { $count } tests
+}
+all-tests-more = with passing schedule counts
+
+inconclusive-explained = A schedule is inconclusive if the test was skipped, raftkit could not run it, or it failed under injected delays that can fail even a correct Raft. A test is inconclusive until one of its schedules passes or shows a bug.
+
+part-election = Leader election
+part-log = Replication
+part-service = Key/value service
+part-persistence = Persistence
+part-snapshots = Snapshots
+part-other = Other tests
+part-beyond = Power failures
+part-passes = { $count ->
+    [one] passes
+   *[other] all { $count } pass
+}
+part-passes-partly = { $count } of { $all } passed
+part-fails = { $count ->
+    [one] 1 of { $all } shows a bug
+   *[other] { $count } of { $all } show a bug
+}
+part-inconclusive = { $count } of { $all } inconclusive
+part-not-run = { $count } of { $all } not run yet
+
+project-raft = Raft
+project-store = Key/value store
+project-members = Membership
+project-regions = Regions
+
+tinykv-files = The Raft tests (2A, 3A) are in `raft.wasm`, and the store tests (2B, 2C, 3B) are in `store.wasm`. The power failure test is not part of the course and runs once all other tests pass. Projects 1, 3C and 4 are skipped because their tests are deterministic.
+
+test-passes = passes
+test-passes-partly = passes, { $count } inconclusive
+test-inconclusive = inconclusive
+test-fails = { $count ->
+    [one] 1 fails
+   *[other] { $count } fail
+}
+test-breaks = { $count ->
+    [one] 1 breaks a rule
+   *[other] { $count } break a rule
+}
+test-skipped = skipped
+test-waits = not run yet
+
+load = Load a new build
+
+file-built = { $file }, built at { $time }. It stays in this browser.
+
+earlier-title = Since your last build
+earlier-gone = { $count ->
+    [one] fixed: the affected schedule passes
+   *[other] fixed: all { $count } affected schedules pass
+}
+earlier-stays = still fails in { $count } of { $all } schedules
+earlier-inconclusive = inconclusive: { $count } of { $all } schedules neither passed nor showed a bug
+earlier-elsewhere = still fails, in other schedules
+earlier-hidden = unconfirmed: { $count } of { $all } schedules now fail with another bug
+earlier-skipped = unconfirmed: { $count } of { $all } schedules belong to skipped tests
+earlier-open = retesting: { $count } of { $all } schedules passed so far
+earlier-new = new: not seen in the previous build
+
+run-back = All tests
+run-card-label = What went wrong
+run-of = { $test }, schedule { $number }
+run-next = Next failure
+run-one-group = The diagram shows one Raft group at a time. Requests between groups are not shown.
+run-shorter = { $count ->
+    [0] Shorter: { $time }, no faults
+    [one] Shorter: { $time }, 1 fault
+   *[other] Shorter: { $time }, { $count } faults
+}
+run-stops = { $time } later, the test stops:
+run-fails = The test fails:
+run-passes = The test still passes.
+run-passed = The test passed
+run-plain = Inconclusive run
+run-again = Replaying this schedule to show what happened.
+run-called = called from { $lines }
+run-related-code = Related code
+run-no-time = The lab's network delivers messages instantly. At low speeds, the clock pauses to show them one at a time.
+
+moment-label = Go to { $time } s
+
+facts-label = Trace details for the numbered events
+
+fact-gets = gets
+fact-changes = sets
+fact-log = log
+fact-saved = on disk
+fact-applies = applies
+fact-does = then
+fact-sends = sends
+fact-from = { $message } from { $server }
+fact-to = { $message } to { $server }
+fact-answer = a reply
+fact-answer-to = { $call } reply
+fact-asked = request sent at { $time }
+fact-leader = leader
+fact-no-leader = not leader
+fact-term = term { $term }
+fact-wins = becomes leader
+fact-steps-down = steps down
+fact-left = reply created at { $time }
+fact-last = last entry
+fact-no-entries = no entries
+fact-snapshot = snapshot up to { $index }
+fact-entry = entry { $index }
+fact-earlier = (applied earlier: { $messages })
+fact-next = (applied later: { $messages })
+fact-starts = restarts
+fact-timer = resets election timer
+fact-not-saved = not persisted yet
+fact-counts = records that { $server } has entry { $index }
+fact-writes = saves applied index { $index }, data rows: { $rows }
+fact-writes-rows = saves no applied index, data rows: { $rows }
+fact-region = saves its region with ConfVer { $conf }, version { $version }
+
+fields-title = Fields of { $server }
+fields-name = Field
+fields-value = Value
+fields-line = Set on line
+fields-since = Since (s)
+fields-entries = Latest entries: index, term and command
+
+save = Save this run
+save-output = include program output
+save-more = The file contains states, messages and line numbers, but none of your code. Anyone can open it on this page.
+
+bad-run = { $file } cannot be opened
+bad-run-version = It was saved by a different version of the playground.
+bad-run-damaged = The file is corrupt.
+
+output-title = Your output
+output-at = Your output at { $time }
+output-none = Your code prints nothing here.
+
+fixed = Fixed it?
+fixed-more = Drop the new build here to rerun this schedule first.
+
+hand-open = Control your servers manually
+hand-title = Your servers, live
+hand-title-more = Click a server to crash or isolate it. All servers stop at the first violation.
+hand-since = You now control these servers. The test stopped at your first action.
+
+faults-title = Faults before this point
+
+story-copy = Copy the steps
+story-copied = Copied
+
+fault-crash = { $servers } crashed
+fault-restart = { $servers } restarted
+fault-cut = Links cut: { $servers }
+fault-heal = Links healed: { $servers }
+fault-unreliable = The network drops and delays messages
+fault-reliable = The network is reliable again
+
+find-label = Lesson: find the line
+find-task = This Raft implementation has a one-line bug. Watch how the servers vote, then choose the faulty line below.
+find-choose = Which line is wrong?
+find-answer = Show the line
+find-missed = This line is correct.
+find-missed-more = Click the voter in the cluster view and ask about its vote. What is in its log that the candidate lacks?
+find-near = Close, but this line is correct.
+find-near-more = This line only acts on a decision made elsewhere. Which line decides that the candidate's log is up to date?
+find-found = You found the bug.
+find-found-more = This line treats a longer log as more up to date, but an isolated old leader can keep appending entries. Compare the terms of the last entries first, and the lengths only if the terms are equal (Raft paper, section 5.4.1):
+
+stores-title = Your stores, live
+stores-title-more = Click a store to view its rows, crash it or change its peer. All stores stop at the first violation.
+stores-ended = Your program has exited. Go back in time to try something else.
+stores-client = Client
+stores-key = key
+stores-value = value
+stores-put = Put
+stores-get = Get
+stores-delete = Delete
+stores-scan = Scan
+stores-via = Send to the leader or to one store
+stores-via-leader = via leader
+stores-via-store = via { $store }
+stores-operations = Operations, newest first
+stores-open = waiting
+stores-done = done
+stores-unknown = unknown
+stores-failed = failed
+stores-sent = { $count ->
+    [one] sent to { $store }
+   *[other] { $count } requests, the last to { $store }
+}
+stores-needs-time = continues when you press play
+stores-no-value = no value
+stores-refused = Your store returned an error: { $error }
+stores-no-reply = The request timed out. It may or may not take effect.
+stores-no-effect = The operation timed out. It may still take effect.
+stores-malformed = Your store's response is missing the requested result.
+stores-no-peer = This store has no peer of the region.
+stores-down = This store is not running.
+stores-no-leader = The region has no known leader.
+stores-no-keys = The region has fewer than two keys. Enter a split key.
+stores-no-entries = The log has no applied entries to compact.
+stores-disk = Disk of { $store } at { $time }
+stores-rows = Rows on disk
+stores-rows-count = { $count } in both databases
+stores-meaning = meaning
+stores-bytes = bytes
+
+pair-space = { $head } { $tail }
+pair-comma = { $head }, { $tail }
+pair-dot = { $head } · { $tail }

@@ -1,0 +1,288 @@
+lab-offline = 无法加载这一页，它需要网络连接。
+lab-title = 运行自己的 Raft
+lab-more = 反复运行 6.824 或 TinyKV 的测试
+
+start-title = 运行自己的 Raft
+start-intro = 你为 MIT 6.5840、6.824 或 TinyKV 写的 Go 代码会在这里运行，并把实验的测试跑上数百次。每一次，消息和 goroutine 的先后次序都不同。你会看到最先违反的规则，以及它在哪一行。
+start-save = 把工具包保存到 `raft` 目录旁边
+start-download = 下载 raftkit.go
+start-run = 在那里运行它
+start-copy = 复制
+start-copied = 已复制
+start-run-more = 它会生成 `raft.wasm`，不改动你的代码。后续实验请改用 `./kvraft`、`./shardctrler` 或 `./shardkv`。
+start-run-tinykv = TinyKV：`go run raftkit.go .` 还会生成 `store.wasm`，用于 2B、2C 和 3B。
+start-run-watch = 如需在每次保存后自动构建，请运行 `go run raftkit.go -watch ./raft`，再打开它输出的链接。
+start-bring = 在这里打开文件
+start-choose = 选择 .wasm 文件
+start-drop = 或把它拖到页面任意处
+start-private = 你的代码只留在此浏览器中。
+start-opening = 正在打开 { $file }
+
+help-title = 如果第 2 步报错
+help-no-go = 没有安装 Go。
+help-no-go-more = 请先安装，再打开新的终端：
+help-old-go = 请安装更新的 Go。
+help-old-go-more = 实验也兼容更新的版本。
+help-compile = 你的代码无法编译。
+help-compile-more = 请改正这一行，再运行一次命令。
+help-folder = 目录不正确。
+help-folder-more = 请给出含有 `raft.go` 和测试的目录，例如 `./src/raft`。TinyKV 请给出含有 `go.mod` 的目录。
+
+example-label = 结果示例
+example-title = S1 在任期 1 投了两次票：先给 S2，再给 S0
+example-first = S1 投票给 S2
+example-clear = S2 的心跳清除了它的投票记录
+example-second = S1 投票给 S0
+
+refused-no-module = { $file } 不是 WebAssembly 文件
+refused-no-kit = { $file } 不是由工具包生成的
+refused-other-kit = { $file } 来自另一版本的工具包
+refused-forbidden = { $file } 没有启动
+refused-steps = 请完成第 1、2 步，再选择 `raft.wasm`。
+refused-again = 请重新下载 raftkit.go，再运行一次。
+refused-import = 它导入了 `{ $name }`。工具包生成的程序只能使用时钟、随机数和自己的输出。
+
+no-worker = 你的程序无法在此浏览器中运行
+no-worker-more = 浏览器没有启动 Worker：{ $reason }
+
+kit-missing = 无法下载 raftkit.go
+kit-missing-more = 请检查网络连接后重试。
+kit-connecting = 正在连接工具包
+kit-building = 正在构建你的代码
+kit-ready = 保存文件后会自动重新构建并测试。
+kit-failed = 构建失败
+kit-offline = 未连接到工具包
+kit-offline-more = 再次运行 `-watch` 命令后，本页会自动重连。如果它正在运行，请打开它输出的链接，并允许本站访问本地网络。
+
+select-label = 要运行的测试
+select-started = 已开始实现的部分
+select-all = 全部测试
+select-part = { $part } 部分
+select-skipped = 已跳过 { $parts }：相关代码仍是框架代码。
+
+tests-label = 你的 Raft 的测试
+tests-first = 正在运行最初的调度
+tests-bugs = 发现 { $count } 个 bug
+tests-all-skipped = 还没有可测试的部分
+tests-none-yet = 目前没有发现 bug
+tests-none = { $count } 种调度中没有 bug
+tests-inconclusive = { $count } 个测试无结论
+tests-not-run = { $count } 个测试尚未运行
+tests-time = 用 `go test` 做同样多的测试需要 { $time }。
+tests-progress = { $done } / { $all } 种调度
+tests-left = 还需 { $time }
+tests-stopped = 已停止
+tests-shorter = 正在寻找更短的调度
+tests-stop = 停止
+tests-go-on = 继续
+tests-more = 再运行 { $count } 种
+
+time-ms = { $count } 毫秒
+time-hours = { $count } 小时
+time-minutes = { $count } 分钟
+time-seconds = { $count } 秒
+
+worker-restarted = 运行你的服务器的 Worker 崩溃或失去响应，测试已重新开始。
+
+memory-full = 内存已满。
+memory-full-more = 同时运行的调度变少，所以需要更久。关闭其他标签页可以腾出内存。
+
+bug-watch = 看它如何发生
+bug-later = 其中一次运行随后出现：
+bug-fails = { $all } 次中失败 { $count } 次
+bug-breaks = 测试通过，但 { $all } 次中有 { $count } 次违反规则
+bug-both = { $all } 次中失败 { $count } 次，另有 { $passed } 次通过却违反规则
+
+schedule-label = { $test } 的调度 { $number }
+
+more-schedules = 还有 { $count } 个
+more-tests = 还有 { $count } 个测试
+
+all-tests = 全部 { $count } 个测试
+all-tests-more = 以及各自通过的调度数
+
+inconclusive-explained = 如果测试被跳过、raftkit 无法运行它，或它在注入的延迟下失败（正确的 Raft 也可能如此），这次调度就没有结论。在有调度通过或暴露 bug 之前，该测试无结论。
+
+part-election = 选举
+part-log = 日志
+part-service = 键值服务
+part-persistence = 持久化
+part-snapshots = 快照
+part-other = 其他测试
+part-beyond = 断电
+part-passes = { $count } 个全部通过
+part-passes-partly = { $all } 个中 { $count } 个通过
+part-fails = { $all } 个中 { $count } 个有 bug
+part-inconclusive = { $all } 个中 { $count } 个无结论
+part-not-run = { $all } 个中 { $count } 个尚未运行
+
+project-raft = Raft
+project-store = 键值存储
+project-members = 成员与 Leader 变更
+project-regions = Region 与成员变更
+
+tinykv-files = 只涉及 Raft 的测试（2A、3A）在 `raft.wasm` 中，store 的测试（2B、2C、3B）在 `store.wasm` 中。断电测试不属于课程，其他测试都通过后才运行。项目 1、3C 和 4 不做搜索：它们的测试每次运行都一样。
+
+test-passes = 通过
+test-passes-partly = 通过，{ $count } 次无结论
+test-inconclusive = 无结论
+test-fails = { $count } 次失败
+test-breaks = { $count } 次违反规则
+test-skipped = 已跳过
+test-waits = 尚未运行
+
+load = 载入新的构建
+
+file-built = { $file }，构建于 { $time }。它只留在此浏览器中。
+
+earlier-title = 与上一次构建相比
+earlier-gone = 已修复：曾经出错的 { $count } 种调度全部通过
+earlier-stays = { $all } 种调度中仍有 { $count } 种失败
+earlier-inconclusive = 无结论：{ $all } 种调度中有 { $count } 种既未通过，也未暴露 bug
+earlier-elsewhere = 仍然失败，出现在其他调度中
+earlier-hidden = 未确认：{ $all } 种调度中有 { $count } 种现在因其他 bug 失败
+earlier-skipped = 未确认：{ $all } 种调度中有 { $count } 种属于已跳过的测试
+earlier-open = 正在重测：{ $all } 种调度中已通过 { $count } 种
+earlier-new = 新增：上一次构建中未出现
+
+run-back = 全部测试
+run-card-label = 哪里出了错
+run-of = { $test }，调度 { $number }
+run-next = 下一次失败
+run-one-group = 图中一次只显示一个 Raft 组，不显示各组之间的请求。
+run-shorter = 更短的一次：{ $time }，{ $count } 次故障
+run-stops = { $time }后测试停止：
+run-fails = 测试失败：
+run-passes = 测试仍然通过。
+run-passed = 测试通过
+run-plain = 一次没有结论的运行
+run-again = 正在重新运行这种调度，以显示经过。
+run-called = 调用处：{ $lines }
+run-related-code = 相关代码
+run-no-time = 实验的网络会立即送达消息。慢速播放时，消息逐条显示，期间时钟暂停。
+
+moment-label = 跳到第 { $time } 秒
+
+facts-label = 带编号的时刻：跟踪记录中的事实
+
+fact-gets = 收到
+fact-changes = 修改
+fact-log = 日志
+fact-saved = 磁盘上
+fact-applies = 应用
+fact-does = 随后
+fact-sends = 发送
+fact-from = 来自 { $server } 的 { $message }
+fact-to = { $message }，发给 { $server }
+fact-answer = 回复
+fact-answer-to = { $call } 回复
+fact-asked = 请求发于 { $time }
+fact-leader = Leader
+fact-no-leader = 非 Leader
+fact-term = 任期 { $term }
+fact-wins = 成为 Leader
+fact-steps-down = 不再是 Leader
+fact-left = 回复生成于 { $time }
+fact-last = 最后的条目
+fact-no-entries = 没有条目
+fact-snapshot = 止于 { $index } 的快照
+fact-entry = 条目 { $index }
+fact-earlier = （之前已应用：{ $messages }）
+fact-next = （之后应用：{ $messages }）
+fact-starts = 重启
+fact-timer = 重置选举计时器
+fact-not-saved = 尚未保存
+fact-counts = 记下 { $server } 已有条目 { $index }
+fact-writes = 保存应用索引 { $index }，数据行数：{ $rows }
+fact-writes-rows = 未保存应用索引，数据行数：{ $rows }
+fact-region = 保存 Region：conf { $conf }，version { $version }
+
+fields-title = { $server } 的字段
+fields-name = 字段
+fields-value = 值
+fields-line = 赋值的代码行
+fields-since = 从第几秒起
+fields-entries = 最新的条目：索引、任期和命令
+
+save = 保存这次运行
+save-output = 包括程序的输出
+save-more = 文件里有状态、消息和行号，没有你的代码。在任何打开本页的地方都能打开它。
+
+bad-run = 无法打开 { $file }
+bad-run-version = 它由另一版本的 Playground 保存。
+bad-run-damaged = 文件已损坏。
+
+output-title = 你的输出
+output-at = 你在 { $time } 的输出
+output-none = 你的代码在这里没有输出。
+
+fixed = 改好了？
+fixed-more = 把新构建的文件拖到这里，这种调度会最先运行。
+
+hand-open = 手动操作你的服务器
+hand-title = 你的服务器，实时运行
+hand-title-more = 点击一台服务器，可以让它崩溃或断开它的网络。一旦有规则被违反，所有服务器都会停下。
+hand-since = 你已经操作过这些服务器。从那一刻起测试不再动作，这次运行由你掌控。
+
+faults-title = 此刻之前最近的故障
+
+story-copy = 复制步骤
+story-copied = 已复制
+
+fault-crash = { $servers } 崩溃
+fault-restart = { $servers } 重启
+fault-cut = 链路断开：{ $servers }
+fault-heal = 链路恢复：{ $servers }
+fault-unreliable = 网络开始丢失和延迟消息
+fault-reliable = 网络恢复可靠
+
+find-label = 课程：找出那一行
+find-task = 这个 Raft 有一行是错的。观看它的运行，问问服务器为什么这样投票，然后在下面选出那一行。
+find-choose = 哪一行是错的？
+find-answer = 显示答案
+find-missed = 这一行是对的。
+find-missed-more = 在集群视图中点击投票者，查看它投票的原因。它有什么是 Candidate 没有的？
+find-near = 很接近，但这一行是对的。
+find-near-more = 它只是执行一个决定。是哪一行认定 Candidate 的日志足够新？
+find-found = 就是这一行。
+find-found-more = 它把更长的日志当成了更新的日志。可是被隔离的旧 Leader 想让日志多长就能多长。所以要先比较最后一条的任期，任期相同才比较长度（论文 5.4.1 节）：
+
+stores-title = 你的节点，实时运行
+stores-title-more = 点击一个节点，可以查看它的行、让它崩溃，或更改它的副本。一旦有规则被违反，所有节点都会停下。
+stores-ended = 你的程序已经结束。回到更早的时刻，可以换一种方式操作。
+stores-client = 客户端
+stores-key = 键
+stores-value = 值
+stores-put = 写入
+stores-get = 读取
+stores-delete = 删除
+stores-scan = 扫描
+stores-via = 发送给 Leader 或某个节点
+stores-via-leader = 发给 Leader
+stores-via-store = 发给 { $store }
+stores-operations = 操作，最新的在前
+stores-open = 等待中
+stores-done = 完成
+stores-unknown = 未知
+stores-failed = 失败
+stores-sent = 共 { $count } 个请求，最后发给 { $store }
+stores-needs-time = 播放时才会继续
+stores-no-value = 没有值
+stores-refused = 你的节点返回了错误：{ $error }
+stores-no-reply = 未及时收到响应。可能生效，也可能不生效。
+stores-no-effect = 未能及时完成，之后仍可能发生。
+stores-malformed = 你的节点的响应里没有所请求的内容。
+stores-no-peer = 这个节点上没有该 Region 的副本。
+stores-down = 这个节点没有在运行。
+stores-no-leader = 该 Region 没有已知的 Leader。
+stores-no-keys = 该 Region 的键少于两个。请指定分裂的键。
+stores-no-entries = 日志里没有可以删除的已应用条目。
+stores-disk = { $store } 在 { $time } 的磁盘
+stores-rows = 磁盘上的行
+stores-rows-count = 两个数据库共 { $count } 行
+stores-meaning = 含义
+stores-bytes = 字节
+
+pair-space = { $head } { $tail }
+pair-comma = { $head }, { $tail }
+pair-dot = { $head } · { $tail }

@@ -1,0 +1,30 @@
+fate-quorum = quorum · { $votes } of { $voters } voters
+fate-no-quorum = no quorum · { $votes } of { $voters } voters
+fate-quorum-short = quorum
+fate-no-quorum-short = no quorum
+fate-keeps-leader = { $store } stays leader · { $votes } of { $voters } voters
+fate-joint = quorum · old { $old } · new { $new }
+fate-no-joint = no quorum · old { $old } · new { $new }
+
+log-title = Log
+log-terms = terms in { $region }
+log-values = terms and values in { $region }
+log-committed = committed
+log-not-committed = pending
+log-match = match
+log-next = next
+log-before = before
+log-compacted = Compacted up to { $index }; a snapshot replaces these entries
+log-earlier = Earlier entries, up to { $index }
+log-empty = No data yet
+log-aria = Log entries { $first } to { $last } on each store
+log-truncated = Compacted up to index { $index }, term { $term }.
+
+entry-normal = command
+entry-compact = compact the log up to { $index }
+entry-split = split at { $key }, new region { $region }
+entry-no-op = no-op
+entry-conf-change = membership change
+entry-prepare-merge = prepare to merge into { $region }
+entry-commit-merge = commit the merge of { $region }
+entry-rollback-merge = roll back the merge

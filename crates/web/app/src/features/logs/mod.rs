@@ -1,0 +1,8 @@
+//! The logs.
+
+use yew::prelude::*;
+
+#[function_component]
+pub fn Logs() -> Html {
+    Html::default()
+}

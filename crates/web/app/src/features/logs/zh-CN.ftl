@@ -1,0 +1,30 @@
+fate-quorum = 有多数派 · { $votes }/{ $voters } 票
+fate-no-quorum = 无多数派 · { $votes }/{ $voters } 票
+fate-quorum-short = 有多数派
+fate-no-quorum-short = 无多数派
+fate-keeps-leader = { $store } 仍是 Leader · { $votes }/{ $voters } 票
+fate-joint = 多数派 · 旧 { $old } · 新 { $new }
+fate-no-joint = 不足多数派 · 旧 { $old } · 新 { $new }
+
+log-title = 日志
+log-terms = { $region } 的任期
+log-values = { $region } 的任期和值
+log-committed = 已提交
+log-not-committed = 未提交
+log-match = match
+log-next = next
+log-before = 之前
+log-compacted = 已压缩到 { $index }，由快照代替
+log-earlier = 更早的条目，到 { $index } 为止
+log-empty = 还没有数据
+log-aria = 各节点的日志条目 { $first } 到 { $last }
+log-truncated = 已压缩到索引 { $index }，任期 { $term }。
+
+entry-normal = 命令
+entry-compact = 压缩日志到 { $index }
+entry-split = 在 { $key } 处分裂，新 Region { $region }
+entry-no-op = no-op
+entry-conf-change = 成员变更
+entry-prepare-merge = 准备合并到 { $region }
+entry-commit-merge = 提交 { $region } 的合并
+entry-rollback-merge = 回滚合并

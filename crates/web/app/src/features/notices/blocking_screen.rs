@@ -1,0 +1,134 @@
+//! The screen that covers the page when no cluster is available.
+
+use app_logic::{
+    Model, Msg, Overlay,
+    features::settings::ClusterMsg,
+    session::Phase,
+    text::{
+        format::{MAX_MESSAGE_CHARS, elide_middle},
+        variants,
+    },
+};
+use i18n::Locale;
+use protocol::OpenError;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Variant},
+};
+
+/// A way out of the blocking screen.
+struct Remedy {
+    id: &'static str,
+    label: &'static str,
+    msg: Msg,
+}
+
+impl Remedy {
+    fn new(id: &'static str, label: &'static str, msg: impl Into<Msg>) -> Self {
+        Self { id, label, msg: msg.into() }
+    }
+}
+
+#[function_component]
+pub fn BlockingScreen() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let phase = use_selector(|model| model.phase.clone());
+    let is_persisted = *use_selector(|model| model.is_cluster_persisted());
+    let errors = {
+        let t = t.clone();
+        use_selector(move |model| errors(&t, model))
+    };
+
+    // Focus the card instead of a button, which a user who is typing could press by accident.
+    let card = use_node_ref();
+    use_effect_with(card.clone(), |card| {
+        if let Some(card) = card.cast::<HtmlElement>() {
+            let _ = card.focus();
+        }
+    });
+
+    let title = format!("blocked-{}", phase.name());
+    let text = match *phase {
+        Phase::Died(_) if !is_persisted => t.t("blocked-died-unsaved"),
+        _ => t.t(&format!("{title}-text")),
+    };
+    html! {
+        <div class="blocking-screen" data-testid="blocking-screen" data-phase={phase.name()}>
+            <section ref={card} class="blocking-screen__card" role="alertdialog" tabindex="-1"
+                aria-labelledby="blocking-title">
+                <h1 id="blocking-title" class="blocking-screen__title">{ t.t(&title) }</h1>
+                <p>{ text }</p>
+                if !errors.is_empty() {
+                    <ul class="blocking-screen__errors" data-testid="blocked-message">
+                        for error in errors.iter() {
+                            <li>{ elide_middle(error, MAX_MESSAGE_CHARS) }</li>
+                        }
+                    </ul>
+                }
+                <div class="notice__actions">
+                    for (index, remedy) in remedies(&phase).into_iter().enumerate() {
+                        <Button variant={if index == 0 { Variant::Primary } else { Variant::Default }}
+                            test_id={remedy.id} onclick={dispatch.on(remedy.msg)}>
+                            { t.t(remedy.label) }
+                        </Button>
+                    }
+                </div>
+            </section>
+        </div>
+    }
+}
+
+impl BlockingScreen {
+    /// *Run your own Raft* works without a cluster, so only an invalid URL blocks it.
+    #[must_use]
+    pub fn is_shown(model: &Model) -> bool {
+        model.phase == Phase::BadUrl || (model.phase.is_blocked() && !model.setup.lab)
+    }
+}
+
+fn errors(t: &Locale, model: &Model) -> Vec<String> {
+    match &model.phase {
+        Phase::Died(error) | Phase::NoWorker(error) => vec![error.clone()],
+        Phase::CannotOpen(error) => vec![t.translate(&variants::describe_open_error(error))],
+        Phase::BadUrl => model
+            .setup
+            .errors
+            .iter()
+            .map(|error| t.translate(&variants::describe_setup_error(error)))
+            .collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The remedies for `phase`, the best one first.
+fn remedies(phase: &Phase) -> Vec<Remedy> {
+    let restart = Remedy::new("restart", "blocked-restart", ClusterMsg::Restart);
+    let reload = Remedy::new("reload", "blocked-reload", ClusterMsg::Reload);
+    let new_cluster = Remedy::new("blocked-new", "blocked-new", Msg::Open(Overlay::NewCluster));
+    let save_disks = Remedy::new("save-disks", "banner-save", ClusterMsg::SaveDisks);
+    let save_recording =
+        Remedy::new("save-recording", "menu-download-recording", ClusterMsg::SaveRecording);
+    match phase {
+        Phase::Booting | Phase::Opening | Phase::Open => Vec::new(),
+        Phase::Elsewhere => {
+            vec![Remedy::new("take-over", "blocked-take-over", ClusterMsg::TakeOver)]
+        }
+        Phase::TakenOver => vec![Remedy::new("restart", "blocked-take-back", ClusterMsg::Restart)],
+        Phase::BadUrl => {
+            vec![Remedy::new("plain-address", "blocked-plain", ClusterMsg::OpenPlainUrl)]
+        }
+        Phase::Died(_) => vec![restart],
+        Phase::WrongBuild | Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {
+            vec![reload]
+        }
+        Phase::CannotOpen(OpenError::Settings(_)) => vec![restart, new_cluster],
+        Phase::CannotOpen(OpenError::Older { .. }) => vec![new_cluster, save_disks, save_recording],
+        Phase::CannotOpen(OpenError::Corrupt { .. } | OpenError::Browser { .. }) => {
+            vec![restart, new_cluster, save_disks, save_recording]
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Errors and warnings. They float above the page, so they never resize the cluster.
+
+mod blocking_screen;
+mod notice;
+mod warnings;
+
+use app_logic::{
+    Model,
+    model::page::PageMsg,
+    session::Phase,
+    session::notices::{PageNotice, ShownNotice},
+    text::{
+        format::{MAX_MESSAGE_CHARS, elide_middle},
+        variants,
+    },
+};
+use i18n::Locale;
+use yew::prelude::*;
+
+pub use self::blocking_screen::BlockingScreen;
+use self::{
+    notice::Notice,
+    warnings::{ElectionWarning, SettingsWarning, StorageWarning},
+};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
+};
+
+/// The stack of open notices and warnings.
+#[function_component]
+pub fn Notices() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let notices = use_selector(open_notices);
+    let is_cluster_shown = *use_selector(|model| model.phase == Phase::Open && !model.setup.lab);
+    use_console_errors();
+
+    let notices = notices.iter().map(|ShownNotice { number, what }| {
+        let kind: &'static str = what.into();
+        let test_id = if matches!(what, PageNotice::Misuse(_)) { "misuse" } else { "notice" };
+        html! {
+            <Notice key={*number} icon="warn" {test_id} {kind} role="alert"
+                onclose={dispatch.on(PageMsg::Dismiss(*number))}>
+                { elide_middle(&notice_text(&t, what), MAX_MESSAGE_CHARS) }
+            </Notice>
+        }
+    });
+    html! {
+        <div class="notices">
+            if is_cluster_shown {
+                <StorageWarning />
+                <SettingsWarning />
+                <ElectionWarning />
+            }
+            <div class="notices__errors">{ for notices }</div>
+        </div>
+    }
+}
+
+/// The notices to show. The caption already says why the latest action failed.
+fn open_notices(model: &Model) -> Vec<ShownNotice> {
+    let in_caption = model.shown_report().and_then(|report| report.failure.as_ref());
+    model.notices.iter().filter(|notice| Some(&notice.what) != in_caption).cloned().collect()
+}
+
+/// Formats a notice.
+#[must_use]
+pub fn notice_text(t: &Locale, notice: &PageNotice) -> String {
+    let sentences = variants::describe_page_notice(notice);
+    sentences.iter().map(|sentence| t.translate(sentence)).collect::<Vec<_>>().join(" ")
+}
+
+/// Repeats the errors of an embed in the console, where the author of the host page looks.
+#[hook]
+fn use_console_errors() {
+    let t = use_translation();
+    let errors = use_selector(move |model| {
+        if !model.setup.embed {
+            return Vec::new();
+        }
+        let url_errors = model.setup.errors.iter();
+        url_errors
+            .map(|error| t.translate(&variants::describe_setup_error(error)))
+            .chain(model.notices.iter().map(|notice| notice_text(&t, &notice.what)))
+            .collect()
+    });
+    let logged = use_mut_ref(Vec::new);
+    use_effect_with(errors, move |errors| {
+        let previous = logged.replace(errors.to_vec());
+        for error in errors.iter().filter(|error| !previous.contains(error)) {
+            browser::warn(error);
+        }
+    });
+}

@@ -1,0 +1,34 @@
+//! The frame of one notice.
+
+use yew::prelude::*;
+
+use crate::{
+    hooks::use_translation,
+    ui::{Icon, IconButton},
+};
+
+#[derive(Properties, PartialEq)]
+pub(super) struct NoticeProps {
+    pub(super) icon: AttrValue,
+    pub(super) test_id: AttrValue,
+    /// The `data-notice` attribute.
+    #[prop_or_default]
+    pub(super) kind: Option<AttrValue>,
+    #[prop_or(AttrValue::Static("status"))]
+    pub(super) role: AttrValue,
+    pub(super) onclose: Callback<MouseEvent>,
+    pub(super) children: Html,
+}
+
+#[function_component]
+pub(super) fn Notice(props: &NoticeProps) -> Html {
+    let t = use_translation();
+    html! {
+        <div class="notice" role={&props.role} data-testid={&props.test_id} data-notice={&props.kind}>
+            <Icon name={&props.icon} class="notice__icon" />
+            <div class="notice__body">{ props.children.clone() }</div>
+            <IconButton icon="x" label={t.t("close")} small=true test_id="notice-close"
+                onclick={&props.onclose} />
+        </div>
+    }
+}

@@ -1,0 +1,168 @@
+//! Warnings about a condition of the cluster. Each goes away with its cause, or when it is closed.
+
+use app_logic::{
+    Msg, Overlay, commands,
+    features::settings::{ClusterMsg, labels::setting_label, labels::value_label},
+    text::variants,
+};
+use protocol::{ClusterName, DiskKind, StorageUse};
+use yew::prelude::*;
+
+use super::notice::Notice;
+use crate::{
+    features::commands::CommandButton,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Variant},
+};
+
+/// Maximum number of other clusters that are offered for deletion.
+const MAX_OTHER_CLUSTERS: usize = 5;
+
+/// Returns whether the user has closed the warning about `cause`, and the listener that closes it.
+#[hook]
+fn use_dismissal<T: Clone + PartialEq + 'static>(cause: T) -> (bool, Callback<MouseEvent>) {
+    let dismissed = use_state(|| None);
+    let is_dismissed = dismissed.as_ref() == Some(&cause);
+    (is_dismissed, Callback::from(move |_| dismissed.set(Some(cause.clone()))))
+}
+
+/// The browser's storage is full or unavailable.
+#[function_component]
+pub(super) fn StorageWarning() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let usage = use_selector(|model| model.storage.full.as_ref().map(|(usage, _)| usage.clone()));
+    let fallback_reason = use_selector(|model| match &model.storage.disks {
+        Some(DiskKind::Memory { reason }) => Some(reason.clone()),
+        _ => None,
+    });
+    let (is_dismissed, onclose) = use_dismissal(usage.is_some());
+
+    let (title, text, detail) = match (&*usage, &*fallback_reason) {
+        _ if is_dismissed => return Html::default(),
+        (None, None) => return Html::default(),
+        (Some(usage), None) => ("banner-full", "banner-full-real", megabytes(usage)),
+        (Some(usage), Some(_)) => ("banner-full", "banner-full-memory", megabytes(usage)),
+        (None, Some(reason)) => ("banner-memory", "banner-memory-more", reason.clone()),
+    };
+    html! {
+        <Notice icon="memory" test_id="banner-memory" {onclose}>
+            <p><b>{ t.t(title) }</b>{ " " }{ t.t(text) }</p>
+            <p class="notice__detail" data-testid="banner-reason">{ detail }</p>
+            <div class="notice__actions">
+                if let Some(usage) = &*usage {
+                    <DeleteButtons clusters={usage.others.clone()} />
+                }
+                <Button small=true test_id="banner-retry" onclick={dispatch.on(ClusterMsg::Reload)}>
+                    { t.t("banner-retry") }
+                </Button>
+                <Button small=true test_id="banner-save" onclick={dispatch.on(ClusterMsg::SaveDisks)}>
+                    { t.t("banner-save") }
+                </Button>
+            </div>
+        </Notice>
+    }
+}
+
+fn megabytes(usage: &StorageUse) -> String {
+    usage.bytes.map(|bytes| format!("{} MB", bytes.div_ceil(1 << 20))).unwrap_or_default()
+}
+
+#[derive(Properties, PartialEq)]
+struct DeleteButtonsProps {
+    clusters: Vec<ClusterName>,
+}
+
+/// Offers to delete other clusters, with a confirmation.
+#[function_component]
+fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let chosen = use_selector(|model| model.storage.full.as_ref()?.1.clone());
+    html! {
+        if let Some(cluster) = &*chosen {
+            <Button small=true variant={Variant::Danger} test_id="banner-delete-yes"
+                onclick={dispatch.on(ClusterMsg::Delete)}>
+                { t.tr("banner-delete-yes", [("cluster", cluster.as_str().into())]) }
+            </Button>
+            <Button small=true test_id="banner-delete-no" onclick={dispatch.on(ClusterMsg::Choose(None))}>
+                { t.t("cancel") }
+            </Button>
+        } else {
+            for cluster in props.clusters.iter().take(MAX_OTHER_CLUSTERS) {
+                <Button small=true test_id="banner-delete"
+                    onclick={dispatch.on(ClusterMsg::Choose(Some(cluster.clone())))}>
+                    { t.tr("banner-delete", [("cluster", cluster.as_str().into())]) }
+                </Button>
+            }
+        }
+    }
+}
+
+/// The settings prevent the election of a leader.
+#[function_component]
+pub(super) fn ElectionWarning() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let warning = *use_selector(|model| model.election_warning());
+    let (is_dismissed, onclose) = use_dismissal(warning);
+    html! {
+        if let Some(warning) = warning.filter(|_| !is_dismissed) {
+            <Notice icon="warn" test_id="banner-no-leader" {onclose}>
+                <p>{ t.translate(&variants::describe_election_warning(warning)) }</p>
+                <div class="notice__actions">
+                    <Button small=true test_id="banner-change"
+                        onclick={dispatch.on(Msg::Open(Overlay::NewCluster))}>
+                        { t.t("banner-change") }
+                    </Button>
+                </div>
+            </Notice>
+        }
+    }
+}
+
+/// The URL asks for other settings, or for a new cluster, but the cluster already exists.
+#[function_component]
+pub(super) fn SettingsWarning() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_name_taken = *use_selector(|model| model.setup.is_new && model.storage.resumed);
+    let differences = {
+        let t = t.clone();
+        use_selector(move |model| {
+            let describe = |(spec, requested): (&types::settings::SettingSpec, u64)| {
+                let current = spec.get(&model.settings());
+                let args = [
+                    ("setting", setting_label(&t, spec.name).into()),
+                    ("asked", value_label(&t, &spec.format(requested)).into()),
+                    ("now", value_label(&t, &spec.format(current)).into()),
+                ];
+                t.tr("banner-setting", args)
+            };
+            model.ignored_settings().into_iter().map(describe).collect::<Vec<_>>()
+        })
+    };
+    if differences.is_empty() && !is_name_taken {
+        return Html::default();
+    }
+    html! {
+        <Notice icon="info" test_id="banner-settings" onclose={dispatch.on(ClusterMsg::KeepSettings)}>
+            <p>
+                <b>{ t.t("banner-settings") }</b>
+                if !differences.is_empty() {
+                    { " " }{ t.t("banner-settings-more") }
+                }
+            </p>
+            <p class="notice__detail" data-testid="banner-differences">{ differences.join(" · ") }</p>
+            <div class="notice__actions">
+                <CommandButton command={commands::RESET_TO_URL.command()} small=true />
+                <Button small=true test_id="banner-beside" onclick={dispatch.on(ClusterMsg::OpenAlternate)}>
+                    { t.t("banner-beside") }
+                </Button>
+                <Button small=true test_id="banner-keep" onclick={dispatch.on(ClusterMsg::KeepSettings)}>
+                    { t.t("banner-keep") }
+                </Button>
+            </div>
+        </Notice>
+    }
+}

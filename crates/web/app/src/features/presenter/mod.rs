@@ -1,0 +1,8 @@
+//! The presenter.
+
+use yew::prelude::*;
+
+#[function_component]
+pub fn PresenterPage() -> Html {
+    Html::default()
+}

@@ -1,0 +1,24 @@
+search-title = Search
+search-hint = Search or paste an error
+search-open = open
+search-commands = Commands
+search-none = No results. Paste an error line, or try another word.
+search-choose = choose
+search-paste = Paste an error line to see possible causes.
+search-lookup = Select a course to see matching failures
+# Other words that find a command, by its ID.
+search-synonyms = Synonyms
+    .partition = netsplit network split brain cut draw
+    .heal = reconnect restore network undo
+    .isolate = disconnect unplug partition
+    .crash = kill stop fail shutdown down node
+    .start = reboot recover revive
+    .pause = freeze suspend hang
+    .snapshot = send install checkpoint catch up
+    .compact = compaction truncate trim prune gc garbage collect the log
+    .membership = reconfigure reconfiguration conf change replicas voters learners
+    .voters = membership joint consensus
+    .add-peer = membership replica join
+    .remove-peer = membership replica leave
+    .split = shard sharding divide region key range
+    .add-store = node server

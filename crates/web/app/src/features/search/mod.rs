@@ -1,0 +1,8 @@
+//! The search.
+
+use yew::prelude::*;
+
+#[function_component]
+pub fn SearchDialog() -> Html {
+    Html::default()
+}

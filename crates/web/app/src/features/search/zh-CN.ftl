@@ -1,0 +1,24 @@
+search-title = 搜索
+search-hint = 搜索，或粘贴报错
+search-open = 打开
+search-commands = 命令
+search-none = 没有结果。请粘贴报错，或换一个词。
+search-choose = 选择
+search-paste = 粘贴报错即可查看可能的原因。
+search-lookup = 选择课程以查看匹配的失败
+# Other words that find a command, by its ID.
+search-synonyms = 同义词
+    .partition = 网络隔离 脑裂 断网 netsplit network split brain cut draw
+    .heal = 重连 修复 reconnect restore network undo
+    .isolate = 断开 孤立 disconnect unplug partition
+    .crash = 崩溃 杀死 停止 故障 关机 kill stop fail shutdown down node
+    .start = 启动 恢复 reboot recover revive restart
+    .pause = 冻结 挂起 freeze suspend hang
+    .snapshot = 发送 安装 追赶 send install checkpoint catch up
+    .compact = 截断 清理 垃圾回收 compaction truncate trim prune gc garbage collect the log
+    .membership = 配置变更 副本 扩容 缩容 reconfigure reconfiguration conf change replicas voters learners
+    .voters = 成员 membership joint consensus
+    .add-peer = 成员 副本 加入 membership replica join
+    .remove-peer = 成员 副本 删除 membership replica leave
+    .split = 分片 拆分 切分 shard sharding divide region key range
+    .add-store = 服务器 node server

@@ -1,0 +1,9 @@
+share-open = Share
+share-title = Share this moment
+share-text = The link contains the run up to this moment, which the browser replays. Nothing is uploaded.
+share-copy = Copy
+share-copied = Copied
+share-link = Link
+share-html = To embed it in your page, copy this HTML:
+share-scenario = Save as a scenario
+share-scenario-more = All actions in a text file that you can edit and reopen

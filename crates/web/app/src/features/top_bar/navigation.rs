@@ -1,0 +1,85 @@
+//! The ways into the lessons, the scenarios and the lab. A phone shows them in a menu.
+
+use app_logic::{
+    Msg,
+    commands::{self, Definition},
+};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_is_phone, use_translation},
+    ui::{Button, Menu, MenuItem, Variant},
+};
+
+struct Destination {
+    /// The start of the element ID and of the test ID.
+    id: &'static str,
+    label: &'static str,
+    command: &'static Definition,
+}
+
+static DESTINATIONS: [Destination; 3] = [
+    Destination { id: "lessons", label: "top-bar-lessons", command: &commands::LESSONS },
+    Destination { id: "scenarios", label: "top-bar-scenarios", command: &commands::SCENARIOS },
+    Destination { id: "lab", label: "top-bar-lab", command: &commands::LAB },
+];
+
+/// A phone has no room for the *Share* button either.
+static SHARE: Destination =
+    Destination { id: "share", label: "share-open", command: &commands::SHARE };
+
+#[function_component]
+pub(super) fn Navigation() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_phone = use_is_phone();
+    if is_phone {
+        return html! { <NavigationMenu /> };
+    }
+    html! {
+        <nav class="top-bar__navigation" aria-label={t.t("top-bar-menu")}>
+            for Destination { id, label, command } in &DESTINATIONS {
+                <Button variant={Variant::Quiet} id={format!("{id}-button")}
+                    test_id={format!("{id}-open")} onclick={dispatch.on(Msg::Run(command.command()))}>
+                    { t.t(label) }
+                </Button>
+            }
+        </nav>
+    }
+}
+
+#[function_component]
+fn NavigationMenu() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_open = use_state(|| false);
+    let set_open = {
+        let is_open = is_open.clone();
+        Callback::from(move |value| is_open.set(value))
+    };
+    let items = DESTINATIONS.iter().chain([&SHARE]).map(|Destination { id, label, command }| {
+        let dispatch = dispatch.clone();
+        let onclick = set_open.reform(move |_| {
+            dispatch.send(Msg::Run(command.command()));
+            false
+        });
+        html! {
+            <MenuItem icon={command.icon} test_id={format!("{id}-open")} {onclick}>
+                { t.t(label) }
+            </MenuItem>
+        }
+    });
+    html! {
+        <nav class="top-bar__navigation" aria-label={t.t("top-bar-menu")}>
+            <Button variant={Variant::Quiet} test_id="navigation-menu" expanded={*is_open}
+                onclick={set_open.reform(|_| true)}>
+                { t.t("top-bar-menu") }
+            </Button>
+            if *is_open {
+                <Menu label={t.t("top-bar-menu")} onclose={set_open.reform(|()| false)}>
+                    { for items }
+                </Menu>
+            }
+        </nav>
+    }
+}

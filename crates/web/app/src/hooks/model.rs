@@ -1,0 +1,88 @@
+//! Reads the model and sends messages to it.
+
+use std::rc::Rc;
+
+use app_logic::{Model, Msg};
+use yew::prelude::*;
+
+use crate::store::Store;
+
+/// Returns the store, for code that reads the model outside of a render, such as an animation loop.
+#[hook]
+pub fn use_store() -> Store {
+    use_context().expect("the component is inside `Root`")
+}
+
+/// Selects a value from the model, and renders the component again when that value changes.
+///
+/// `select` may capture props. It also runs with the props of the previous render, so it must not
+/// assume that, for example, a store still exists.
+#[hook]
+pub fn use_selector<T, F>(select: F) -> Rc<T>
+where
+    T: PartialEq + 'static,
+    F: Fn(&Model) -> T + 'static,
+{
+    let store = use_store();
+    let trigger = use_force_update();
+    let value = Rc::new(store.read(&select));
+
+    let rendered = use_mut_ref(|| None);
+    rendered.replace(Some(Selection { select, value: Rc::clone(&value) }));
+
+    // An effect would subscribe too late, and miss a change right after the first render.
+    use_memo((), |()| {
+        store.clone().subscribe(move || {
+            let is_stale =
+                |selection: &Selection<T, F>| store.read(|model| selection.is_stale(model));
+            if rendered.borrow().as_ref().is_some_and(is_stale) {
+                trigger.force_update();
+            }
+        })
+    });
+    value
+}
+
+/// The selector of a component's latest render, and its result.
+struct Selection<T, F> {
+    select: F,
+    value: Rc<T>,
+}
+
+impl<T: PartialEq, F: Fn(&Model) -> T> Selection<T, F> {
+    fn is_stale(&self, model: &Model) -> bool {
+        (self.select)(model) != *self.value
+    }
+}
+
+/// Sends messages to the model's update function.
+#[derive(Clone, PartialEq)]
+pub struct Dispatch(Callback<Msg>);
+
+impl Dispatch {
+    #[must_use]
+    pub const fn new(onmessage: Callback<Msg>) -> Self {
+        Self(onmessage)
+    }
+
+    pub fn send(&self, msg: impl Into<Msg>) {
+        self.0.emit(msg.into());
+    }
+
+    /// Returns a listener that sends `msg`, whatever the event.
+    pub fn on<E>(&self, msg: impl Into<Msg>) -> Callback<E> {
+        let msg = msg.into();
+        self.0.reform(move |_| msg.clone())
+    }
+
+    /// Returns a callback that sends the message that `make` builds from its input.
+    pub fn callback<IN, M: Into<Msg>>(&self, make: impl Fn(IN) -> M + 'static) -> Callback<IN> {
+        self.0.reform(move |input| make(input).into())
+    }
+}
+
+/// Returns the dispatcher.
+#[hook]
+pub fn use_dispatch() -> Dispatch {
+    use_context().expect("the component is inside `Root`")
+}

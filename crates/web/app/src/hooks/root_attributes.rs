@@ -1,0 +1,38 @@
+//! Mirrors the model in attributes of `<html>`, for the stylesheets, the scripts and the tests.
+
+use app_logic::{Model, text::variants};
+use yew::prelude::*;
+
+use super::use_selector;
+use crate::{platform::browser, route::Route};
+
+/// Keeps the attributes of `<html>` up to date, and removes the loading screen.
+#[hook]
+pub fn use_root_attributes() {
+    let attributes = use_selector(attributes);
+    use_effect_with(attributes, |attributes| {
+        for (name, value) in attributes.iter() {
+            browser::set_root_attribute(name, value);
+        }
+    });
+    use_effect_with((), |()| {
+        if let Some(loading_screen) = browser::document().get_element_by_id("boot") {
+            loading_screen.remove();
+        }
+    });
+}
+
+fn attributes(model: &Model) -> [(&'static str, String); 8] {
+    let appearance = &model.appearance;
+    [
+        ("lang", appearance.lang.tag()),
+        ("data-theme", appearance.theme.name()),
+        ("data-scale", if appearance.projector { "projector" } else { "normal" }),
+        ("data-route", Route::of(model).name()),
+        ("data-phase", model.phase.name()),
+        ("data-time", if model.is_running() { "running" } else { "paused" }),
+        ("data-cluster", model.setup.cluster.as_str()),
+        ("data-disks", model.storage.disks.as_ref().map_or("", variants::disk_kind_name)),
+    ]
+    .map(|(name, value)| (name, value.to_owned()))
+}

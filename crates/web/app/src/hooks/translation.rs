@@ -1,0 +1,41 @@
+//! The texts in the user's language.
+
+use std::{ops::Deref, rc::Rc};
+
+use i18n::{Lang, Locale};
+use yew::prelude::*;
+
+/// The Fluent files of all features, as concatenated by `build.rs`.
+const ENGLISH: &str = include_str!(concat!(env!("OUT_DIR"), "/en.ftl"));
+const CHINESE: &str = include_str!(concat!(env!("OUT_DIR"), "/zh-CN.ftl"));
+
+/// A shared [`Locale`] with all texts of the page.
+#[derive(Clone)]
+pub struct Translator(Rc<Locale>);
+
+impl Translator {
+    #[must_use]
+    pub fn new(lang: Lang) -> Self {
+        Self(Rc::new(Locale::parse(lang, lang.pick(ENGLISH, CHINESE))))
+    }
+}
+
+impl Deref for Translator {
+    type Target = Locale;
+
+    fn deref(&self) -> &Locale {
+        &self.0
+    }
+}
+
+impl PartialEq for Translator {
+    fn eq(&self, other: &Self) -> bool {
+        self.lang == other.lang
+    }
+}
+
+/// Returns the texts, and renders the component again when the language changes.
+#[hook]
+pub fn use_translation() -> Translator {
+    use_context().expect("the component is inside `Root`")
+}

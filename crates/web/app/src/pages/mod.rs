@@ -1,0 +1,8 @@
+//! The layouts that arrange several features. A feature that is a page of its own, such as the lab,
+//! has its layout in its directory.
+
+mod cluster_area;
+mod lesson;
+mod playground;
+
+pub use self::{lesson::LessonPage, playground::PlaygroundPage};

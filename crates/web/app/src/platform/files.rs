@@ -1,0 +1,137 @@
+//! Fetches, reads and saves files.
+
+use app_logic::{
+    Msg,
+    features::{lab::LabMsg, playback::PastMsg},
+};
+use gloo_timers::callback::Timeout;
+use js_sys::{Array, Promise, Uint8Array};
+use protocol::OtherRun;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Blob, Event, File, FileList, HtmlAnchorElement, HtmlInputElement, Response, Url};
+use yew::TargetCast;
+
+use super::browser;
+
+/// Maximum size of a recording, in bytes.
+const MAX_RECORDING_BYTES: f64 = 64e6;
+
+/// The bytes at the start of a recording file.
+const RECORDING_MAGIC: &[u8] = b"RPrc";
+
+/// How long the browser has to start a download, in milliseconds.
+const DOWNLOAD_TIMEOUT_MS: u32 = 60_000;
+
+#[wasm_bindgen]
+extern "C" {
+    /// Like `fetch`, but an embed can also load files through its host page (`www/boot.js`).
+    #[wasm_bindgen(js_name = fetchFile)]
+    fn fetch_file(url: &str) -> Promise;
+}
+
+/// Fetches a URL relative to the page. Returns `None` if the response has an error status.
+async fn fetch(url: &str) -> Result<Option<Blob>, JsValue> {
+    let response = JsFuture::from(fetch_file(&browser::resolve_url(url)?)).await?;
+    let response: Response = response.unchecked_into();
+    if !response.ok() {
+        return Ok(None);
+    }
+    Ok(Some(JsFuture::from(response.blob()?).await?.unchecked_into()))
+}
+
+/// Fetches a text file relative to the page. Returns `None` on failure.
+pub async fn fetch_text(url: &str) -> Option<String> {
+    read_text(&fetch(url).await.ok()??).await
+}
+
+/// Fetches a recording, possibly from another origin. Returns `None` if the URL has no recording.
+///
+/// # Errors
+///
+/// Returns the browser's error if the request fails.
+pub async fn fetch_recording(url: &str) -> Result<Option<Vec<u8>>, port::Error> {
+    let Some(file) = fetch(url).await? else { return Ok(None) };
+    Ok(read_recording(&file).await?)
+}
+
+/// Reads a whole file.
+///
+/// # Errors
+///
+/// Returns the browser's error, for example if the file was deleted after the user chose it.
+pub async fn read_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
+    let buffer = JsFuture::from(file.array_buffer()).await?;
+    Ok(Uint8Array::new(&buffer).to_vec())
+}
+
+async fn read_text(file: &Blob) -> Option<String> {
+    JsFuture::from(file.text()).await.ok()?.as_string()
+}
+
+/// Returns `None` if `file` has another format or is too large.
+async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
+    let start = file.slice_with_f64_and_f64(0.0, RECORDING_MAGIC.len() as f64)?;
+    if file.size() > MAX_RECORDING_BYTES || read_bytes(&start).await? != RECORDING_MAGIC {
+        return Ok(None);
+    }
+    read_bytes(file).await.map(Some)
+}
+
+/// Returns the message that opens `file`. The lab worker receives whatever is neither a recording
+/// nor a scenario, and explains what is wrong with it.
+pub async fn open(file: File) -> Msg {
+    if let Ok(Some(recording)) = read_recording(&file).await {
+        return PastMsg::Open(OtherRun::Recording(recording)).into();
+    }
+    if file.name().ends_with(".toml")
+        && let Some(scenario) = read_text(&file).await
+    {
+        return PastMsg::OpenScenario(scenario).into();
+    }
+    LabMsg::Open(Some(Array::of1(&file))).into()
+}
+
+/// Takes the files from the file input of a `change` event. The input is cleared, because choosing
+/// a rebuilt file with the same name would otherwise fire no event.
+#[must_use]
+pub fn take_chosen(event: &Event) -> Vec<File> {
+    let input: HtmlInputElement = event.target_unchecked_into();
+    let files = to_vec(input.files());
+    input.set_value("");
+    files
+}
+
+/// Copies a live list of files.
+#[must_use]
+pub fn to_vec(list: Option<FileList>) -> Vec<File> {
+    let Some(list) = list else { return Vec::new() };
+    (0..list.length()).filter_map(|index| list.get(index)).collect()
+}
+
+/// Saves `bytes` as a file.
+///
+/// # Errors
+///
+/// Returns the browser's error, for example in a frame that may not download.
+pub fn download_bytes(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
+    let options = web_sys::BlobPropertyBag::new();
+    options.set_type("application/octet-stream");
+    let parts = Array::of1(&Uint8Array::from(bytes));
+    download_blob(name, &Blob::new_with_u8_array_sequence_and_options(&parts, &options)?)
+}
+
+/// Saves `blob` as a file.
+///
+/// # Errors
+///
+/// Returns the browser's error, for example in a frame that may not download.
+pub fn download_blob(name: &str, blob: &Blob) -> Result<(), JsValue> {
+    let url = Url::create_object_url_with_blob(blob)?;
+    let link: HtmlAnchorElement = browser::document().create_element("a")?.unchecked_into();
+    link.set_href(&url);
+    link.set_download(name);
+    link.click();
+    Timeout::new(DOWNLOAD_TIMEOUT_MS, move || drop(Url::revoke_object_url(&url))).forget();
+    Ok(())
+}

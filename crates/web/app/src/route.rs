@@ -1,0 +1,46 @@
+//! The pages of the application.
+
+use app_logic::Model;
+
+/// The page that is shown. The URL's query selects it, because static hosts cannot route paths.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Route {
+    Playground,
+    /// A lesson or a course test, beside the cluster.
+    Lesson,
+    /// The cluster embedded in a course page.
+    Figure,
+    /// The cluster enlarged for a lecture.
+    Presenter,
+    /// *Run your own Raft*.
+    Lab,
+    /// The instructor's checker for homework.
+    Submissions,
+}
+
+impl Route {
+    /// Returns the page for the current state of `model`.
+    #[must_use]
+    pub fn of(model: &Model) -> Self {
+        if model.setup.submissions {
+            Self::Submissions
+        } else if model.presenter.on {
+            Self::Presenter
+        } else if model.setup.lab {
+            Self::Lab
+        } else if model.setup.embed {
+            Self::Figure
+        } else if model.has_side_panel() {
+            Self::Lesson
+        } else {
+            Self::Playground
+        }
+    }
+
+    /// The value of the `data-route` attribute.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}

@@ -1,0 +1,125 @@
+//! The page's connection to the worker that runs the conductor.
+
+use std::{cell::RefCell, rc::Rc};
+
+use app_logic::Event;
+use js_sys::{Array, ArrayBuffer, Reflect};
+use port::{Client, memory};
+use protocol::{FromConductor, ToConductor};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::Worker;
+use yew::Callback;
+
+use super::test_hooks::TestHooks;
+use crate::platform::browser;
+
+/// The `window` property that holds the worker started by `early.js`.
+const EARLY_WORKER_PROPERTY: &str = "conductor";
+const WORKER_SCRIPT: &str = "worker.js";
+
+/// The connection to the conductor.
+pub(super) struct Conductor {
+    client: Option<Client<ToConductor, FromConductor>>,
+    events: Callback<Event>,
+    hooks: Option<TestHooks>,
+    /// An optional subscriber to the raw bytes of every message.
+    tap: Tap,
+}
+
+type Tap = Rc<RefCell<Option<Callback<ArrayBuffer>>>>;
+
+impl Conductor {
+    /// Creates the connection without starting the worker. Incoming messages go to `events`, except
+    /// responses to test hooks.
+    pub(super) fn new(events: Callback<Event>, hooks: Option<TestHooks>) -> Self {
+        Self { client: None, events, hooks, tap: Tap::default() }
+    }
+
+    /// Starts a worker with this role, terminating any previous one.
+    pub(super) fn start(&mut self, role: &str) {
+        let early = take_early_worker(role);
+        self.stop();
+        match early.map_or_else(|| spawn(role), Ok) {
+            Ok(worker) => self.client = Some(self.listen(&worker)),
+            Err(error) => self.events.emit(Event::NoWorker(error.to_string())),
+        }
+    }
+
+    /// Terminates the conductor's worker, which also stops all stores.
+    pub(super) fn stop(&mut self) {
+        // Also terminate the worker that `early.js` started, if it has not been taken yet.
+        take_early_worker("");
+        self.client = None;
+    }
+
+    /// Passes the bytes of every message to `receiver` from now on.
+    pub(super) fn set_raw_subscriber(&self, receiver: Callback<ArrayBuffer>) {
+        self.tap.replace(Some(receiver));
+    }
+
+    /// Whether a subscriber to the raw messages is installed.
+    pub(super) fn has_raw_subscriber(&self) -> bool {
+        self.tap.borrow().is_some()
+    }
+
+    /// Sends a message if the worker is running.
+    pub(super) fn send(&self, message: &ToConductor) {
+        if let Some(client) = &self.client {
+            client.send(message);
+        }
+    }
+
+    /// Sends an encoded message if the worker is running.
+    pub(super) fn send_bytes(&self, message: &[u8]) {
+        if let Some(client) = &self.client {
+            client.send_encoded(message);
+        }
+    }
+
+    fn listen(&self, worker: &Worker) -> Client<ToConductor, FromConductor> {
+        let (events, hooks) = (self.events.clone(), self.hooks.clone());
+        let tap = Rc::clone(&self.tap);
+        let client = Client::with_buffers(worker.clone(), move |received| {
+            let (message, buffer) = match received {
+                Ok(received) => received,
+                Err(port::Error::Unreadable(why)) => return events.emit(Event::Unreadable(why)),
+                Err(error) => return events.emit(Event::Died(error.to_string())),
+            };
+            if let Some(tap) = &*tap.borrow() {
+                tap.emit(buffer.clone());
+            }
+            match &hooks {
+                Some(hooks) if hooks.intercept(&message, &buffer) => return,
+                Some(_) => {}
+                None => memory::free_buffer(&buffer),
+            }
+            events.emit(Event::Conductor(Box::new(message)));
+        });
+        // Dispatch the messages that `early.js` buffered before this listener was installed.
+        if let Ok(buffered) = browser::property(worker, "buffered").dyn_into::<Array>() {
+            for event in buffered.to_vec() {
+                let _ = worker.dispatch_event(event.unchecked_ref());
+            }
+        }
+        client
+    }
+}
+
+/// Takes the worker that `early.js` started while the page was loading. If that worker's role is
+/// not `role`, terminates it and returns `None`.
+fn take_early_worker(role: &str) -> Option<Worker> {
+    let name = JsValue::from_str(EARLY_WORKER_PROPERTY);
+    let worker = Reflect::get(&browser::window(), &name).ok()?;
+    let _ = Reflect::delete_property(&browser::window(), &name);
+    let worker: Worker = worker.dyn_into().ok()?;
+    if browser::property(&worker, "role").as_string().as_deref() == Some(role) {
+        return Some(worker);
+    }
+    worker.terminate();
+    None
+}
+
+/// Spawns a worker with this role from the shared worker script.
+pub(super) fn spawn(role: &str) -> Result<Worker, port::Error> {
+    port::spawn(role, &browser::resolve_url(WORKER_SCRIPT)?)
+}

@@ -1,0 +1,116 @@
+//! Performs the effects that the model's update function returns.
+
+use app_logic::{Effect, Event, features::embed::host};
+use gloo_timers::future::TimeoutFuture;
+use lab_protocol::{StageRequest, ToLab};
+use protocol::ToConductor;
+use yew::platform::spawn_local;
+
+use super::{Input, Runtime, preferences};
+use crate::{
+    features::notices::notice_text,
+    hooks::Translator,
+    platform::{browser, files},
+};
+
+/// The time between two steps of a replay, in milliseconds.
+const PLAYBACK_STEP_MS: u32 = 100;
+
+impl Runtime {
+    pub(super) fn perform_all(&mut self, effects: Vec<Effect>) {
+        for effect in effects {
+            self.perform(effect);
+        }
+    }
+
+    fn perform(&mut self, effect: Effect) {
+        match effect {
+            Effect::StartWorker => {
+                self.conductor.start(self.store.read(|model| model.worker_role()))
+            }
+            Effect::StopWorker => self.conductor.stop(),
+            Effect::Send(message) => self.send_to_shown_cluster(message),
+            Effect::AdvancePlayback => self.spawn_task(async {
+                TimeoutFuture::new(PLAYBACK_STEP_MS).await;
+                Input::Event(Event::AdvancePlayback)
+            }),
+            Effect::Finder(question) => self.finder.request(question),
+
+            Effect::Lab(request) => self.lab.send(&request),
+            Effect::LabFile(files) => self.lab.open(&files.get(0)),
+            Effect::StartLabTimer(reply_count) => self.lab.start_timer(reply_count),
+            Effect::StopLabWorker => self.lab.terminate(),
+
+            Effect::Lesson(message) => self.send_to_lesson(&message),
+            Effect::FetchLessons => self.fetch_lesson_list(),
+            Effect::FetchTests => self.fetch_course_tests(),
+            Effect::FetchLesson(id, step) => self.fetch_lesson(id, step),
+            Effect::FetchFile(url) => self.fetch_custom_file(url),
+            Effect::FetchScenario(id) => self.spawn_task(async move {
+                let text = files::fetch_text(&format!("scenarios/{id}.toml")).await;
+                Input::Event(Event::Scenario(text.unwrap_or_default()))
+            }),
+            Effect::FetchRecording(url) => self.spawn_task(fetch_recording(url)),
+
+            Effect::PostToHost(message) => self.post_to_host(&message),
+            Effect::RejectHostRequest(id, notice) => {
+                let t = Translator::new(self.store.read(|model| model.appearance.lang));
+                self.post_to_host(&host::error_response(id, &notice_text(&t, &notice)));
+            }
+            Effect::SendLinkToHost(id, fragment) => {
+                let link = browser::page_url_with_suffix(&fragment).unwrap_or_default();
+                self.post_to_host(&host::response(id, link));
+            }
+
+            // The browser can refuse each of these in a sandboxed frame.
+            Effect::Reload => drop(browser::window().location().reload()),
+            Effect::Navigate(url) => drop(browser::window().location().assign(&url)),
+            Effect::Redirect(url) => drop(browser::window().location().replace(&url)),
+            Effect::ReplaceUrl(url) => browser::replace_url(&url),
+            Effect::Save { name, bytes } => drop(files::download_bytes(&name, &bytes)),
+            Effect::Copy(text) => spawn_local(async move {
+                browser::copy(&text).await;
+            }),
+            Effect::Picture(_) => {}
+
+            Effect::Theme(theme) => preferences::THEME.save(theme.name()),
+            Effect::Lang(lang) => preferences::LANGUAGE.save(lang.tag()),
+            Effect::Letters(is_on) => preferences::LETTER_SHORTCUTS.save_flag(is_on),
+            Effect::Projector(is_on) => preferences::PROJECTOR.save_flag(is_on),
+            Effect::DismissWelcome => preferences::GUIDE.save_flag(false),
+            Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
+            Effect::StoreLabChoices(text) => preferences::LAB_CHOICES.save(&text),
+        }
+    }
+
+    /// Queues the input that `task` resolves to.
+    pub(super) fn spawn_task(&self, task: impl Future<Output = Input> + 'static) {
+        let inputs = self.inputs.clone();
+        spawn_local(async move { inputs.emit(task.await) });
+    }
+
+    /// Sends a message to the conductor, or to the lab worker if it concerns a student's run.
+    fn send_to_shown_cluster(&mut self, message: Box<ToConductor>) {
+        let is_about_run = matches!(*message, ToConductor::Replay { .. } | ToConductor::Act { .. });
+        let lab_run = self.store.read(|model| model.lab_run.as_ref().map(|_| model.lab.run_number));
+        match lab_run.filter(|_| is_about_run) {
+            Some(run) => self.lab.send(&ToLab::Stage(run, StageRequest::Conductor(message))),
+            None => self.conductor.send(&message),
+        }
+    }
+
+    fn post_to_host(&self, message: &str) {
+        if let Some(host) = &self.host {
+            host.post(message);
+        }
+    }
+}
+
+async fn fetch_recording(url: String) -> Input {
+    let result = match files::fetch_recording(&url).await {
+        Ok(Some(recording)) => Ok(recording),
+        Ok(None) => Err("not a recording file".to_owned()),
+        Err(error) => Err(error.to_string()),
+    };
+    Input::Event(Event::Recording(result))
+}

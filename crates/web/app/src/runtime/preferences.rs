@@ -1,0 +1,82 @@
+//! Creates the model from the URL and from what the browser remembers.
+
+use app_logic::{Model, features::settings::appearance::Theme, session::setup::Setup};
+use i18n::Lang;
+use js_sys::Array;
+use protocol::OtherRun;
+use wasm_bindgen::JsCast;
+use web_sys::UrlSearchParams;
+
+use super::view_state;
+use crate::platform::{browser, storage};
+
+/// A key in local storage.
+pub(super) struct Preference(&'static str);
+
+/// `www/early.js` also reads this one, before the first paint.
+pub(super) const THEME: Preference = Preference("theme");
+pub(super) const LANGUAGE: Preference = Preference("lang");
+pub(super) const LETTER_SHORTCUTS: Preference = Preference("letters");
+pub(super) const PROJECTOR: Preference = Preference("projector");
+pub(super) const GUIDE: Preference = Preference("welcome");
+pub(super) const LOCAL_FILE: Preference = Preference("lesson");
+pub(super) const LAB_CHOICES: Preference = Preference("tests");
+
+impl Preference {
+    pub(super) fn load(&self) -> Option<String> {
+        storage::load(self.0)
+    }
+
+    pub(super) fn save(&self, value: &str) {
+        storage::save(self.0, value);
+    }
+
+    fn load_flag(&self, default: bool) -> bool {
+        self.load().map_or(default, |value| value == "on")
+    }
+
+    pub(super) fn save_flag(&self, is_on: bool) {
+        self.save(if is_on { "on" } else { "off" });
+    }
+}
+
+/// The model of a page that has just loaded. The URL takes precedence over saved preferences.
+#[must_use]
+pub fn initial_model() -> Model {
+    let setup = parse_url();
+    let theme = setup.theme.or_else(|| Theme::from_name(&THEME.load()?)).unwrap_or_default();
+    let lang = setup
+        .lang
+        .or_else(|| Lang::from_tag(&LANGUAGE.load()?))
+        .or_else(|| Lang::from_tag(&browser::window().navigator().language()?))
+        .unwrap_or_default();
+    let is_embed = setup.embed;
+    let is_large = if is_embed { setup.options.is_large } else { PROJECTOR.load_flag(false) };
+    // Tests see the guide only if they ask for it.
+    let shows_guide = setup.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
+
+    let mut model = Model::new(setup, theme, lang);
+    model.appearance.letters = LETTER_SHORTCUTS.load_flag(true);
+    model.appearance.projector = is_large;
+    model.welcome = shows_guide;
+    if !is_embed && let Some(saved) = view_state::load() {
+        model.restore(saved);
+    }
+    model
+}
+
+fn parse_url() -> Setup {
+    let location = browser::window().location();
+    let Ok(params) = UrlSearchParams::new_with_str(&location.search().unwrap_or_default()) else {
+        return Setup::default();
+    };
+    let pairs = params.entries().into_iter().flatten().filter_map(|pair| {
+        let pair: Array = pair.unchecked_into();
+        pair.get(0).as_string().zip(pair.get(1).as_string())
+    });
+    let mut setup = Setup::from_pairs(pairs);
+    if let Some(run) = protocol::link::decode_fragment(&location.hash().unwrap_or_default()) {
+        setup.run = Some(OtherRun::Recording(run));
+    }
+    setup
+}

@@ -1,0 +1,35 @@
+//! Saves the user's view state (layout, selection and timeline position) in `sessionStorage`, per
+//! tab and URL.
+
+use app_logic::{Model, model::reload::Place};
+use js_sys::Reflect;
+use web_sys::Storage;
+
+use crate::platform::browser::window;
+
+fn session_storage_and_key() -> Option<(Storage, String)> {
+    let key = format!("raft-playground-place {}", window().location().href().ok()?);
+    Some((window().session_storage().ok()??, key))
+}
+
+/// Saves the view state. Best effort: if the storage is full or blocked, a reload restores only the
+/// state in the URL.
+pub(super) fn save(model: &Model) {
+    let place = model.view_state();
+    if let Some((place, (storage, key))) = place.zip(session_storage_and_key()) {
+        let _ = storage.remove_item(&key);
+        let _ = storage.set_item(&key, &place.encode());
+    }
+}
+
+/// Loads the saved view state after a reload or a history navigation. Returns `None` if the page
+/// was opened by a link.
+pub(super) fn load() -> Option<Place> {
+    let (storage, key) = session_storage_and_key()?;
+    let text = storage.get_item(&key).ok()??;
+    // Remove the entry first, so that a state that crashes the page cannot cause a crash loop.
+    storage.remove_item(&key).ok()?;
+    let entries = window().performance()?.get_entries_by_type("navigation");
+    let kind = Reflect::get(&entries.get(0), &"type".into()).ok()?;
+    Place::decode(&text).filter(|_| kind != "navigate")
+}

@@ -1,0 +1,74 @@
+//! Workers that start on first use, such as the symptom finder and the lesson worker.
+
+use port::Client;
+use serde::{Serialize, de::DeserializeOwned};
+use wasm_bindgen::JsValue;
+use yew::Callback;
+
+use super::conductor::spawn;
+
+/// A worker that starts lazily on the first message.
+pub struct LazyWorker<Req, Resp> {
+    role: &'static str,
+    answers: Callback<Result<Resp, String>>,
+    client: Option<Client<Req, Resp>>,
+    /// Whether a request is in flight.
+    is_busy: bool,
+    next: Option<Req>,
+}
+
+impl<Req: Serialize, Resp: DeserializeOwned + 'static> LazyWorker<Req, Resp> {
+    /// Creates the handle without starting the worker. Responses and errors go to `answers`.
+    #[must_use]
+    pub const fn new(role: &'static str, answers: Callback<Result<Resp, String>>) -> Self {
+        Self { role, answers, client: None, is_busy: false, next: None }
+    }
+
+    pub fn send(&mut self, message: &Req) {
+        if let Some(client) = self.start() {
+            client.send(message);
+        }
+    }
+
+    /// Sends a JavaScript value that cannot be serialized, such as a compiled program.
+    pub fn send_value(&mut self, value: &JsValue) {
+        if let Some(client) = self.start() {
+            client.send_value(value);
+        }
+    }
+
+    /// Sends a request, or queues it until the previous one completes. Only the latest request is
+    /// queued, so fast typing cannot build a backlog.
+    pub fn request(&mut self, question: Req) {
+        self.next = Some(question);
+        if !self.is_busy {
+            self.on_response();
+        }
+    }
+
+    /// Marks the request in flight as complete and sends the queued one, if any.
+    pub fn on_response(&mut self) {
+        let next = self.next.take().inspect(|question| self.send(question));
+        self.is_busy = next.is_some() && self.client.is_some();
+    }
+
+    /// Terminates the worker.
+    pub fn terminate(&mut self) {
+        self.client = None;
+    }
+
+    /// Starts the worker unless it is already running. Returns `None` if it cannot be spawned.
+    pub fn start(&mut self) -> Option<&Client<Req, Resp>> {
+        if self.client.is_none() {
+            let answers = self.answers.clone();
+            let emit = move |answer: Result<Resp, port::Error>| {
+                answers.emit(answer.map_err(|error| error.to_string()));
+            };
+            match spawn(self.role) {
+                Ok(worker) => self.client = Some(Client::new(worker, emit)),
+                Err(error) => emit(Err(error)),
+            }
+        }
+        self.client.as_ref()
+    }
+}

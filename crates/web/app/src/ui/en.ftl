@@ -1,0 +1,3 @@
+close = Close
+
+cancel = Cancel

@@ -1,0 +1,3 @@
+close = 关闭
+
+cancel = 取消
