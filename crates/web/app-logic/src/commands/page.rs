@@ -9,7 +9,7 @@ use crate::{
         lab::LabMsg,
         lessons::LessonMsg,
         presenter::Present,
-        side_panel::{DockMsg, Panel},
+        side_panel::{SidePanelMsg, Tab},
         stage::{NetworkMsg, Tool},
     },
     model::page::PageMsg,
@@ -76,7 +76,7 @@ pub static CLIENT: Definition = Definition {
     icon: "client",
     label: "command-client",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Dock(DockMsg::Panel(Panel::Client))))
+    ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Client))))
 };
 
 /// Shows the list of events.
@@ -85,7 +85,7 @@ pub static EVENTS: Definition = Definition {
     icon: "read",
     label: "command-events",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Dock(DockMsg::Panel(Panel::Events))))
+    ..Definition::new(|_, ()| Ok(Msg::SidePanel(SidePanelMsg::Open(Tab::Events))))
 };
 
 /// Shows or hides the scheduler and the run statistics.

@@ -34,14 +34,14 @@ use crate::{
         checks::Findings,
         client::ClientForm,
         embed::Host,
-        events::feed::What,
+        events::feed::{Filter, What},
         glossary::Explanation,
         inspector::Inspector,
         lab::{Lab, run::LabRun},
         lessons::{Lessons, course::CourseTests, files::Files},
         presenter::Presenter,
         settings::appearance::{Appearance, Lang, Theme},
-        side_panel::{Dock, Panel},
+        side_panel::{Dock, SidePanel},
         stage::{
             Stage,
             geometry::{Geometry, Room},
@@ -94,6 +94,8 @@ pub struct Model {
     pub overlay: Option<Overlay>,
     pub dialogs: Dialogs,
     pub dock: Dock,
+    pub side_panel: SidePanel,
+    pub event_filter: Filter,
     pub client: ClientForm,
     pub inspector: Inspector,
     /// The list of lessons, and the open lesson.
@@ -139,7 +141,6 @@ impl Model {
     pub fn new(setup: Setup, theme: Theme, lang: Lang) -> Self {
         let state = Self {
             phase: Phase::initial(&setup),
-            dock: Dock { panel: Panel::initial(&setup), ..Dock::default() },
             setup,
             appearance: Appearance { theme, lang, ..Appearance::default() },
             requests: Requests { next_id: 1, ..Requests::default() },

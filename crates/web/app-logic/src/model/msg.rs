@@ -8,6 +8,7 @@ use crate::{
     features::{
         caption::ReportMsg,
         client::ClientMsg,
+        events::EventsMsg,
         finder::FinderMsg,
         inspector::StoreMsg,
         lab::LabMsg,
@@ -17,7 +18,7 @@ use crate::{
         regions::RegionMsg,
         search::SearchMsg,
         settings::ClusterMsg,
-        side_panel::DockMsg,
+        side_panel::{DockMsg, SidePanelMsg},
         stage::{MessageMsg, NetworkMsg},
     },
     model::page::PageMsg,
@@ -58,6 +59,10 @@ pub enum Msg {
     Cluster(ClusterMsg),
     /// An action in the dock.
     Dock(DockMsg),
+    /// Opens or closes a tab of the side panel.
+    SidePanel(SidePanelMsg),
+    /// Filters the list of events.
+    Events(EventsMsg),
     /// Changes the page's layout or appearance.
     Page(PageMsg),
     /// An action in the symptom finder.
@@ -95,6 +100,8 @@ msg_from! {
     Client: ClientMsg;
     Cluster: ClusterMsg;
     Dock: DockMsg;
+    SidePanel: SidePanelMsg;
+    Events: EventsMsg;
     Page: PageMsg;
     Finder: FinderMsg;
     Lab: LabMsg;

@@ -17,20 +17,18 @@ use types::{
 use crate::{
     Effect, Event, Model, Msg, Overlay, commands,
     features::{
-        checks::Verdict,
         client::{ClientMsg, CommandKind, Field},
         events::feed::What,
-        inspector::{StoreMsg, Tab},
+        inspector::{Section, StoreMsg},
         playback::TimeMsg,
         settings::{
             ClusterMsg,
             appearance::{Lang, Theme},
         },
-        side_panel::{DockMsg, Panel},
+        side_panel::{SidePanelMsg, Tab},
         stage::{NetworkMsg, Tool},
     },
     fixtures::frame,
-    model::page::PageMsg,
     session::{Phase, setup::Setup},
 };
 
@@ -227,7 +225,8 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
     let mut state = opened_page();
     assert_eq!(state.stage.selected, Some(StoreId::new(1)));
     state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
-    let effects = state.update(Event::Msg(Msg::Store(StoreMsg::Tab(Tab::Storage))), 5_000.0);
+    state.inspector.sections.insert(Section::Process);
+    let effects = state.update(Event::Msg(SidePanelMsg::Open(Tab::Store).into()), 5_000.0);
     assert_eq!(state.overlay, None);
     let queries: Vec<_> = sent_messages(&effects)
         .into_iter()
@@ -238,7 +237,7 @@ fn inspector_defaults_to_leader_and_polls_periodically() {
         .collect();
     let store = StoreId::new(1);
     assert_eq!(queries[0].1, Query::Store(store));
-    assert_eq!(queries[1].1, Query::Rows(store));
+    assert_eq!(queries[1].1, Query::Hashes);
     for (id, _) in queries {
         let result: Result<Answer, _> = Err(QueryError::Unresponsive { store });
         receive(&mut state, FromConductor::Answer { id, result });
@@ -297,15 +296,15 @@ fn generated_cluster_name_is_written_to_url() {
 }
 
 #[test]
-fn opening_panel_closes_verdict_in_small_layout() {
+fn hidden_inspector_sends_no_queries() {
     let mut state = opened_page();
-    for small in [false, true] {
-        state.window.small = small;
-        dispatch(&mut state, Msg::Page(PageMsg::ShowVerdict(Some(Verdict::History))));
-        dispatch(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
-        let card = (!small).then_some(Verdict::History);
-        assert_eq!((state.findings.verdict, state.dock.panel), (card, Panel::Client));
-    }
+    assert_eq!(state.update(Event::Tick, 5_000.0), [], "the summary comes from the frame");
+    state.inspector.sections.insert(Section::Log);
+    dispatch(&mut state, SidePanelMsg::Open(Tab::Client).into());
+    assert_eq!(state.update(Event::Tick, 10_000.0), []);
+    let effects = dispatch(&mut state, StoreMsg::Select(Some(StoreId::new(2))).into());
+    assert_eq!(state.side_panel.tab, Some(Tab::Store));
+    assert_eq!(sent_messages(&effects).len(), 1);
 }
 
 #[test]

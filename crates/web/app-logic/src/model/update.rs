@@ -3,7 +3,7 @@
 
 use crate::{
     Effect, Event, Model, Msg,
-    features::{lab::update::requires_cluster_view, presenter::Present, stage::Tool},
+    features::{lab::update::requires_cluster_view, presenter::Present, side_panel, stage::Tool},
     model::{layer::Layer, page::PageMsg},
     session::{Phase, notices::PageNotice},
 };
@@ -118,6 +118,11 @@ impl Model {
             Msg::Client(msg) => self.update_client(msg),
             Msg::Cluster(msg) => self.update_cluster(msg),
             Msg::Dock(msg) => self.update_dock(msg, real_ms),
+            Msg::SidePanel(msg) => side_panel::update(self, msg, real_ms),
+            Msg::Events(msg) => {
+                self.event_filter.update(msg);
+                Vec::new()
+            }
             Msg::Page(msg) => self.update_page(msg, real_ms),
             Msg::Finder(msg) => self.update_finder(msg, real_ms),
             Msg::Lesson(msg) => self.update_lesson(msg),

@@ -19,7 +19,7 @@ use types::{
 use crate::{
     Effect, Model, Overlay,
     cluster::stalls::Stalls,
-    features::{checks::Verdict, side_panel::Panel, timeline::viewport::Viewport},
+    features::{checks::Verdict, timeline::viewport::Viewport},
     session::{
         Phase,
         history::Lateness,
@@ -433,10 +433,6 @@ impl Model {
 
     pub(crate) fn act(&mut self, action: Action) -> Vec<Effect> {
         self.overlay = None;
-        if matches!(action, Action::Workload(Some(_))) && self.dock.panel == Panel::Client {
-            // Switch to the timeline, because it shows the workload's graphs.
-            self.dock.panel = Panel::Timeline;
-        }
         self.send_action(action, Purpose::Act)
     }
 

@@ -149,16 +149,6 @@ impl Model {
         self.shows_recording() && self.demo.scenario == Some("batching")
     }
 
-    /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
-    /// scenario or lesson needs the logs or the graphs.
-    #[must_use]
-    pub fn is_dock_collapsed(&self) -> bool {
-        let lesson = self.lessons.open.as_ref();
-        let needs_logs = self.is_log_scenario() || lesson.is_some_and(|view| view.lesson.logs);
-        let is_low = self.window.low && !needs_logs && !self.is_workload_scenario();
-        self.dock.folded.unwrap_or(is_low)
-    }
-
     /// The newest frame of the live run, even while the past is shown.
     #[must_use]
     pub fn live_frame(&self) -> Option<&Rc<Frame>> {

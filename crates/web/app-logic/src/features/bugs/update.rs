@@ -6,7 +6,7 @@ use types::{frame::TimelineItem, id::StoreId};
 
 use crate::{
     Effect, Model,
-    features::{bugs::ShownBug, inspector::Tab, side_panel::Panel},
+    features::{bugs::ShownBug, inspector::Section, side_panel::Tab},
     session::{Phase, notices::PageNotice, pending_actions::PendingSpeed, requests::Purpose},
 };
 
@@ -105,17 +105,18 @@ impl Model {
             return;
         };
         self.stage.selected = Some(store);
-        let panel = bug.demo.panel.as_str();
-        if let Some(tab) = Tab::ALL.into_iter().find(|tab| tab.name() == panel) {
-            self.inspector.open(tab);
-        }
-        self.dock.panel = match panel {
-            "" => return,
-            "client" => Panel::Client,
-            _ if !self.window.small => return,
-            "log" => Panel::Log,
-            _ => Panel::Inspect,
+        let (tab, section) = match bug.demo.panel.as_str() {
+            "client" => (Tab::Client, None),
+            "storage" => (Tab::Disk, None),
+            "log" if self.window.small => (Tab::Logs, None),
+            "log" => (Tab::Store, Some(Section::Log)),
+            "raft" => (Tab::Store, Some(Section::Raft)),
+            "store" => (Tab::Store, Some(Section::Regions)),
+            _ => return,
         };
+        self.side_panel.open(tab);
+        self.inspector.sections.extend(section);
+        self.inspector.refresh();
     }
 
     /// The store on which the effect of `bug` is visible: the one that violated an invariant, or
@@ -242,7 +243,7 @@ mod tests {
         let result = Ok(ReplayResult { violation, ..bug_run_result(demo) });
         receive(&mut state, FromConductor::Replay { id, result });
         assert_eq!(state.stage.selected, Some(StoreId::new(2)));
-        assert_eq!(state.dock.panel, Panel::Client);
+        assert_eq!(state.side_panel.tab, Some(Tab::Client));
     }
 
     #[test]

@@ -20,7 +20,7 @@ use types::{
 use crate::{
     Model,
     cluster::is_alive,
-    features::inspector::{Tab, changes::RowChanges},
+    features::{inspector::changes::RowChanges, side_panel::Tab},
     session::{notices::PageNotice, options::Part},
 };
 
@@ -262,7 +262,7 @@ impl Report {
     pub(crate) fn changed_store(&self) -> Option<(StoreId, Tab)> {
         if self.is_admin() {
             let store = self.subject().filter(|_| self.failure.is_none());
-            return Some((store?, Tab::Storage));
+            return Some((store?, Tab::Disk));
         }
         let after = self.after.as_ref()?;
         let peers = self.before.stores.iter();
@@ -271,7 +271,7 @@ impl Report {
         let in_new_term = in_new_term.max_by_key(|new| new.role == Role::Leader);
         let store = self.caught_up().map(|(store, ..)| store);
         let store = store.or(self.deposed_leader());
-        Some((store.or(in_new_term.map(|new| new.id))?, Tab::Raft))
+        Some((store.or(in_new_term.map(|new| new.id))?, Tab::Store))
     }
 }
 

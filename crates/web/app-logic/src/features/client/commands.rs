@@ -25,7 +25,7 @@ pub static START_WORKLOAD: Definition = Definition {
     allowed_by: Some(Permission::Client),
     icon: "play",
     label: "action-start-workload",
-    ..Definition::new(|state, ()| Ok(Msg::Act(Action::Workload(Some(state.dock.workload)))))
+    ..Definition::new(|state, ()| Ok(Msg::Act(Action::Workload(Some(state.client.workload)))))
 };
 
 /// Stops the workload.

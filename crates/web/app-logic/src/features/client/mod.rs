@@ -1,7 +1,9 @@
 //! The client form, which lets the user read and write keys.
 
 pub mod commands;
+mod results;
 pub(crate) mod update;
+mod view;
 
 use bytes::Bytes;
 use types::{
@@ -9,9 +11,14 @@ use types::{
     id::StoreId,
     replica_read::Consistency,
     store::{ColumnFamily, Command},
+    workload::Workload,
 };
 
-pub use self::update::ClientMsg;
+pub use self::{
+    results::{OperationView, Outcome},
+    update::ClientMsg,
+    view::{Choice, choices, disabled_reason, workload_statistics},
+};
 
 /// A kind of command that the form can send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,7 +54,7 @@ pub fn replica_option(replica: Option<(StoreId, Consistency)>) -> String {
 
 fn parse_replica_option(text: &str) -> Option<(StoreId, Consistency)> {
     let (name, store) = text.split_once('-')?;
-    let kind = Consistency::ALL.into_iter().find(|it| it.name() == name)?;
+    let kind = Consistency::ALL.into_iter().find(|kind| kind.name() == name)?;
     Some((StoreId::new(store.parse().ok()?), kind))
 }
 
@@ -107,6 +114,8 @@ pub struct ClientForm {
     pub replica: Option<(StoreId, Consistency)>,
     /// Why the last command was rejected.
     pub error: Option<Misuse>,
+    /// The values in the workload dialog.
+    pub workload: Workload,
 }
 
 impl Default for ClientForm {
@@ -121,6 +130,7 @@ impl Default for ClientForm {
             via: None,
             replica: None,
             error: None,
+            workload: Workload::default(),
         }
     }
 }
@@ -133,6 +143,27 @@ impl ClientForm {
         match kind {
             CommandKind::Append | CommandKind::CompareAndSet => self.cf == ColumnFamily::Default,
             CommandKind::Put | CommandKind::Get | CommandKind::Delete | CommandKind::Scan => true,
+        }
+    }
+
+    /// Whether an option below *More* changes what *Put* or *Get* sends.
+    #[must_use]
+    pub fn has_options(&self) -> bool {
+        self.cf != ColumnFamily::Default || self.via.is_some() || self.replica.is_some()
+    }
+
+    /// The value of a field, in the form that [`Self::edit`] accepts.
+    #[must_use]
+    pub fn text(&self, field: Field) -> String {
+        match field {
+            Field::Key => self.key.clone(),
+            Field::Value => self.value.clone(),
+            Field::Expected => self.expected.clone(),
+            Field::End => self.end.clone(),
+            Field::Limit => self.limit.clone(),
+            Field::Family => self.cf.name().to_owned(),
+            Field::Via => self.via.map(|store| store.get().to_string()).unwrap_or_default(),
+            Field::Replica => replica_option(self.replica),
         }
     }
 

@@ -1,5 +1,7 @@
 //! Handles input in the form that sends client requests.
 
+use types::workload::WORKLOAD_PARAMETERS;
+
 use crate::{
     Effect, Model,
     features::client::{CommandKind, Field},
@@ -13,6 +15,8 @@ pub enum ClientMsg {
     Edit(Field, String),
     /// Sends a request.
     Submit(CommandKind),
+    /// Sets the workload parameter with this index in [`WORKLOAD_PARAMETERS`].
+    EditWorkload(usize, String),
 }
 
 impl Model {
@@ -21,6 +25,14 @@ impl Model {
             ClientMsg::Edit(field, text) => {
                 self.client.edit(field, text);
                 self.client.error = None;
+                Vec::new()
+            }
+            ClientMsg::EditWorkload(index, text) => {
+                if let Some((parameter, value)) =
+                    WORKLOAD_PARAMETERS.get(index).zip(text.parse().ok())
+                {
+                    *(parameter.place)(&mut self.client.workload) = value;
+                }
                 Vec::new()
             }
             ClientMsg::Submit(request) if !self.client.supports(request) => Vec::new(),

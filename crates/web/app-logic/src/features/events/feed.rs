@@ -72,6 +72,17 @@ impl Kind {
     pub fn name(self) -> &'static str {
         self.into()
     }
+
+    /// The locale key of the category's name.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::User => "feed-kind-yours",
+            Self::Elections => "feed-kind-elections",
+            Self::Log => "feed-kind-log",
+            Self::Members => "feed-kind-members",
+        }
+    }
 }
 
 /// A filter for feed lines.
@@ -81,8 +92,6 @@ pub struct Filter {
     pub store: Option<StoreId>,
     /// Restricts the list to one category.
     pub kind: Option<Kind>,
-    /// The number of older lines to show in addition to the default number.
-    pub older: usize,
 }
 
 impl Line {
@@ -433,7 +442,7 @@ mod tests {
         feed.record(&frame);
         feed.record_action(VirtualTime::new(2), &Action::Heal, &[]);
         let count = |store, kind| {
-            let filter = Filter { store, kind, older: 0 };
+            let filter = Filter { store, kind };
             feed.lines.iter().filter(|line| line.matches(filter)).count()
         };
         assert_eq!(count(None, None), 3);

@@ -25,7 +25,7 @@ impl Model {
                 Overlay::ClusterMenu | Overlay::Search | Overlay::Settings | Overlay::Shortcuts
             ),
             Msg::Time(_) => false,
-            Msg::Store(msg) => !matches!(msg, StoreMsg::Select(None) | StoreMsg::Scroll(_)),
+            Msg::Store(msg) => !matches!(msg, StoreMsg::Select(None)),
             Msg::Network(msg) => !matches!(
                 msg,
                 NetworkMsg::StartLine(_)

@@ -68,6 +68,12 @@ impl Model {
         self.report_to_compare()?.disk(store.id)
     }
 
+    /// The state that the peer on `store` had before the user's latest action.
+    pub(super) fn store_before_action(&self, store: &StoreFrame) -> Option<&StoreFrame> {
+        let report = self.report_to_compare()?;
+        report.peer_in(&report.before, store.id).filter(|old| old.peer == store.peer)
+    }
+
     /// The state that `store` and its `peer` had before the user's latest action. It is rebuilt
     /// from the frame, because a store that was down could not be queried. Values that frames lack
     /// are copied from `peer`, so they never appear as changed.
@@ -87,7 +93,8 @@ impl Model {
         let epoch = FieldValue::Text(newest.epoch.to_string());
         let key = RowKey::RegionState { region: newest.id };
         let row = report.disk(store.id).and_then(|disk| find_row(disk, &key));
-        let was_current = row.is_some_and(|row| row.fields.iter().any(|it| it.value == epoch));
+        let was_current =
+            row.is_some_and(|row| row.fields.iter().any(|field| field.value == epoch));
         let peer_on = |store: Option<_>| Some(newest.peer_on(store?)?.id);
         let view = PeerView {
             region: if was_current { newest } else { &peer.region }.clone(),

@@ -1,17 +1,36 @@
-//! The inspector's data for one store, and its polling schedule.
+//! The inspector: what the *Store* and *Disk* tabs show of the selected store, and how they poll it.
 
 pub mod changes;
+mod commands;
+mod details;
+mod disk;
+mod field;
+mod row_text;
+mod summary;
+mod tables;
 pub(crate) mod update;
+
+use std::collections::BTreeSet;
 
 use protocol::{Answer, Hashes, Query, QueryError, RequestId};
 use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
+    frame::StoreFrame,
     id::StoreId,
-    view::{RowsView, StoreView},
+    view::{PeerView, RowsView, StoreView},
 };
 
-pub use self::update::StoreMsg;
+pub use self::{
+    commands::{CommandGroup, StoreCommandGroups},
+    details::{process_details, raft_details},
+    disk::{ChangeKind, ChangedRow, DiskChanges, DiskRow, DiskView, SavedState, SavedValue},
+    field::{Field, FieldGroup},
+    summary::{Badge, PeerList, PeerListKind, PeerStatus, StoreHeader, StoreSummary},
+    tables::{DataTable, LogTable, LogTableEntry, Pair, RegionTable, Replica, Replication},
+    update::StoreMsg,
+};
+use crate::{Model, cluster::is_alive, features::side_panel::Tab, text::Message};
 
 /// The polling interval while virtual time is running, in real milliseconds.
 const POLL_INTERVAL_MS: f64 = 250.0;
@@ -24,40 +43,44 @@ const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 /// unresponsive. A few are tolerated because the user's machine may just be busy.
 const MAX_MISSED_QUERIES: u32 = 8;
 
-/// A tab of the inspector.
+/// A collapsible part of the *Store* tab.
 #[derive(
-    Debug, Clone, Copy, PartialEq, Eq, Default, strum::IntoStaticStr, Serialize, Deserialize,
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, Serialize, Deserialize,
 )]
 #[strum(serialize_all = "kebab-case")]
-pub enum Tab {
-    /// The store's process state, clock, processing time and hash.
-    Store,
-    /// The state of the raft peer.
-    #[default]
+pub enum Section {
     Raft,
-    /// The entries of the log.
     Log,
-    /// The rows on the disk.
-    Storage,
-    /// Keys and values.
     Data,
+    Regions,
+    Process,
+    Commands,
 }
 
-impl Tab {
-    /// Every tab, from left to right.
-    pub const ALL: [Self; 5] = [Self::Store, Self::Raft, Self::Log, Self::Storage, Self::Data];
-
-    /// The identifier used in HTML attributes and locale keys.
+impl Section {
     #[must_use]
     pub fn name(self) -> &'static str {
         self.into()
+    }
+
+    /// The locale key of the heading.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Raft => "section-raft",
+            Self::Log => "section-log",
+            Self::Data => "section-data",
+            Self::Regions => "section-regions",
+            Self::Process => "section-process",
+            Self::Commands => "section-commands",
+        }
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Inspector {
-    /// The open tab.
-    pub tab: Tab,
+    /// The open sections.
+    pub sections: BTreeSet<Section>,
     /// The state that the store last reported.
     pub view: Option<Box<StoreView>>,
     /// The disk rows that the store last reported.
@@ -68,23 +91,24 @@ pub struct Inspector {
     pub error: Option<QueryError>,
     /// The number of consecutive queries that a running store has not answered.
     missed_queries: u32,
-    /// How far the list of the open tab is scrolled, in pixels.
-    pub scroll: f64,
     waiting: Vec<RequestId>,
     polled_ms: f64,
     polled_version: Option<(EventId, u64)>,
 }
 
 impl Inspector {
-    /// Clears the store's data but keeps the open tab.
-    pub fn clear(&mut self) {
-        *self = Self { tab: self.tab, ..Self::default() };
+    #[must_use]
+    pub fn is_open(&self, section: Section) -> bool {
+        self.sections.contains(&section)
     }
 
-    /// Opens a tab.
-    pub fn open(&mut self, tab: Tab) {
-        self.tab = tab;
-        self.scroll = 0.0;
+    /// Clears the store's data but keeps the open sections.
+    pub fn clear(&mut self) {
+        *self = Self { sections: std::mem::take(&mut self.sections), ..Self::default() };
+    }
+
+    /// Makes the next poll due at once.
+    pub fn refresh(&mut self) {
         self.polled_version = None;
         self.polled_ms = f64::NEG_INFINITY;
         self.waiting.clear();
@@ -96,6 +120,7 @@ impl Inspector {
     pub fn due_queries(
         &mut self,
         store: StoreId,
+        tab: Tab,
         version: (EventId, u64),
         real_ms: f64,
     ) -> Vec<Query> {
@@ -108,11 +133,18 @@ impl Inspector {
         self.polled_ms = real_ms;
         self.polled_version = Some(version);
         self.waiting.clear();
-        match self.tab {
-            Tab::Store => vec![Query::Store(store), Query::Hashes],
-            Tab::Raft | Tab::Log | Tab::Data => vec![Query::Store(store)],
-            Tab::Storage => vec![Query::Store(store), Query::Rows(store)],
+        if tab == Tab::Disk {
+            return vec![Query::Rows(store)];
         }
+        if self.sections.iter().all(|section| *section == Section::Commands) {
+            // A response would be outdated by the time that a section shows it.
+            self.view = None;
+            self.error = None;
+            return Vec::new();
+        }
+        let mut queries = vec![Query::Store(store)];
+        queries.extend(self.is_open(Section::Process).then_some(Query::Hashes));
+        queries
     }
 
     /// Records the id of a sent query.
@@ -138,7 +170,10 @@ impl Inspector {
                 self.error = None;
                 self.missed_queries = 0;
             }
-            Ok(Answer::Rows(rows)) => self.rows = Some(rows),
+            Ok(Answer::Rows(rows)) => {
+                self.rows = Some(rows);
+                self.error = None;
+            }
             Ok(Answer::Hashes(hashes)) => self.hashes = Some(hashes),
             Ok(Answer::Recording(_) | Answer::Disks(_)) => return false,
             Err(_) if is_transient && self.missed_queries < MAX_MISSED_QUERIES => {
@@ -147,6 +182,35 @@ impl Inspector {
             Err(error) => self.error = Some(error),
         }
         true
+    }
+}
+
+fn selected_store(model: &Model) -> Option<&StoreFrame> {
+    model.store(model.stage.selected?)
+}
+
+/// The last response of the selected store.
+fn selected_view(model: &Model) -> Option<&StoreView> {
+    model.inspector.view.as_deref().filter(|view| Some(view.store) == model.stage.selected)
+}
+
+/// The selected store's peer of the displayed region, from its last response.
+fn selected_peer(model: &Model) -> Option<&PeerView> {
+    let region = model.region()?.id;
+    selected_view(model)?.peers.iter().find(|peer| peer.region.id == region)
+}
+
+/// Why the state of the selected store's peer cannot be shown.
+#[must_use]
+pub fn unavailable_reason(model: &Model) -> Message {
+    match selected_store(model).zip(model.region()) {
+        Some((store, _)) if !is_alive(&store.status) || model.inspector.error.is_some() => {
+            Message::new("inspector-unavailable")
+        }
+        Some((store, region)) if store.peer.is_none() => {
+            Message::new("inspector-no-peer").with("region", region.id.to_string())
+        }
+        _ => Message::new("inspector-loading"),
     }
 }
 
@@ -163,10 +227,12 @@ mod tests {
     #[test]
     fn polls_at_most_four_times_per_second() {
         let mut inspector = Inspector::default();
-        inspector.open(Tab::Raft);
+        inspector.refresh();
         let mut queries = 0;
         for at in 0..100 {
-            queries += inspector.due_queries(STORE, version_at_event(at), 10.0 * at as f64).len();
+            queries += inspector
+                .due_queries(STORE, Tab::Disk, version_at_event(at), 10.0 * at as f64)
+                .len();
         }
         assert_eq!(queries, 4);
     }
@@ -174,11 +240,11 @@ mod tests {
     #[test]
     fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
-        inspector.open(Tab::Storage);
-        assert_eq!(inspector.due_queries(STORE, version_at_event(1), 0.0).len(), 2);
-        assert!(inspector.due_queries(STORE, version_at_event(1), 900.0).is_empty());
-        assert_eq!(inspector.due_queries(STORE, version_at_event(2), 901.0).len(), 2);
-        assert_eq!(inspector.due_queries(STORE, version_at_event(2), 1_950.0).len(), 2);
+        inspector.refresh();
+        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(1), 0.0).len(), 1);
+        assert!(inspector.due_queries(STORE, Tab::Disk, version_at_event(1), 900.0).is_empty());
+        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(2), 901.0).len(), 1);
+        assert_eq!(inspector.due_queries(STORE, Tab::Disk, version_at_event(2), 1_950.0).len(), 1);
     }
 
     #[test]

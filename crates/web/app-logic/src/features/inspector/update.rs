@@ -5,7 +5,11 @@ use types::{action::Action, frame::ProcessStatus, id::StoreId};
 use crate::{
     Effect, Model, Overlay,
     cluster::is_alive,
-    features::{inspector::Tab, side_panel::Panel, stage::Tool},
+    features::{
+        inspector::Section,
+        side_panel::{self, Tab},
+        stage::Tool,
+    },
     session::{Phase, options::Part, requests::Purpose},
 };
 
@@ -19,12 +23,12 @@ pub enum StoreMsg {
     /// Injects the named bug into the store whose menu is open, or else the selected store. `None`
     /// removes the injected bug.
     InjectBugHere(Option<String>),
-    /// Opens a tab of the inspector.
-    Tab(Tab),
-    /// Selects a store, and opens a tab of the inspector.
+    /// Selects a store, and opens its *Store* or *Disk* tab.
     Inspect(StoreId, Tab),
-    /// The inspector's list was scrolled to this position, in pixels.
-    Scroll(f64),
+    /// Selects a store, and opens a section of its *Store* tab.
+    ShowSection(StoreId, Section),
+    /// Expands or collapses a section of the *Store* tab.
+    ToggleSection(Section),
 }
 
 impl Model {
@@ -43,19 +47,21 @@ impl Model {
                 };
                 store.map_or_else(Vec::new, |store| self.act(Action::Rule { store, name }))
             }
-            StoreMsg::Tab(tab) => {
-                self.overlay = None;
-                self.inspector.open(tab);
-                self.poll_inspector(real_ms)
-            }
             StoreMsg::Inspect(store, tab) => {
                 self.select_tool(Tool::Select);
-                self.inspector.open(tab);
+                self.side_panel.open(tab);
                 self.select_store(Some(store), real_ms)
             }
-            StoreMsg::Scroll(to) => {
-                self.inspector.scroll = to;
-                Vec::new()
+            StoreMsg::ShowSection(store, section) => {
+                self.inspector.sections = [section].into();
+                self.update_store(StoreMsg::Inspect(store, Tab::Store), real_ms)
+            }
+            StoreMsg::ToggleSection(section) => {
+                if !self.inspector.sections.remove(&section) {
+                    self.inspector.sections.insert(section);
+                }
+                self.inspector.refresh();
+                self.poll_inspector(real_ms)
             }
         }
     }
@@ -70,8 +76,8 @@ impl Model {
             Tool::Voters => &mut self.stage.partition.voters,
             Tool::Select => {
                 self.findings.verdict = None;
-                if self.window.small {
-                    self.dock.panel = Panel::Inspect;
+                if self.side_panel.tab != Some(Tab::Disk) {
+                    self.side_panel.open(Tab::Store);
                 }
                 return self.inspect_store(store, real_ms);
             }
@@ -86,21 +92,20 @@ impl Model {
     pub(crate) fn inspect_store(&mut self, store: StoreId, real_ms: f64) -> Vec<Effect> {
         if self.stage.selected.replace(store) != Some(store) {
             self.inspector.clear();
-            self.inspector.open(self.inspector.tab);
         }
+        self.inspector.refresh();
         self.poll_inspector(real_ms)
     }
 
-    /// Whether the layout includes the inspector, and no other panel replaces it.
+    /// Whether the *Store* or the *Disk* tab is visible.
     pub(crate) fn shows_inspector(&self) -> bool {
-        if self.presenter.on || self.shows_welcome() {
-            return false;
-        }
-        match self.setup.embed {
-            true => self.setup.options.shows(Part::Inspector),
-            false if self.shown_verdict().is_some() => false,
-            false if self.window.small => self.dock.panel == Panel::Inspect,
-            false => self.demo.comparison.is_none(),
+        if self.presenter.on {
+            false
+        } else if self.setup.embed && !self.has_side_panel() {
+            self.setup.options.shows(Part::Inspector)
+        } else {
+            let is_open = matches!(side_panel::shown_tab(self), Some(Tab::Store | Tab::Disk));
+            is_open && self.demo.comparison.is_none()
         }
     }
 
@@ -116,7 +121,8 @@ impl Model {
         let process =
             self.store(store).map_or(0, |store| 2 * store.incarnation.get() + alive(&store.status));
         let version = (frame.event, process);
-        let due = self.inspector.due_queries(store, version, real_ms);
+        let tab = self.side_panel.tab.unwrap_or(Tab::Store);
+        let due = self.inspector.due_queries(store, tab, version, real_ms);
         let send = |query| {
             let id = self.new_request(Purpose::Inspect);
             self.inspector.track_request(id);

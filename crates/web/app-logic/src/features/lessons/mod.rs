@@ -8,10 +8,7 @@ use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
 use types::frame::Frame;
 
 pub use self::update::LessonMsg;
-use crate::{
-    Model,
-    features::{lessons::files::url_param, side_panel::Panel},
-};
+use crate::{Model, features::lessons::files::url_param};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lessons {
@@ -69,7 +66,7 @@ impl Model {
     /// while a verdict's details are open, and during a lesson unless an invariant is violated.
     #[must_use]
     pub fn should_hide_verdicts(&self) -> bool {
-        let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
+        let is_reading = self.side_panel.tab.is_none() && self.has_side_panel();
         let is_broken = |frame: &Frame| frame.checks.broken.is_some();
         let holds = !self.frame.as_deref().is_some_and(is_broken);
         self.findings.verdict.is_some() || is_reading && holds
@@ -102,7 +99,6 @@ pub(crate) mod tests {
         let text = || Text { en: String::new(), zh: String::new() };
         let mut state = open_page(frame(1_000));
         state.setup.lesson = Some("partition".to_owned());
-        state.dock.panel = Panel::Lesson;
         state.lessons.open = Some(Box::new(LessonView {
             lesson: Lesson {
                 title: text(),
@@ -143,7 +139,7 @@ pub(crate) mod tests {
         state.findings.verdict = Some(Verdict::Invariant);
         assert!(state.should_hide_verdicts(), "open details replace the verdicts");
         state.findings.verdict = None;
-        state.dock.panel = Panel::Timeline;
+        state.side_panel.open(crate::features::side_panel::Tab::Events);
         assert!(!state.should_hide_verdicts());
     }
 }

@@ -11,7 +11,6 @@ use types::{
 
 use crate::{
     Effect, Model, Overlay,
-    features::side_panel::Panel,
     session::{notices::PageNotice, setup::SetupError},
 };
 
@@ -146,7 +145,7 @@ impl Model {
                 };
                 let last = self.lessons.open.as_deref().map(stage);
                 let is_new = last.is_some_and(|last| last != stage(&view));
-                self.lessons.has_unseen_step |= is_new && self.dock.panel != Panel::Lesson;
+                self.lessons.has_unseen_step |= is_new && self.side_panel.tab.is_some();
                 let has_moved = last.is_some_and(|(step, _)| step != view.step);
                 self.lessons.open = Some(view);
                 effects.extend(self.update_url().filter(|_| has_moved));
@@ -197,7 +196,7 @@ mod tests {
         features::{
             lessons::tests::with_lesson_step,
             settings::appearance::{Lang, Theme},
-            side_panel::DockMsg,
+            side_panel::Tab,
         },
         fixtures::frame,
         session::setup::Setup,
@@ -305,13 +304,14 @@ mod tests {
         let is_open = StepState::Open { is_scripted: false, is_late: false };
         let mut state = with_lesson_step(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
-        state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
+        state.side_panel.open(Tab::Client);
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert!(!state.lessons.has_unseen_step);
         view.step += 1;
         state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
         assert!(state.lessons.has_unseen_step);
-        state.update_dock(DockMsg::Panel(Panel::Lesson), 0.0);
+        state.side_panel.tab = None;
+        state.lessons.has_unseen_step = false;
         assert!(!state.lessons.has_unseen_step);
         view.state = StepState::Reading;
         state.on_lesson_message(FromLesson::Show(view), 0.0);

@@ -20,7 +20,7 @@ use crate::{
     features::{
         bugs::{ShownBug, comparison::Comparison},
         checks::Verdict,
-        side_panel::Panel,
+        side_panel::Tab,
         stage::Tool,
         timeline::viewport::Viewport,
         why::Why,
@@ -591,9 +591,7 @@ impl Model {
                 effects.extend(self.go_to(Goal::Time(at)));
             }
             if self.window.small && self.is_log_scenario() {
-                self.dock.panel = Panel::Log;
-            } else if self.is_workload_scenario() {
-                self.dock.panel = Panel::Timeline;
+                self.side_panel.open(Tab::Logs);
             }
         }
         if self.past.is_some()

@@ -85,7 +85,7 @@ impl Model {
         if self.phase != Phase::Open {
             return Vec::new();
         }
-        self.inspector.scroll = 0.0;
+        self.inspector.refresh();
         // Do not send a recording's region to the live cluster, where it may not exist.
         let is_own = !self.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));

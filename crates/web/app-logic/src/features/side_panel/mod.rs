@@ -1,65 +1,109 @@
 //! The side panel and its tabs.
 
-pub(crate) mod update;
+mod dock;
+mod statistics;
+mod view;
 
 use serde::{Deserialize, Serialize};
-use types::workload::Workload;
 
-pub use self::update::DockMsg;
+pub use self::{
+    dock::DockMsg,
+    statistics::run_statistics,
+    view::{SidePanelView, shown_tab},
+};
 use crate::{
-    features::{
-        events::feed::Filter,
-        timeline::{message_filter::MessageFilter, viewport::Viewport},
-    },
-    session::setup::Setup,
+    Effect, Model,
+    features::timeline::{message_filter::MessageFilter, viewport::Viewport},
 };
 
 /// The state of the dock.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Dock {
-    /// The open panel of the dock, or of the small layout.
-    pub panel: Panel,
-    /// Whether the user collapsed the dock. If `None`, it is collapsed only in short windows.
-    pub folded: Option<bool>,
-    /// The feed filter.
-    pub filter: Filter,
     /// The only type of message that the timeline draws, or `None` for all types.
     pub message_filter: Option<MessageFilter>,
     /// The visible part of the timeline.
     pub viewport: Viewport,
-    /// The values entered in the workload form.
-    pub workload: Workload,
     /// Whether the timeline has been dragged since the pointer button was pressed.
     pub(crate) is_dragged: bool,
 }
 
-/// A tab of the dock or of the small layout. The dock always shows the log and the inspector beside
-/// its tabs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub enum Panel {
-    /// The timeline panel.
-    #[default]
-    Timeline,
-    /// The list of events.
-    Events,
-    /// The log matrix.
-    Log,
-    /// The store inspector.
-    Inspect,
-    /// The client form and its operations.
-    Client,
-    /// The lesson panel, used only in the small layout. Other layouts show the lesson beside the
-    /// stage.
-    Lesson,
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SidePanel {
+    /// The tab that was opened last. With `None`, the panel shows its default tab, and a sheet is
+    /// closed.
+    pub tab: Option<Tab>,
 }
 
-impl Panel {
-    /// The panel to show when the page loads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, Serialize, Deserialize)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Tab {
+    /// The guide for a first visit.
+    Start,
+    /// Only on a phone, which has no room to always show the logs.
+    Logs,
+    Store,
+    Disk,
+    Client,
+    Events,
+    Checks,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SidePanelMsg {
+    Open(Tab),
+    /// Closes the sheet.
+    Close,
+}
+
+impl SidePanel {
+    pub const fn open(&mut self, tab: Tab) {
+        self.tab = Some(tab);
+    }
+}
+
+impl Tab {
+    /// Every tab, from left to right.
+    pub const ALL: [Self; 7] = [
+        Self::Start,
+        Self::Logs,
+        Self::Store,
+        Self::Disk,
+        Self::Client,
+        Self::Events,
+        Self::Checks,
+    ];
+
     #[must_use]
-    pub fn initial(setup: &Setup) -> Self {
-        match setup.lesson {
-            Some(_) => Self::Lesson,
-            None => Self::default(),
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|tab| tab.name() == name)
+    }
+
+    /// The locale key of the tab's name.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Start => "tab-start",
+            Self::Logs => "tab-logs",
+            Self::Store => "tab-store",
+            Self::Disk => "tab-disk",
+            Self::Client => "tab-client",
+            Self::Events => "tab-events",
+            Self::Checks => "tab-checks",
         }
     }
+}
+
+pub(crate) fn update(model: &mut Model, msg: SidePanelMsg, real_ms: f64) -> Vec<Effect> {
+    model.side_panel.tab = match msg {
+        SidePanelMsg::Open(tab) => Some(tab),
+        SidePanelMsg::Close => None,
+    };
+    model.overlay = None;
+    model.inspector.refresh();
+    model.poll_inspector(real_ms)
 }

@@ -22,7 +22,6 @@ use types::{
 
 use crate::features::{
     events::feed::{Feed, Line, What},
-    logs::admin_entries::AdminEntries,
     stage::motion::{Flight, MessageKey, key},
 };
 
@@ -115,7 +114,6 @@ pub struct Trace {
 /// The history of all stores, built from the frames received so far.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Timeline {
-    pub admin_entries: AdminEntries,
     roles: HashMap<(RegionId, StoreId), Track<RegionRole>>,
     processes: HashMap<StoreId, Track<ProcessState>>,
     region: Option<RegionId>,
@@ -157,7 +155,6 @@ impl Timeline {
             track.set(frame.now, role_of(store));
         }
         self.record_messages(frame);
-        self.admin_entries.record(&frame.facts);
         let known = self.load.back().map(|sample| sample.number);
         let samples = frame.load.samples.iter();
         self.load.extend(samples.filter(|sample| Some(sample.number) > known));

@@ -2,6 +2,8 @@
 
 pub(crate) mod update;
 
+use std::collections::BTreeSet;
+
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 use protocol::DiskKind;
 use serde::{Deserialize, Serialize};
@@ -14,7 +16,7 @@ use types::{
 
 use crate::{
     Model,
-    features::{inspector::Tab, side_panel::Panel},
+    features::{inspector::Section, side_panel::SidePanel},
 };
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
@@ -36,11 +38,10 @@ pub struct Place {
 }
 
 /// The panels and tabs that are open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Layout {
-    pub(crate) tab: Tab,
-    pub(crate) panel: Panel,
-    pub(crate) folded: Option<bool>,
+    pub(crate) side_panel: SidePanel,
+    pub(crate) sections: BTreeSet<Section>,
     pub(crate) details: bool,
 }
 
@@ -159,9 +160,8 @@ impl Model {
         };
         Some(Place {
             layout: Layout {
-                tab: self.inspector.tab,
-                panel: self.dock.panel,
-                folded: self.dock.folded,
+                side_panel: self.side_panel,
+                sections: self.inspector.sections.clone(),
                 details: self.details,
             },
             selected: self.stage.selected,

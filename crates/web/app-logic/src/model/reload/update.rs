@@ -5,7 +5,6 @@ use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayJob, Repla
 
 use crate::{
     Effect, Model,
-    features::side_panel::Panel,
     model::reload::{ExerciseRun, Place, Reload, SaveRequest, ShownMoment, is_same_instant},
     session::{Phase, notices::PageNotice, options::Options, requests::Purpose},
 };
@@ -24,12 +23,9 @@ impl Model {
         if self.setup.embed {
             return;
         }
-        let layout = place.layout;
-        self.inspector.open(layout.tab);
-        (self.dock.folded, self.details) = (layout.folded, layout.details);
-        if layout.panel != Panel::Lesson {
-            self.dock.panel = layout.panel;
-        }
+        self.side_panel = place.layout.side_panel;
+        self.inspector.sections.clone_from(&place.layout.sections);
+        self.details = place.layout.details;
         // A lesson needs no further restoring: the URL has its step, which determines the cluster's
         // state.
         if self.setup.lesson.is_some() {

@@ -20,8 +20,8 @@ use crate::{
     Event, Msg,
     commands::tests::open_page,
     features::{
-        inspector::Tab,
         playback::{PastMsg, TimeMsg},
+        side_panel::Tab,
     },
     fixtures::frame,
     text::english,
@@ -226,7 +226,7 @@ fn final_report_still_warns_about_lost_quorum() {
 #[test]
 fn show_changes_selects_new_leader() {
     let mut page = page_after(Action::Crash { store: S1 });
-    page.inspector.tab = Tab::Data;
+    page.side_panel.open(Tab::Client);
     let mut frame = frame_at(2_000);
     frame.stores[0].status = ProcessStatus::Crashed;
     (frame.stores[1].role, frame.stores[1].term) = (Role::Leader, Term::new(7));
@@ -234,7 +234,7 @@ fn show_changes_selects_new_leader() {
     show(&mut page, frame);
     assert_eq!(headline(&page)[2], "S2 is now the leader of R1, in term 7.");
     dispatch(&mut page, ReportMsg::ShowChanges);
-    assert_eq!((page.stage.selected, page.inspector.tab), (Some(S2), Tab::Raft));
+    assert_eq!((page.stage.selected, page.side_panel.tab), (Some(S2), Some(Tab::Store)));
 }
 
 #[test]

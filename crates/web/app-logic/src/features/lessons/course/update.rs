@@ -4,7 +4,7 @@ use protocol::{OtherRun, course::CourseTest};
 
 use crate::{
     Effect, Model, Overlay,
-    features::{lessons::course::OpenTest, search::Search, side_panel::Panel},
+    features::{lessons::course::OpenTest, search::Search},
 };
 
 /// The files with course tests, in `scenarios/course/`.
@@ -62,7 +62,7 @@ impl Model {
         let effects = self.open_run(OtherRun::Test { test, has_bug });
         if !effects.is_empty() {
             if self.window.small {
-                self.dock.panel = Panel::Lesson;
+                self.side_panel.tab = None;
             }
             self.course.open = Some(OpenTest { nth, has_bug, run: None });
         }

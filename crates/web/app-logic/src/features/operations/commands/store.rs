@@ -13,7 +13,10 @@ use crate::{
     commands::{
         DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Needs, Toggled, UNDRAIN_STORE,
     },
-    features::inspector::{StoreMsg, Tab},
+    features::{
+        inspector::{Section, StoreMsg},
+        side_panel::Tab,
+    },
 };
 
 /// A command that targets a store.
@@ -145,7 +148,7 @@ pub static SHOW_DISK: StoreCommand = StoreCommand {
     icon: "read",
     label: "action-rows",
     needs: Needs::OpenCluster,
-    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Storage))))
+    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Disk))))
 };
 
 /// Shows the list of bugs that can be injected into a store.
@@ -154,7 +157,7 @@ pub static INJECT_BUG: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Bugs),
     icon: "shield",
     label: "action-inject-bug",
-    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::Inspect(store, Tab::Store))))
+    ..Definition::new(|_, store| Ok(Msg::Store(StoreMsg::ShowSection(store, Section::Commands))))
 };
 
 /// Fills a store's disk, or frees space again.

@@ -1,13 +1,12 @@
 //! Tests of time travel and recordings.
 
-use protocol::{Compared, FromConductor, lesson::StepState};
+use protocol::{Compared, FromConductor};
 use types::{action::Action, id::StoreId, time::VirtualTime};
 
 use super::*;
 use crate::{
     Event, Msg,
     features::{
-        lessons::tests::with_lesson_step,
         playback::TimeMsg,
         presenter::Present,
         settings::appearance::{Lang, Theme},
@@ -193,24 +192,6 @@ fn scenario_opens_and_plays_from_key_moment() {
     assert!(state.update(play, 0.0).contains(&Effect::AdvancePlayback));
     let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
     assert_eq!(seeks[0].1, time_goal(410_000), "a tenth of real time");
-}
-
-#[test]
-fn log_scenario_expands_dock_in_short_window() {
-    let mut state = page_with_scenario();
-    state.window.low = true;
-    for (scenario, is_folded) in [("election", true), ("figure-8", false)] {
-        state.demo.scenario = Some(scenario);
-        assert_eq!(state.is_dock_collapsed(), is_folded, "{scenario}");
-    }
-    dispatch(&mut state, Msg::Past(PastMsg::GoLive));
-    assert!(state.is_dock_collapsed());
-    let mut state = with_lesson_step(StepState::Reading);
-    state.window.low = true;
-    assert!(state.is_dock_collapsed());
-    let lesson = state.lessons.open.as_mut().expect("a lesson");
-    lesson.lesson.logs = true;
-    assert!(!state.is_dock_collapsed());
 }
 
 #[test]

@@ -21,9 +21,10 @@ use crate::{
         tests::{dispatch_actions, open_page},
     },
     features::{
-        inspector::Tab,
+        inspector::Section,
         lessons::tests::with_lesson_step,
         settings::appearance::{Lang, Theme},
+        side_panel::Tab,
     },
     fixtures::frame,
     session::setup::Setup,
@@ -89,7 +90,9 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let mut before = paused_frame(5_000);
     (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
     let mut old = open_page(before.clone());
-    (old.stage.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
+    old.stage.selected = Some(S3);
+    old.side_panel.open(Tab::Client);
+    old.inspector.sections.insert(Section::Log);
 
     let mut state = load_page(&[], old.view_state());
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
@@ -100,10 +103,8 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     let (id, go) = find_replay_job(&messages).expect("the page requests the moment");
     let to = Goal::Moment(ReplayMoment { event: before.event, now: Some(before.now) });
     assert_eq!(*go, ReplayJob::Go { to, region: before.region.id });
-    assert_eq!(
-        (state.stage.selected, state.inspector.tab, state.dock.panel),
-        (Some(S3), Tab::Log, Panel::Client)
-    );
+    assert_eq!((state.stage.selected, state.side_panel.tab), (Some(S3), Some(Tab::Client)));
+    assert!(state.inspector.is_open(Section::Log));
 
     let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
     receive(&mut state, FromConductor::Replay { id, result });

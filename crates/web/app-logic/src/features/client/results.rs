@@ -1,0 +1,222 @@
+//! Says what became of the client's operations.
+
+use bytes::Bytes;
+use types::{
+    action::OperationId,
+    frame::{Frame, OperationFrame, OperationState},
+    store::CommandResult,
+};
+
+use super::command_name;
+use crate::{
+    Model,
+    text::{
+        Arg, Message,
+        format::{display_bytes, format_seconds, truncate},
+        variants,
+    },
+};
+
+const MAX_COMMAND_CHARS: usize = 64;
+const MAX_SCAN_CHARS: usize = 4_000;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OperationView {
+    pub id: OperationId,
+    /// The name of the command, such as `put`.
+    pub kind: &'static str,
+    /// The name of the operation's state, such as `done` or `lost`.
+    pub state: &'static str,
+    pub command: String,
+    pub outcome: Outcome,
+    pub status: Arg,
+    /// When and where the operation was sent, and what it cost.
+    pub details: Vec<Arg>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Outcome {
+    Waiting,
+    Succeeded,
+    /// The operation has read the data in its status.
+    Value,
+    /// The operation may or may not have taken effect.
+    Uncertain,
+    Failed,
+}
+
+impl OperationView {
+    /// The operations in the displayed frame, newest first.
+    #[must_use]
+    pub fn list(model: &Model) -> Vec<Self> {
+        let Some(frame) = &model.frame else {
+            return Vec::new();
+        };
+        frame.operations.iter().rev().map(|operation| Self::new(model, frame, operation)).collect()
+    }
+
+    fn new(model: &Model, frame: &Frame, operation: &OperationFrame) -> Self {
+        let is_lost = false;
+        let (outcome, status) = match &operation.state {
+            _ if is_lost => (Outcome::Failed, Message::new("result-lost").into()),
+            OperationState::Open => {
+                (Outcome::Waiting, describe_wait(model, frame, operation).into())
+            }
+            OperationState::Done { result, .. } => describe_result(frame, operation, result),
+            OperationState::Failed { error, .. } => {
+                (Outcome::Failed, variants::describe_reply_error(error).into())
+            }
+            OperationState::Unknown { .. } => {
+                (Outcome::Uncertain, Message::new("operation-unknown-explained").into())
+            }
+            OperationState::NeverSent { .. } => {
+                (Outcome::Failed, Message::new("operation-never-sent-explained").into())
+            }
+        };
+        Self {
+            id: operation.id,
+            kind: command_name(&operation.command),
+            state: if is_lost { "lost" } else { variants::operation_state_name(&operation.state) },
+            command: truncate(&variants::command_text(&operation.command), MAX_COMMAND_CHARS),
+            outcome,
+            status,
+            details: details(model, operation),
+        }
+    }
+}
+
+fn describe_wait(model: &Model, frame: &Frame, operation: &OperationFrame) -> Message {
+    let key = operation.command.key();
+    let frozen = frame.regions.iter().find(|entry| entry.region.contains(key));
+    match (frozen, operation.asked) {
+        (Some(entry), _) if operation.sendings > 1 => {
+            Message::new("result-merging").with("region", entry.region.id.to_string())
+        }
+        (_, Some(store)) if operation.sendings <= 1 && model.is_running() => {
+            Message::new("result-waiting").with("store", store.to_string())
+        }
+        _ => model.operation_detail(operation).unwrap_or_else(|| Message::new("operation-open")),
+    }
+}
+
+fn describe_result(
+    frame: &Frame,
+    operation: &OperationFrame,
+    result: &CommandResult,
+) -> (Outcome, Arg) {
+    let nothing = Arg::from(Message::new("operation-nothing-there"));
+    match result {
+        CommandResult::Put
+        | CommandResult::Delete
+        | CommandResult::Append
+        | CommandResult::Batch => (Outcome::Succeeded, describe_commit(frame, operation).into()),
+        CommandResult::CompareAndSet { swapped: true, .. } => {
+            (Outcome::Succeeded, Message::new("operation-swapped").into())
+        }
+        CommandResult::CompareAndSet { found, .. } => {
+            let value = found.as_ref().map_or(nothing, |value| display_bytes(value).into());
+            (Outcome::Failed, Message::new("operation-not-swapped").with("value", value).into())
+        }
+        CommandResult::Get { value: Some(value) } => (Outcome::Value, display_bytes(value).into()),
+        CommandResult::Scan { pairs } if !pairs.is_empty() => {
+            (Outcome::Value, format_pairs(pairs).into())
+        }
+        CommandResult::Get { .. } | CommandResult::Scan { .. } => (Outcome::Succeeded, nothing),
+    }
+}
+
+/// Names the index only if the write was appended once. After a retry, the frame does not say which
+/// of its entries took effect.
+fn describe_commit(frame: &Frame, operation: &OperationFrame) -> Message {
+    let mut entries = frame.logged.iter().filter(|logged| logged.operation == operation.id);
+    let (Some(entry), None) = (entries.next(), entries.next()) else {
+        return Message::new("log-committed");
+    };
+    let is_obvious = frame.regions.len() <= 1 && entry.region == frame.region.id;
+    Message::new(if is_obvious { "result-committed" } else { "result-committed-in" })
+        .with("index", entry.at.index.to_string())
+        .with("region", entry.region.to_string())
+}
+
+fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
+    let pairs: Vec<String> = pairs
+        .iter()
+        .map(|(key, value)| format!("{} = {}", display_bytes(key), display_bytes(value)))
+        .collect();
+    truncate(&pairs.join(", "), MAX_SCAN_CHARS)
+}
+
+fn details(model: &Model, operation: &OperationFrame) -> Vec<Arg> {
+    let submitted = format_seconds(operation.submitted.get());
+    let mut details = vec![Message::new("result-started").with("seconds", submitted).into()];
+    details.extend(model.operation_detail(operation).map(Arg::from));
+    if let OperationState::Done { at, .. } | OperationState::Failed { at, .. } = &operation.state {
+        details.push(format!("{} ms", at.since(operation.submitted) / 1_000).into());
+    }
+    details.extend(model.operation_cost(operation).map(Arg::from));
+    details
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use types::{
+        frame::{LoggedOperation, RegionFrame},
+        id::StoreId,
+        raft::{LogIndex, LogPosition, Term},
+        store::Command,
+        time::VirtualTime,
+    };
+
+    use super::*;
+    use crate::{fixtures, text};
+
+    fn frame_with_put(state: OperationState, sendings: u32) -> Frame {
+        let mut frame = fixtures::frame(0);
+        frame.operations.push(OperationFrame {
+            id: OperationId::new(1),
+            command: Command::put("a", "1"),
+            via: None,
+            asked: Some(StoreId::new(1)),
+            sendings,
+            submitted: VirtualTime::ZERO,
+            state,
+        });
+        frame
+    }
+
+    fn status(frame: &Frame) -> String {
+        let model = Model { frame: Some(Rc::new(frame.clone())), ..Model::default() };
+        text::english().format_arg(&OperationView::list(&model)[0].status)
+    }
+
+    #[test]
+    fn write_names_its_index_only_if_it_was_appended_once() {
+        let done = OperationState::Done { at: VirtualTime::ZERO, result: CommandResult::Put };
+        let mut frame = frame_with_put(done, 1);
+        let logged = LoggedOperation {
+            operation: OperationId::new(1),
+            region: frame.region.id,
+            at: LogPosition { index: LogIndex::new(2), term: Term::new(1) },
+        };
+        frame.logged.push(logged);
+        assert_eq!(status(&frame), "committed at index 2");
+        frame.logged.push(logged);
+        assert_eq!(status(&frame), "committed");
+    }
+
+    #[test]
+    fn retry_names_the_merging_region() {
+        let mut frame = frame_with_put(OperationState::Open, 2);
+        frame.regions.push(RegionFrame {
+            region: frame.region.clone(),
+            leader: None,
+            term: Term::new(1),
+            size: None,
+            learners: Vec::new(),
+            joint: None,
+        });
+        assert_eq!(status(&frame), "retrying: R1 is merging");
+    }
+}

@@ -1,0 +1,89 @@
+//! What the client form offers, and what the workload achieves.
+
+use types::{
+    id::StoreId, permission::Permission, replica_read::Consistency, store::ColumnFamily,
+    workload::SAMPLE_INTERVAL_US,
+};
+
+use super::{CommandKind, Field, replica_option};
+use crate::{
+    Model,
+    features::inspector,
+    session::Phase,
+    text::{Arg, Message, format::group_digits},
+};
+
+/// An option of a drop-down list in the form.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Choice {
+    pub value: String,
+    pub label: Arg,
+}
+
+/// The options of `field`, or none if it is a text field.
+#[must_use]
+pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
+    let default = |key| Choice { value: String::new(), label: Message::new(key).into() };
+    match field {
+        Field::Family => ColumnFamily::ALL
+            .map(|family| Choice { value: family.name().to_owned(), label: family.name().into() })
+            .into(),
+        Field::Via => {
+            let mut choices = vec![default("client-via-leader")];
+            choices.extend(stores.iter().map(|store| Choice {
+                value: store.get().to_string(),
+                label: store.to_string().into(),
+            }));
+            choices
+        }
+        Field::Replica => {
+            let mut choices = vec![default("client-leader-read")];
+            let keys = ["client-follower-read", "client-stale-read"];
+            for (consistency, key) in Consistency::ALL.into_iter().zip(keys) {
+                choices.extend(stores.iter().map(|store| Choice {
+                    value: replica_option(Some((*store, consistency))),
+                    label: Message::new(key).with("store", store.to_string()).into(),
+                }));
+            }
+            choices
+        }
+        Field::Key | Field::Value | Field::Expected | Field::End | Field::Limit => Vec::new(),
+    }
+}
+
+/// The locale key of the reason why the form cannot send a command of this kind.
+#[must_use]
+pub fn disabled_reason(model: &Model, kind: CommandKind) -> Option<&'static str> {
+    if model.phase != Phase::Open {
+        Some("client-not-open")
+    } else if !model.setup.options.allows(Permission::Client) {
+        Some("client-not-allowed")
+    } else if !model.client.supports(kind) {
+        Some("client-default-family-only")
+    } else {
+        None
+    }
+}
+
+/// The throughput and latency of the running workload. Empty if none runs.
+#[must_use]
+pub fn workload_statistics(model: &Model) -> Vec<inspector::Field> {
+    let Some(load) = model.frame.as_ref().map(|frame| &frame.load) else {
+        return Vec::new();
+    };
+    if load.running.is_none() {
+        return Vec::new();
+    }
+    let sample = load.samples.last().copied().unwrap_or_default();
+    let rate = u64::from(sample.done) * 1_000_000 / SAMPLE_INTERVAL_US;
+    let latency = if sample.done == 0 {
+        "–".to_owned()
+    } else {
+        format!("{} / {} ms", sample.p50_us / 1_000, sample.p99_us / 1_000)
+    };
+    vec![
+        inspector::Field::new("workload-acknowledged", load.done).shown_as(group_digits(load.done)),
+        inspector::Field::new("workload-throughput", rate).shown_as(group_digits(rate)),
+        inspector::Field::new("workload-latency", latency),
+    ]
+}

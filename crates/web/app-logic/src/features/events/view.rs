@@ -1,0 +1,132 @@
+//! The lines of the *Events* tab as plain data.
+
+use types::{
+    frame::{FactFrame, Frame, WhyTopic},
+    id::{RegionId, StoreId},
+    raft::{RaftFact, Role, Term},
+    time::VirtualTime,
+    view::FactBody,
+};
+
+use super::feed::{Line, Repeats, What};
+use crate::{
+    Model,
+    text::{
+        Arg, Message, facts,
+        format::{format_seconds, group_digits},
+        variants,
+    },
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EventView {
+    pub number: u64,
+    pub at: VirtualTime,
+    pub author: Author,
+    pub text: Message,
+    /// The name of the kind of fact.
+    pub fact: Option<&'static str>,
+    /// How often the event has occurred.
+    pub count: u64,
+    pub term: Option<Term>,
+    /// The affected region, if the cluster has several.
+    pub region: Option<RegionId>,
+    pub why: Option<WhyTopic>,
+}
+
+/// Who a line is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Author {
+    Store(StoreId),
+    /// A store whose worker did not respond in time.
+    LateStore(StoreId),
+    User,
+    /// Whoever acts in a recording or a lesson.
+    Script,
+    /// The line is a note about the list itself.
+    Page,
+}
+
+impl EventView {
+    /// The newest `limit` events that pass the filter.
+    #[must_use]
+    pub fn list(model: &Model, limit: usize) -> Vec<Self> {
+        let Some(frame) = &model.frame else {
+            return Vec::new();
+        };
+        model
+            .history
+            .feed
+            .lines
+            .iter()
+            .filter(|line| line.matches(model.event_filter) && !model.reveals_bug(&line.what))
+            .take(limit)
+            .map(|line| Self::new(model, frame, line))
+            .collect()
+    }
+
+    #[must_use]
+    pub fn new(model: &Model, frame: &Frame, line: &Line) -> Self {
+        let is_prepared = model.shows_recording() || model.shows_lesson();
+        let actor = if is_prepared { Author::Script } else { Author::User };
+        let (author, text) = match &line.what {
+            What::Fact(fact) => {
+                let text = facts::describe(fact, frame, &model.history.feed.peers);
+                let text = match &line.repeats {
+                    Some(repeats) => describe_repeats(text, fact, repeats),
+                    None => text,
+                };
+                (Author::Store(fact.store), text)
+            }
+            What::Action(action) => (actor, variants::describe_action(action)),
+            What::Links { blocked, unblocked } => {
+                (actor, variants::describe_link_change(blocked, unblocked))
+            }
+            What::Late(store) => (Author::LateStore(*store), Message::new("feed-late")),
+            What::Skipped(count) => {
+                (Author::Page, Message::new("feed-skipped").with("count", Arg::Count(*count)))
+            }
+        };
+        let fact = match &line.what {
+            What::Fact(fact) => Some(&**fact),
+            _ => None,
+        };
+        Self {
+            number: line.number,
+            at: line.at,
+            author,
+            text,
+            fact: fact.map(|fact| facts::variant_name(&fact.fact.body)),
+            count: line.repeats.as_ref().map_or(1, |repeats| repeats.count),
+            term: fact.and_then(|fact| facts::term(&fact.fact.body)),
+            region: fact
+                .and_then(|fact| fact.fact.affected_region())
+                .filter(|_| frame.regions.len() > 1),
+            why: fact.and_then(|fact| why_topic(fact, frame)),
+        }
+    }
+}
+
+fn why_topic(fact: &FactFrame, frame: &Frame) -> Option<WhyTopic> {
+    let is_displayed = fact.fact.region == frame.region.id && fact.at <= frame.now;
+    (is_displayed && fact.fact.body.is_explainable())
+        .then_some(WhyTopic::Report(fact.store, fact.fact.cause))
+}
+
+/// `text` describes `last`, the latest occurrence.
+fn describe_repeats(text: Message, last: &FactFrame, repeats: &Repeats) -> Message {
+    let count = group_digits(repeats.count);
+    let body = &last.fact.body;
+    let is_campaign =
+        matches!(body, FactBody::Raft(RaftFact::RoleChanged { role: Role::Candidate, .. }));
+    match facts::term(&repeats.first.fact.body).zip(facts::term(body)) {
+        Some((from, to)) if is_campaign => Message::new("feed-campaigned")
+            .with("count", count)
+            .with("from", from.get().to_string())
+            .with("to", to.get().to_string()),
+        _ => Message::new("feed-repeated")
+            .with("words", text)
+            .with("count", count)
+            .with("until", format_seconds(last.at.get())),
+    }
+}

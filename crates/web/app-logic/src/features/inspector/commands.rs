@@ -1,0 +1,68 @@
+//! The commands that the *Store* tab offers.
+
+use types::id::StoreId;
+
+use super::selected_store;
+use crate::{
+    Model,
+    commands::{self, Command},
+    text::Message,
+};
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct StoreCommandGroups {
+    pub store: StoreId,
+    pub groups: Vec<CommandGroup>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct CommandGroup {
+    pub heading: Message,
+    pub commands: Vec<Command>,
+}
+
+impl StoreCommandGroups {
+    /// The commands that make sense for the selected store and its replica of the displayed region.
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let store = selected_store(model)?.id;
+        let region = model.region()?;
+
+        let power = if model.is_down(store) { &commands::START } else { &commands::CRASH };
+        let mut faults = vec![
+            power.on(store),
+            commands::PAUSE.on(store),
+            commands::ISOLATE.on(store),
+            commands::PARTITION.command(),
+            commands::HEAL.command(),
+        ];
+        let rare_faults = commands::STORE_GROUPS.iter().flat_map(|group| group.commands);
+        faults.extend(rare_faults.map(|command| command.on(store)));
+
+        let peer_commands = if model.is_member(store) {
+            commands::PEER_COMMANDS
+        } else {
+            commands::NO_PEER_COMMANDS
+        };
+        let operations = peer_commands
+            .iter()
+            .map(|command| command.on(store))
+            .chain(commands::REGION_COMMANDS.iter().map(|command| command.command()))
+            .collect();
+
+        let mut groups = vec![
+            CommandGroup {
+                heading: Message::new("inspector-store").with("store", store.to_string()),
+                commands: faults,
+            },
+            CommandGroup {
+                heading: Message::new("inspector-region").with("region", region.id.to_string()),
+                commands: operations,
+            },
+        ];
+        for group in &mut groups {
+            group.commands.retain(|command| model.is_applicable(*command));
+        }
+        Some(Self { store, groups })
+    }
+}

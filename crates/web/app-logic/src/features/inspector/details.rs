@@ -1,0 +1,180 @@
+//! The fields of the sections *Raft details* and *Process*.
+
+use protocol::Hashes;
+use types::{
+    frame::StoreFrame,
+    id::StoreId,
+    raft::{LogPosition, Role},
+    store::Region,
+    view::{PeerView, SnapshotState},
+};
+
+use super::{Field, FieldGroup, field::mark_changes, selected_peer, selected_store, selected_view};
+use crate::{
+    Model,
+    cluster::{is_alive, store_state},
+    text::{
+        Arg, Message,
+        format::{format_range, format_seconds, join_stores},
+        variants,
+    },
+};
+
+/// The state of the selected store's peer. Empty if the store has none or has not responded.
+#[must_use]
+pub fn raft_details(model: &Model) -> Vec<FieldGroup> {
+    let (Some(store), Some(peer)) = (selected_store(model), selected_peer(model)) else {
+        return Vec::new();
+    };
+    let mut groups = peer_groups(model, store, peer);
+    if let Some((old_store, old_peer)) = model.peer_before_action(store, peer) {
+        for (group, old) in groups.iter_mut().zip(peer_groups(model, old_store, &old_peer)) {
+            mark_changes(&mut group.fields, &old.fields);
+        }
+    }
+    groups
+}
+
+fn peer_groups(model: &Model, store: &StoreFrame, peer: &PeerView) -> Vec<FieldGroup> {
+    let region = Message::new("inspector-region").with("region", peer.region.id.to_string());
+    vec![
+        FieldGroup { heading: None, fields: raft_fields(store, peer) },
+        FieldGroup { heading: Some(region), fields: region_fields(model, store, peer) },
+    ]
+}
+
+fn raft_fields(store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
+    let mut fields = if is_alive(&store.status) { volatile_fields(peer) } else { Vec::new() };
+    fields.extend([
+        position_field("field-last", peer.last),
+        Field::new("field-persisted", peer.persisted),
+        position_field("field-truncated", peer.truncated),
+        Field::new("field-flushed", peer.flushed),
+        Field::new("field-peer", peer.peer.get()),
+        snapshot_field(peer.snapshot),
+    ]);
+    fields
+}
+
+/// The fields that a crash erases.
+fn volatile_fields(peer: &PeerView) -> Vec<Field> {
+    let leader = peer.leader.and_then(|id| peer.region.peer(id)).map(|leader| leader.store);
+    let (timer, (elapsed, timeout)) = if peer.role == Role::Leader {
+        ("field-heartbeat", peer.heartbeat)
+    } else {
+        ("field-election", peer.election)
+    };
+    let ticks = Message::new("field-ticks")
+        .with("elapsed", elapsed.to_string())
+        .with("ticks", timeout.to_string());
+    vec![
+        Field::new("field-role", variants::role_name(peer.role))
+            .shown_as(Message::new(variants::role_key(peer.role))),
+        Field::optional("field-leader", leader),
+        Field::new(timer, elapsed).shown_as(ticks).wide(),
+    ]
+}
+
+fn region_fields(model: &Model, store: &StoreFrame, peer: &PeerView) -> Vec<Field> {
+    let region = &peer.region;
+    let all_voters = model.voters_seen_by(store);
+    // The polled list of peers can lag behind the frame, so skip stores that have just left.
+    let learners: Vec<StoreId> = region
+        .peers
+        .iter()
+        .map(|peer| peer.store)
+        .filter(|id| !all_voters.contains(id) && model.is_member(*id))
+        .collect();
+    let joint = store_state::joint(store);
+
+    let mut fields = vec![
+        Field::new("field-range", format_range(region)).shown_as(describe_range(region)).wide(),
+        stores_field("field-voters", joint.map_or(&all_voters, |joint| &joint.new)),
+    ];
+    if let Some(joint) = joint {
+        fields.push(stores_field("field-outgoing", &joint.old));
+    }
+    if !learners.is_empty() {
+        fields.push(stores_field("field-learners", &learners));
+    }
+    fields.push(Field::new("field-conf-ver", region.epoch.conf_ver));
+    fields.push(Field::new("field-version", region.epoch.version));
+    if region.epoch.generation > 0 {
+        fields.push(Field::new("field-generation", region.epoch.generation));
+    }
+    fields
+}
+
+pub(super) fn describe_range(region: &Region) -> Arg {
+    if region.start.is_empty() && region.end.is_empty() {
+        Message::new("inspector-all-keys").into()
+    } else {
+        format_range(region).into()
+    }
+}
+
+fn stores_field(label: &'static str, stores: &[StoreId]) -> Field {
+    Field::new(label, join_stores(stores, " ")).wide()
+}
+
+fn position_field(label: &'static str, position: LogPosition) -> Field {
+    let text = format!("{} t{}", position.index, position.term.get());
+    Field::new(label, position.index).shown_as(text)
+}
+
+fn snapshot_field(state: SnapshotState) -> Field {
+    let (done, total) = match state {
+        SnapshotState::Idle | SnapshotState::Generating => (0, 0),
+        SnapshotState::Sending { chunks, receivers, .. } => (receivers.into(), chunks.into()),
+        SnapshotState::Receiving { got, of, .. } => (got.into(), of.into()),
+        SnapshotState::Applying { moved, of, .. } => (moved, of),
+    };
+    let text = Message::new(variants::snapshot_state_key(state))
+        .with("done", done.to_string())
+        .with("of", total.to_string());
+    Field {
+        is_wide: state != SnapshotState::Idle,
+        ..Field::new("field-snapshot", variants::snapshot_state_name(state)).shown_as(text)
+    }
+}
+
+/// The selected store's process, clock and hashes.
+#[must_use]
+pub fn process_details(model: &Model) -> Vec<FieldGroup> {
+    let Some(store) = selected_store(model) else {
+        return Vec::new();
+    };
+    let status = model.process_state(store.id).unwrap_or_else(|| store.status.clone());
+    let tick_ms = model.settings().tick_ms;
+    let mut fields = vec![
+        Field::new("field-life", variants::process_state_name(&status))
+            .shown_as(Message::new(variants::process_state_key(&status))),
+        Field::new("field-incarnation", store.incarnation),
+        Field::new("field-tick", tick_ms).shown_as(format!("{tick_ms} ms")),
+    ];
+    if let Some(view) = selected_view(model) {
+        fields.extend([
+            Field::new("field-now", view.now)
+                .shown_as(format!("{} s", format_seconds(view.now.get()))),
+            Field::new("field-written", view.written),
+            Field::new("field-durable", view.durable),
+        ]);
+    }
+    let mut groups = vec![FieldGroup { heading: None, fields }];
+    groups.extend(model.inspector.hashes.as_ref().map(|hashes| hash_group(hashes, store.id)));
+    groups
+}
+
+fn hash_group(hashes: &Hashes, store: StoreId) -> FieldGroup {
+    let hash_field = |label, hash: u64| Field::new(label, format!("{hash:016x}")).wide();
+    let state = hashes.stores.iter().find(|hash| hash.store == store);
+    let mut fields = Vec::from_iter(state.map(|hash| hash_field("field-state-hash", hash.state)));
+    fields.extend([
+        hash_field("field-conductor-hash", hashes.conductor),
+        hash_field("field-run-hash", hashes.run),
+        Field::new("field-event", hashes.event).wide(),
+    ]);
+    let heading =
+        Message::new("heading-hashes-at").with("seconds", format_seconds(hashes.now.get()));
+    FieldGroup { heading: Some(heading), fields }
+}

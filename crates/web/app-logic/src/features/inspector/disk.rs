@@ -1,0 +1,221 @@
+//! The content of the *Disk* tab.
+
+use types::{
+    disk::RowKey,
+    frame::StoreFrame,
+    id::RegionId,
+    view::{RowView, RowsView},
+};
+
+use super::{
+    Field,
+    changes::{RowChange, RowChanges, find_row},
+    row_text::{describe_row, format_fields, format_value},
+    selected_store,
+};
+use crate::{
+    Model,
+    cluster::is_alive,
+    text::{
+        Arg, Message,
+        format::{abbreviated_hex, hex, truncate},
+    },
+};
+
+/// How many deleted, added and changed rows are listed, for each of the three.
+const MAX_LISTED_CHANGES: usize = 6;
+
+/// Longer values are truncated to this many characters.
+const MAX_VALUE_CHARS: usize = 80;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DiskView {
+    pub region: RegionId,
+    pub fields: Vec<Field>,
+    pub changes: Option<DiskChanges>,
+    /// The Raft state, apply state and region state of the displayed region.
+    pub states: Vec<SavedState>,
+    pub rows: Vec<DiskRow>,
+    pub total: usize,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DiskRow {
+    pub table: &'static str,
+    /// The key in hexadecimal.
+    pub key: String,
+    pub short_key: String,
+    pub meaning: String,
+    pub values: String,
+    /// The value in hexadecimal.
+    pub bytes: String,
+    pub size: usize,
+    pub crc: u32,
+    pub change: Option<ChangeKind>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SavedState {
+    pub table: &'static str,
+    pub fields: Vec<SavedValue>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SavedValue {
+    pub name: String,
+    pub value: String,
+    pub previous: Option<String>,
+}
+
+/// The rows that have changed since the user's latest action.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DiskChanges {
+    pub counts: Message,
+    pub rows: Vec<ChangedRow>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ChangedRow {
+    pub kind: ChangeKind,
+    pub meaning: Arg,
+    pub values: Vec<SavedValue>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ChangeKind {
+    Deleted,
+    Added,
+    Changed,
+}
+
+impl ChangeKind {
+    /// The locale key of the name.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Deleted => "row-deleted",
+            Self::Added => "row-added",
+            Self::Changed => "row-changed",
+        }
+    }
+}
+
+impl DiskView {
+    /// The selected store's disk with its first `limit` rows, once they have been read.
+    #[must_use]
+    pub fn new(model: &Model, limit: usize) -> Option<Self> {
+        let store = selected_store(model)?;
+        let disk = model.inspector.rows.as_ref().filter(|disk| disk.store == store.id)?;
+        let region = model.region()?.id;
+        let before = model.rows_before_action(store);
+        Some(Self {
+            region,
+            fields: disk_fields(store, disk),
+            changes: before.and_then(|before| DiskChanges::new(&RowChanges::new(before, disk))),
+            states: disk.rows.iter().filter_map(|row| SavedState::new(row, region)).collect(),
+            rows: disk.rows.iter().take(limit).map(|row| DiskRow::new(row, before)).collect(),
+            total: disk.rows.len(),
+        })
+    }
+}
+
+fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {
+    let mut fields = Vec::new();
+    if store.peer.is_some() {
+        fields.push(Field { id: "last", ..Field::new("field-last-on-disk", store.durable) });
+        fields.push(Field::new("field-flushed", store.flushed));
+    }
+    fields.push(Field::new("field-rows", disk.rows.len()));
+    if is_alive(&store.status) {
+        fields.push(Field::new("field-transactions", store.writes_per_second));
+    }
+    fields
+}
+
+impl DiskRow {
+    fn new(view: &RowView, before: Option<&RowsView>) -> Self {
+        let RowView { row, key, fields } = view;
+        Self {
+            table: row.key.table().name(),
+            key: hex(key),
+            short_key: abbreviated_hex(key),
+            meaning: truncate(&describe_row(row, fields), MAX_VALUE_CHARS),
+            values: truncate(&format_fields(fields), MAX_VALUE_CHARS),
+            bytes: hex(&row.value.bytes),
+            size: row.value.bytes.len(),
+            crc: row.value.crc,
+            change: before.and_then(|before| match find_row(before, &row.key) {
+                None => Some(ChangeKind::Added),
+                Some(old) => (old.row.value != row.value).then_some(ChangeKind::Changed),
+            }),
+        }
+    }
+}
+
+impl SavedState {
+    fn new(view: &RowView, shown: RegionId) -> Option<Self> {
+        let (RowKey::RegionState { region }
+        | RowKey::ApplyState { region }
+        | RowKey::RaftState { region }
+        | RowKey::Snapshot { region, part: 0 }) = view.row.key
+        else {
+            return None;
+        };
+        let fields = view.fields.iter().map(|field| SavedValue {
+            name: field.name.to_string(),
+            value: format_value(field),
+            previous: None,
+        });
+        (region == shown)
+            .then(|| Self { table: view.row.key.table().name(), fields: fields.collect() })
+    }
+}
+
+impl DiskChanges {
+    fn new(changes: &RowChanges<'_>) -> Option<Self> {
+        let kinds = [ChangeKind::Deleted, ChangeKind::Added, ChangeKind::Changed];
+        let mut rows = Vec::new();
+        for (kind, changes) in kinds.into_iter().zip(&changes.0) {
+            let listed = changes.iter().take(MAX_LISTED_CHANGES);
+            rows.extend(listed.filter_map(|change| ChangedRow::new(kind, *change)));
+            if changes.len() > MAX_LISTED_CHANGES {
+                let more =
+                    Message::new("rows-more").with("count", changes.len() - MAX_LISTED_CHANGES);
+                rows.push(ChangedRow { kind, meaning: more.into(), values: Vec::new() });
+            }
+        }
+        let [deleted, added, changed] = changes.counts();
+        let counts = Message::new("rows-counts")
+            .with("deleted", deleted)
+            .with("added", added)
+            .with("changed", changed);
+        (!rows.is_empty()).then_some(Self { counts, rows })
+    }
+}
+
+impl ChangedRow {
+    /// Lists all values of a deleted or added row, or the values that differ in a changed row.
+    fn new(kind: ChangeKind, change: RowChange<'_>) -> Option<Self> {
+        let (old, new) = change;
+        let RowView { row, fields, .. } = new.or(old)?;
+        let values = match old.filter(|_| kind == ChangeKind::Changed) {
+            Some(old) => old
+                .fields
+                .iter()
+                .zip(fields)
+                .filter(|(old, new)| old != new)
+                .map(|(old, new)| SavedValue {
+                    name: new.name.to_string(),
+                    value: truncate(&format_value(new), MAX_VALUE_CHARS),
+                    previous: Some(truncate(&format_value(old), MAX_VALUE_CHARS)),
+                })
+                .collect(),
+            None => vec![SavedValue {
+                name: String::new(),
+                value: truncate(&format_fields(fields), MAX_VALUE_CHARS),
+                previous: None,
+            }],
+        };
+        Some(Self { kind, meaning: describe_row(row, fields).into(), values })
+    }
+}

@@ -1,0 +1,59 @@
+//! Describes the rows of a disk.
+
+use types::disk::{Field as RowField, FieldValue, Row, RowKey};
+
+use crate::text::format::display_key;
+
+/// The meaning of a row, in TiKV's terms.
+pub(super) fn describe_row(row: &Row, fields: &[RowField]) -> String {
+    match &row.key {
+        RowKey::StoreIdent => "store ident".to_owned(),
+        RowKey::LastCycle => "last cycle".to_owned(),
+        RowKey::RaftLog { region, first } => match last_index(fields) {
+            Some(last) if last > first.get() => format!("{region} raft log {first}–{last}"),
+            _ => format!("{region} raft log {first}"),
+        },
+        RowKey::RaftState { region } => format!("{region} raft state"),
+        RowKey::ApplyState { region } => format!("{region} apply state"),
+        RowKey::RegionState { region } if is_tombstone(fields) => {
+            format!("{region} tombstone")
+        }
+        RowKey::RegionState { region } => format!("{region} region state"),
+        RowKey::Session { region, client } => format!("{region} session {client}"),
+        RowKey::Data { cf, key } => format!("data {}", display_key(*cf, key)),
+        RowKey::Scheduler(key) => format!("scheduler {key:?}"),
+        RowKey::Snapshot { region, part: 0 } => format!("{region} snapshot"),
+        RowKey::Snapshot { region, part } => format!("{region} snapshot chunk {part}"),
+    }
+}
+
+/// Whether the row is the tombstone of a removed peer.
+fn is_tombstone(fields: &[RowField]) -> bool {
+    let is_state = |field: &&RowField| field.name == "state";
+    let tombstone = FieldValue::Text("Tombstone".to_owned());
+    let state = fields.iter().find(is_state);
+    state.is_some_and(|field| field.value == tombstone)
+}
+
+/// The last index of a row that represents consecutive log entries.
+fn last_index(fields: &[RowField]) -> Option<u64> {
+    fields.iter().find(|field| field.name == "last_index").and_then(|field| match &field.value {
+        FieldValue::Number(number) => Some(*number),
+        FieldValue::Text(_) => None,
+    })
+}
+
+pub(super) fn format_fields(fields: &[RowField]) -> String {
+    let value = |field: &RowField| format!("{} {}", field.name, format_value(field));
+    // For a range of entries, omit the indexes, which the row's description already shows.
+    let is_extra = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
+    let run = fields.iter().any(|field| field.name == "first_index");
+    fields.iter().filter(|field| !run || is_extra(field)).map(value).collect::<Vec<_>>().join(" · ")
+}
+
+pub(super) fn format_value(field: &RowField) -> String {
+    match &field.value {
+        FieldValue::Number(number) => number.to_string(),
+        FieldValue::Text(text) => text.clone(),
+    }
+}

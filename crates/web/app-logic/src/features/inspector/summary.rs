@@ -1,0 +1,222 @@
+//! The top of the *Store* tab. It comes from the frame, so it needs no query and never lags.
+
+use protocol::DiskKind;
+use types::{
+    frame::{ProcessStatus, StoreFrame, WhyTopic},
+    id::StoreId,
+    raft::{LogIndex, Role},
+};
+
+use super::{Field, field::mark_changes, selected_store};
+use crate::{
+    Model,
+    cluster::{is_alive, store_state},
+    text::{Message, variants},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoreHeader {
+    pub store: StoreId,
+    pub badges: Vec<Badge>,
+    /// The locale key of the question about the store's role, such as "Why leader?".
+    pub question: &'static str,
+    pub stop_reason: Option<Message>,
+    pub query_error: Option<Message>,
+    /// Whether the values are the last known ones, because the store is down or does not respond.
+    pub is_stale: bool,
+}
+
+/// Says where a store runs or saves.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Badge {
+    pub icon: Option<&'static str>,
+    pub label: &'static str,
+    pub explanation: Message,
+}
+
+impl StoreHeader {
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let store = selected_store(model)?;
+        let is_alive = is_alive(&store.status);
+        let error = model.inspector.error.as_ref().filter(|_| is_alive);
+        Some(Self {
+            store: store.id,
+            badges: badges(model, store),
+            question: question(store),
+            stop_reason: match &store.status {
+                ProcessStatus::Stopped(stop) => Some(variants::describe_stop_reason(stop)),
+                _ => None,
+            },
+            query_error: error.map(variants::describe_query_error),
+            is_stale: error.is_some() || !is_alive && store.peer.is_some(),
+        })
+    }
+}
+
+fn badges(model: &Model, store: &StoreFrame) -> Vec<Badge> {
+    let badge = |icon, label: &'static str| Badge {
+        icon,
+        label,
+        explanation: Message::new(format!("{label}-explained")).with("store", store.id.to_string()),
+    };
+    let (process, disk) = match &model.storage.disks {
+        _ if model.shows_recording() => return vec![badge(None, "badge-recording")],
+        None => return Vec::new(),
+        Some(DiskKind::IndexedDb) => ("badge-worker", badge(Some("disk"), "badge-indexeddb")),
+        Some(DiskKind::Memory { .. }) => ("badge-worker", badge(Some("memory"), "badge-memory")),
+        Some(DiskKind::Simulated) => ("badge-simulated", badge(Some("memory"), "badge-memory")),
+    };
+    let process = if is_alive(&store.status) {
+        badge(None, process)
+    } else {
+        let label = variants::process_state_key(&store.status);
+        Badge { icon: Some("power"), label, explanation: Message::new(label) }
+    };
+    vec![process, disk]
+}
+
+fn question(store: &StoreFrame) -> &'static str {
+    match store.role {
+        _ if !is_alive(&store.status) || store.peer.is_none() => "why-ask",
+        _ if store_state::is_learner(store) => "why-ask",
+        Role::Leader => "inspector-why-leader",
+        Role::Follower => "inspector-why-follower",
+        Role::Candidate | Role::PreCandidate => "inspector-why-candidate",
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoreSummary {
+    pub fields: Vec<Field>,
+    pub peers: Option<PeerList>,
+}
+
+/// A leader's followers, or a candidate's voters.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PeerList {
+    pub kind: PeerListKind,
+    pub heading: Message,
+    pub quorum: Message,
+    pub peers: Vec<PeerStatus>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PeerListKind {
+    Followers,
+    Votes,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PeerStatus {
+    pub store: StoreId,
+    pub status: Message,
+    pub matched: Option<LogIndex>,
+    pub is_warning: bool,
+}
+
+impl StoreSummary {
+    /// Returns `None` if the selected store has no replica of the displayed region.
+    #[must_use]
+    pub fn new(model: &Model) -> Option<Self> {
+        let store = selected_store(model).filter(|store| store.peer.is_some())?;
+        let mut fields = summary_fields(store);
+        if let Some(before) = model.store_before_action(store) {
+            mark_changes(&mut fields, &summary_fields(before));
+        }
+        let peers = match store.role {
+            // Progress and votes are volatile.
+            _ if !is_alive(&store.status) => None,
+            Role::Leader => Some(followers(model, store)),
+            Role::Candidate | Role::PreCandidate => Some(votes(model, store)),
+            Role::Follower => None,
+        };
+        Some(Self { fields, peers: peers.filter(|list| !list.peers.is_empty()) })
+    }
+}
+
+fn summary_fields(store: &StoreFrame) -> Vec<Field> {
+    let vote = Field {
+        value: store.vote.map(|vote| vote.get().to_string()).unwrap_or_default(),
+        ..Field::optional("field-vote", store.vote)
+    };
+    let mut fields = vec![
+        Field::new("field-term", store.term.get()).explained_by(WhyTopic::Vote(store.id)),
+        vote.explained_by(WhyTopic::Vote(store.id)),
+        Field::new("field-commit", store.commit)
+            .explained_by(WhyTopic::Entry(store.id, store.commit)),
+        Field::new("field-applied", store.applied),
+    ];
+    if false {
+        fields.push(Field::new("field-merge", "frozen").shown_as(Message::new("merge-frozen")));
+    }
+    fields
+}
+
+fn followers(model: &Model, leader: &StoreFrame) -> PeerList {
+    // The frame keeps the progress of removed members, and has none for silent ones.
+    let mut stores = model.voters_seen_by(leader);
+    stores.extend(leader.progress.iter().map(|(id, ..)| *id).filter(|id| model.is_member(*id)));
+    stores.sort();
+    stores.dedup();
+    stores.retain(|store| *store != leader.id);
+    PeerList {
+        kind: PeerListKind::Followers,
+        heading: Message::new("heading-followers"),
+        quorum: describe_quorum(model, leader, "progress-quorum"),
+        peers: stores.into_iter().map(|store| follower_status(model, leader, store)).collect(),
+    }
+}
+
+fn follower_status(model: &Model, leader: &StoreFrame, store: StoreId) -> PeerStatus {
+    let progress = leader.progress.iter().find(|(id, ..)| *id == store);
+    let matched = progress.map_or(LogIndex::ZERO, |(_, matched, _)| *matched);
+    let silence_us = model.silence_us(leader, store);
+    let status = match silence_us {
+        Some(us) => Message::new("progress-silent")
+            .with("seconds", format!("{}.{}", us / 1_000_000, us / 100_000 % 10)),
+        // A new leader starts with 0 for every follower.
+        None if matched == LogIndex::ZERO => Message::new("progress-unknown"),
+        None => Message::new("progress-match").with("index", matched.to_string()),
+    };
+    PeerStatus { store, status, matched: Some(matched), is_warning: silence_us.is_some() }
+}
+
+fn votes(model: &Model, candidate: &StoreFrame) -> PeerList {
+    let is_pre_vote = candidate.role == Role::PreCandidate;
+    let heading = if is_pre_vote {
+        Message::new("heading-pre-votes").with("term", candidate.term.next().get().to_string())
+    } else {
+        Message::new("heading-votes").with("term", candidate.term.get().to_string())
+    };
+    let vote_status = |store: StoreId| {
+        let vote = candidate.votes.iter().find(|(voter, _)| *voter == store);
+        let is_granted = vote.map(|(_, is_granted)| *is_granted);
+        let key = match is_granted {
+            _ if store == candidate.id => "vote-self",
+            Some(true) if is_pre_vote => "vote-would-grant",
+            Some(false) if is_pre_vote => "vote-would-refuse",
+            Some(true) => "vote-granted",
+            Some(false) => "vote-refused",
+            None => "vote-silent",
+        };
+        let is_warning = is_granted == Some(false);
+        PeerStatus { store, status: Message::new(key), matched: None, is_warning }
+    };
+    PeerList {
+        kind: PeerListKind::Votes,
+        heading,
+        quorum: describe_quorum(model, candidate, "votes-needed"),
+        peers: model.voters_seen_by(candidate).into_iter().map(vote_status).collect(),
+    }
+}
+
+fn describe_quorum(model: &Model, store: &StoreFrame, key: &'static str) -> Message {
+    if store_state::joint(store).is_some() {
+        return Message::new("joint-majorities");
+    }
+    let voters = model.voters_seen_by(store).len();
+    Message::new(key)
+        .with("quorum", (voters / 2 + 1).to_string())
+        .with("voters", voters.to_string())
+}

@@ -1,0 +1,93 @@
+//! Which tabs the side panel offers, and which one it shows.
+
+use super::Tab;
+use crate::Model;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SidePanelView {
+    pub tabs: Vec<Tab>,
+    /// `None` while the sheet is closed.
+    pub selected: Option<Tab>,
+    /// Whether the panel is a row of tabs that open a sheet, as on a phone or in a lesson.
+    pub is_sheet: bool,
+    pub has_several_regions: bool,
+    pub shows_statistics: bool,
+}
+
+impl SidePanelView {
+    #[must_use]
+    pub fn new(model: &Model) -> Self {
+        let selected = shown_tab(model);
+        Self {
+            tabs: Tab::ALL.into_iter().filter(|tab| is_offered(model, *tab)).collect(),
+            selected,
+            is_sheet: is_sheet(model),
+            has_several_regions: model.frame.as_ref().is_some_and(|frame| frame.regions.len() > 1),
+            shows_statistics: model.details || selected == Some(Tab::Events),
+        }
+    }
+}
+
+/// The tab whose content is visible, or `None` while the sheet is closed.
+#[must_use]
+pub fn shown_tab(model: &Model) -> Option<Tab> {
+    let chosen = model.side_panel.tab.filter(|tab| is_offered(model, *tab));
+    if chosen.is_some() || is_sheet(model) {
+        chosen
+    } else if is_offered(model, Tab::Start) {
+        Some(Tab::Start)
+    } else {
+        Some(Tab::Store)
+    }
+}
+
+fn is_sheet(model: &Model) -> bool {
+    model.window.small || model.has_side_panel()
+}
+
+fn is_offered(model: &Model, tab: Tab) -> bool {
+    match tab {
+        Tab::Start => model.shows_welcome(),
+        // Wider layouts always show the logs.
+        Tab::Logs => model.window.small,
+        Tab::Checks => model.side_panel.tab == Some(Tab::Checks) || has_report(model),
+        Tab::Store | Tab::Disk | Tab::Client | Tab::Events => true,
+    }
+}
+
+fn has_report(model: &Model) -> bool {
+    model.findings.violation.is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn guide_is_the_default_tab_until_dismissed() {
+        let mut model = Model { welcome: true, ..Model::default() };
+        assert_eq!(shown_tab(&model), Some(Tab::Start));
+        model.side_panel.open(Tab::Start);
+        model.welcome = false;
+        assert_eq!(shown_tab(&model), Some(Tab::Store));
+    }
+
+    #[test]
+    fn logs_are_a_tab_only_on_a_phone() {
+        let mut model = Model::default();
+        model.window.small = true;
+        assert_eq!(shown_tab(&model), None);
+        model.side_panel.open(Tab::Logs);
+        assert_eq!(shown_tab(&model), Some(Tab::Logs));
+        model.window.small = false;
+        assert_eq!(shown_tab(&model), Some(Tab::Store));
+    }
+
+    #[test]
+    fn checks_tab_appears_when_opened() {
+        let mut model = Model::default();
+        assert!(!SidePanelView::new(&model).tabs.contains(&Tab::Checks));
+        model.side_panel.open(Tab::Checks);
+        assert!(SidePanelView::new(&model).tabs.contains(&Tab::Checks));
+    }
+}
