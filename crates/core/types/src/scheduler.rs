@@ -173,7 +173,12 @@ pub enum FromScheduler {
     RegionUnknown { region: RegionId, stores: Vec<StoreId> },
     /// The recipient's peer of `region` has replaced the peer `old_peer` of `old_region` in an
     /// unsafe recovery, and must notify it. The conductor sends this, with or without a scheduler.
-    NotifySuperseded { region: RegionId, old_region: RegionId, old_peer: PeerMeta },
+    NotifySuperseded {
+        region: RegionId,
+        old_region: RegionId,
+        old_generation: u64,
+        old_peer: PeerMeta,
+    },
 }
 
 /// One step of an operator, executed by the region's leader.

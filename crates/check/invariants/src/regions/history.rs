@@ -20,8 +20,15 @@ pub(crate) struct RegionHistory {
     members: SortedMap<(RegionId, EpochCounter), (SortedSet<PeerId>, ConfState)>,
     /// For each peer that was removed from a store, the region's epoch at that time.
     removed_at: SortedMap<(StoreId, RegionId), RegionEpoch>,
-    /// The region and store that each peer ID belongs to.
-    peer_locations: SortedMap<PeerId, (RegionId, StoreId)>,
+    /// Where each peer ID was first seen.
+    peer_locations: SortedMap<PeerId, PeerLocation>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct PeerLocation {
+    region: RegionId,
+    generation: u64,
+    store: StoreId,
 }
 
 fn store_ids(region: &Region) -> SortedSet<StoreId> {
@@ -157,9 +164,12 @@ impl RegionHistory {
     /// M8: a peer ID is never reused for another region or store.
     fn check_peer_ids_not_reused(&mut self, region: &Region) -> CheckResult {
         for peer in &region.peers {
-            let location = (region.id, peer.store);
+            let generation = region.epoch.generation;
+            let location = PeerLocation { region: region.id, generation, store: peer.store };
             let known = *self.peer_locations.entry(peer.id).or_insert(location);
-            if known != location {
+            // A recovery cannot allocate IDs, so its regions may share those of their survivors.
+            let may_share = known.generation > 0 || generation > 0;
+            if known.store != peer.store || (known.region != region.id && !may_share) {
                 let message = format!("{} is {location:?}, but was {known:?}", peer.id);
                 return Err(region_failure(Invariant::RemovalPermanent, message));
             }

@@ -91,8 +91,14 @@ impl Store {
             FromScheduler::RegionUnknown { region, stores } => {
                 self.probe_stores(*region, stores, output)
             }
-            FromScheduler::NotifySuperseded { region, old_region, old_peer } => {
-                self.notify_superseded_peer(*region, *old_region, *old_peer, output);
+            FromScheduler::NotifySuperseded { region, old_region, old_generation, old_peer } => {
+                self.notify_superseded_peer(
+                    *region,
+                    *old_region,
+                    *old_generation,
+                    *old_peer,
+                    output,
+                );
                 Ok(())
             }
         }

@@ -13,7 +13,7 @@ use types::{
     view::FactBody,
 };
 
-use super::{Store, lifecycle::Removal, route::send_tombstone};
+use super::{Store, lifecycle::Removal, route::send_superseded_notice};
 use crate::{
     apply, boot,
     data::Data,
@@ -44,7 +44,7 @@ impl Store {
     }
 
     /// Returns one plan for each local peer that `plan` replaces, or `None` if one is not ready. A
-    /// region outside the source's range is the other side of a merge, and has its own peer.
+    /// region outside the source's range, such as the other side of a merge, has its own peer.
     fn divide_plan(&self, plan: &RecoveryPlan) -> Option<Vec<RecoveryPlan>> {
         let ready = |id| {
             let peer = self.peers.get(&id).filter(|peer| !peer.is_blocked());
@@ -56,7 +56,8 @@ impl Store {
             if plan.source.covers(region) {
                 parts[0].regions.push(region.clone());
             } else {
-                let source = ready(region.id).filter(|local| local.covers(region))?;
+                let mut locals = self.peers.keys().filter_map(|id| ready(*id));
+                let source = locals.find(|local| local.covers(region))?;
                 parts.push(RecoveryPlan { source, regions: vec![region.clone()] });
             }
         }
@@ -158,12 +159,13 @@ impl Store {
         };
         match message.epoch.generation.cmp(&peer.region.epoch.generation) {
             Ordering::Less => {
-                if let Some(epoch) = superseding_epoch(peer) {
-                    send_tombstone(message, epoch, LogPosition::default(), output);
+                if can_supersede(peer) {
+                    send_superseded_notice(message, &peer.region, output);
                 }
                 return Err(Refused::Tombstone);
             }
             Ordering::Equal => {}
+            Ordering::Greater if may_have_last_copy(peer, message) => return Err(Refused::Overlap),
             Ordering::Greater => self.destroy_superseded_peer(message.region, output),
         }
         Ok(())
@@ -175,15 +177,17 @@ impl Store {
         &self,
         region: RegionId,
         old_region: RegionId,
+        old_generation: u64,
         old_peer: PeerMeta,
         output: &mut Output,
     ) {
         if let Some(peer) = self.peers.get(&region)
-            && let Some(epoch) = superseding_epoch(peer)
+            && can_supersede(peer)
         {
             output.messages.push(StoreMessage {
                 region: old_region,
-                epoch,
+                // This cannot destroy a peer that has replaced the recipient in the meantime.
+                epoch: RegionEpoch::start_of_generation(old_generation.saturating_add(1)),
                 from: peer.meta,
                 to: old_peer,
                 range: None,
@@ -193,13 +197,23 @@ impl Store {
     }
 }
 
-/// The epoch of a tombstone message from `peer` to an older generation, or `None` if `peer` has no
-/// data on disk yet. An older replica may then have the only copy, and must be kept.
-fn superseding_epoch(peer: &Peer) -> Option<RegionEpoch> {
-    let has_data = peer.is_initialized() && !peer.is_recovering;
-    // The lowest epoch of the generation cannot destroy the peer that replaces the recipient, which
-    // may have the same ID.
-    has_data.then_some(RegionEpoch::start_of_generation(peer.region.epoch.generation))
+/// Whether `peer` has data on disk. Until then, an older replica may have the only copy.
+fn can_supersede(peer: &Peer) -> bool {
+    peer.is_initialized() && !peer.is_recovering
+}
+
+/// Whether `peer` may have keys that the sender of `message`, from a newer generation, lacks. Their
+/// other copies may be lost, which only the conductor can rule out. Its notices have no range.
+fn may_have_last_copy(peer: &Peer, message: &StoreMessage) -> bool {
+    let Some(local) = peer.owned_region() else {
+        return false;
+    };
+    match &message.range {
+        Some((start, end)) => {
+            !Region { start: start.clone(), end: end.clone(), ..local.clone() }.covers(local)
+        }
+        None => !matches!(message.body, PeerMessage::Tombstone { .. }),
+    }
 }
 
 /// Applies the survivor's remaining entries to a copy of its state, whether or not they are

@@ -11,7 +11,7 @@ use types::{
     io::{Output, Stop},
     merge::MergeMessage,
     raft::{EntryKind, LogPosition, Message, MessageBody, MessageKind},
-    store::{ChangeContext, PeerMessage, PeerMeta, RegionEpoch, StoreMessage},
+    store::{ChangeContext, PeerMessage, PeerMeta, Region, RegionEpoch, StoreMessage},
     view::FIRST_TERM,
 };
 
@@ -318,18 +318,34 @@ fn send_notice(
     notice: PeerMessage,
     output: &mut Output,
 ) {
-    let PeerMessage::Raft(inner) = &message.body else {
-        return;
-    };
-    let needs_notice = matches!(
-        inner.body,
-        MessageBody::RequestVote { .. }
-            | MessageBody::PreVote { .. }
-            | MessageBody::Append { .. }
-            | MessageBody::Heartbeat { .. }
-    );
-    if needs_notice {
+    if needs_notice(message) {
         output.messages.push(build_response(message, epoch, notice));
+    }
+}
+
+/// Whether the sender of `message` is requesting a vote or acting as leader.
+fn needs_notice(message: &StoreMessage) -> bool {
+    matches!(
+        message.body.raft().map(|inner| &inner.body),
+        Some(
+            MessageBody::RequestVote { .. }
+                | MessageBody::PreVote { .. }
+                | MessageBody::Append { .. }
+                | MessageBody::Heartbeat { .. }
+        )
+    )
+}
+
+/// Notifies the sender of `message`, which is from an older generation, that `region` has replaced
+/// its keys in the range of that region.
+pub(super) fn send_superseded_notice(message: &StoreMessage, region: &Region, output: &mut Output) {
+    if needs_notice(message) {
+        // The lowest epoch of the generation cannot destroy the peer that replaces the recipient,
+        // which may have the same ID.
+        let epoch = RegionEpoch::start_of_generation(region.epoch.generation);
+        let notice = PeerMessage::Tombstone { committed: LogPosition::default() };
+        let range = Some((region.start.clone(), region.end.clone()));
+        output.messages.push(StoreMessage { range, ..build_response(message, epoch, notice) });
     }
 }
 

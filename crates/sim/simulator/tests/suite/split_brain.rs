@@ -1,7 +1,7 @@
 //! After a recovery and healing, each key has one group, and its last copy is never deleted.
 
 use types::{
-    action::{Action, Identity, Misuse},
+    action::{Action, ActionOutcome, Identity, Misuse},
     admin::AdminState,
     id::{RegionId, StoreId},
     scheduler::OperatorStep,
@@ -201,4 +201,89 @@ fn part_of_an_undecided_recovery_is_not_recovered_again() {
     sim.reload();
     sim.run_ms(500);
     assert_eq!(sim.act(Action::Recover { region: R1 }), Err(Misuse::Recovering { region: R1 }));
+}
+
+/// Recovers the first region on the first of four stores, splits it at `m`, and loses the right
+/// half with the fourth store. The second and third stores are down, with their old replicas.
+fn lose_right_half() -> (Sim, Vec<StoreId>, RegionId) {
+    let (mut sim, mut stores) = cluster(3, false);
+    write(&mut sim, "x", "1");
+    sim.run_ms(200);
+    crash_all(&mut sim, &stores[1..]);
+    recover(&mut sim, R1);
+    send_admin_command(&mut sim, stores[0], split_command("m"));
+    sim.run_ms(1_000);
+    let right = frame(&mut sim).regions[1].region.id;
+    stores.push(move_to_new_store(&mut sim, right, stores[0]));
+    wipe(&mut sim, stores[3], Identity::New);
+    (sim, stores, right)
+}
+
+/// Adds a store, and makes it the only voter of `region`.
+fn move_to_new_store(sim: &mut Sim, region: RegionId, leader: StoreId) -> StoreId {
+    let Ok(ActionOutcome::StoreAssigned(store)) = sim.act(Action::AddStore) else {
+        panic!("no store was added");
+    };
+    sim.run_ms(200);
+    let command = AdminCommand::ChangeVoters { voters: vec![store] };
+    act(sim, Action::Admin { store: leader, request: AdminRequest { region, command } });
+    sim.run_ms(5_000);
+    let regions = frame(sim).regions;
+    let moved = regions.iter().find(|shown| shown.region.id == region).expect("no region");
+    assert_eq!((moved.region.peers.len(), moved.leader), (1, Some(store)));
+    store
+}
+
+fn assert_both_halves_are_served(sim: &mut Sim) {
+    sim.run_ms(5_000);
+    assert_one_group_per_key(sim);
+    for key in ["a", "x"] {
+        assert_eq!(read(sim, key).as_deref(), Some("1"), "{key}");
+        write(sim, key, "2");
+    }
+    assert_checks_pass(sim);
+}
+
+#[test]
+fn lost_right_half_is_rebuilt_beside_the_left_half() {
+    for reloads in [false, true] {
+        let (mut sim, stores, right) = lose_right_half();
+        isolate(&mut sim, &stores[..1]);
+        start_all(&mut sim, &stores[1..3]);
+        recover(&mut sim, right);
+        if reloads {
+            sim.reload();
+        }
+        act(&mut sim, Action::Heal);
+        assert_both_halves_are_served(&mut sim);
+    }
+}
+
+#[test]
+fn left_half_does_not_destroy_the_last_copy_of_the_right_half() {
+    let (mut sim, stores, right) = lose_right_half();
+    start_all(&mut sim, &stores[1..3]);
+    assert_eq!([region_count(&mut sim, stores[1]), region_count(&mut sim, stores[2])], [1, 1]);
+    let outage = frame(&mut sim).recovery.outages.pop().expect("no outage");
+    assert!(outage.region == right && outage.survivor.is_some(), "{outage:?}");
+    recover(&mut sim, right);
+    assert_both_halves_are_served(&mut sim);
+}
+
+#[test]
+fn survivor_keeps_a_missed_half_that_has_moved_away() {
+    let (mut sim, stores) = cluster(3, false);
+    write(&mut sim, "x", "1");
+    sim.run_ms(200);
+    crash(&mut sim, stores[2]);
+    send_admin_command(&mut sim, stores[0], split_command("m"));
+    sim.run_ms(2_000);
+    let right = frame(&mut sim).regions.remove(1);
+    let owner = move_to_new_store(&mut sim, right.region.id, right.leader.expect("no leader"));
+    for store in [stores[0], stores[1], owner] {
+        wipe(&mut sim, store, Identity::New);
+    }
+    start_all(&mut sim, &stores[2..]);
+    recover(&mut sim, R1);
+    assert_both_halves_are_served(&mut sim);
 }

@@ -111,11 +111,13 @@ impl Conductor {
         // A merge that the survivor has missed is undone.
         let mut regions = vec![Region { start: best.region.start.clone(), ..region.clone() }];
         let others = self.projection.current_regions().into_iter();
-        regions.extend(
-            others
-                .filter(|other| other.id != region.id && self.has_only_copy(best, other))
-                .cloned(),
-        );
+        for other in others.filter(|other| other.id != region.id && self.has_only_copy(best, other))
+        {
+            // A recovery cannot allocate IDs, but a peer's ID has to be unique only in its group.
+            let is_member = other.peer_on(best.store()).is_some();
+            let peers = if is_member { &other.peers } else { &region.peers };
+            regions.push(Region { peers: peers.clone(), ..other.clone() });
+        }
         regions.extend(self.projection.merge_partners(region.id, best.store()));
         for forced in &mut regions {
             forced.peers.retain(|peer| members.iter().any(|member| member.store() == peer.store));
@@ -127,9 +129,8 @@ impl Conductor {
     /// Whether `survivor` has missed the split that created `region`, and no other running store
     /// has the data of that region.
     fn has_only_copy(&self, survivor: Replica<'_>, region: &Region) -> bool {
-        let has_missed_split = survivor.region.covers(region)
-            && survivor.generation() == region.epoch.generation
-            && region.peer_on(survivor.store()).is_some();
+        let has_missed_split =
+            survivor.region.covers(region) && survivor.generation() == region.epoch.generation;
         has_missed_split
             && self.running_members(region.id).is_empty()
             && !self.is_recovering(region)
@@ -151,6 +152,7 @@ impl Conductor {
                         .any(|other| other.region.id == id && other.frame.peer == Some(peer.id))
                 });
             }
+            self.replace_taken_ids(&mut regions, &old)?;
             let plan = RecoveryPlan { source: source.region.clone(), regions };
             Some(PlannedRecovery { survivor: source.store(), plan })
         })
@@ -186,16 +188,28 @@ impl Conductor {
             end: adjacent.last()?.end.clone(),
             ..lost.clone()
         };
-        let regions: Vec<Region> = local
+        let overlapping = local.iter().filter(|region| region.overlaps(&range));
+        Some(overlapping.map(|region| clip(region, &range)).collect())
+    }
+
+    /// Gives the ID of a lost region to each of the rebuilt `regions` whose old ID is still in use,
+    /// as it is by the left half of a split. Returns `None` if there are too few such IDs.
+    fn replace_taken_ids(&self, regions: &mut [Region], old: &[Replica<'_>]) -> Option<()> {
+        let (lost, kept): (Vec<&Region>, Vec<&Region>) = self
+            .projection
+            .current_regions()
+            .into_iter()
+            .partition(|current| regions.iter().any(|region| region.overlaps(current)));
+        let mut spare_ids = lost
             .iter()
-            .filter(|region| region.overlaps(&range))
-            .map(|region| clip(region, &range))
-            .collect();
-        let is_id_taken = current
-            .iter()
-            .filter(|other| !other.overlaps(&range))
-            .any(|other| regions.iter().any(|region| region.id == other.id));
-        (!is_id_taken).then_some(regions)
+            .map(|region| region.id)
+            .filter(|id| old.iter().all(|replica| replica.region.id != *id));
+        for region in regions {
+            if kept.iter().any(|other| other.id == region.id) {
+                region.id = spare_ids.next()?;
+            }
+        }
+        Some(())
     }
 
     /// Whether `plan` replaces only part of a region that a crashed store may have recovered. If

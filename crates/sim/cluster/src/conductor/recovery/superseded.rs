@@ -79,22 +79,31 @@ impl Conductor {
         })
     }
 
-    /// One notice from each running replica of the region that has replaced `old`.
+    /// One notice from each running replica of the regions that have taken over keys of `old`.
     fn notices_for(&self, old: Replica<'_>) -> Vec<Notice> {
         let (Some(successor), Some(old_peer)) =
             (self.projection.successor_of(old), old.region.peer_on(old.store()))
         else {
             return Vec::new();
         };
-        let message = FromScheduler::NotifySuperseded {
-            region: successor.id,
-            old_region: old.region.id,
-            old_peer,
-        };
-        self.projection
-            .survivors(successor.id, &|store| self.is_up(store) && store != old.store())
+        let mut regions = self.projection.current_regions();
+        regions.retain(|region| {
+            let is_newer = region.epoch.generation > old.generation();
+            region.id == successor.id || (is_newer && region.overlaps(old.region))
+        });
+        let can_send = |store| self.is_up(store) && store != old.store();
+        regions
             .into_iter()
-            .map(|replica| Notice { sender: replica.store(), message: message.clone() })
+            .flat_map(|region| self.projection.survivors(region.id, &can_send))
+            .map(|replica| Notice {
+                sender: replica.store(),
+                message: FromScheduler::NotifySuperseded {
+                    region: replica.region.id,
+                    old_region: old.region.id,
+                    old_generation: old.generation(),
+                    old_peer,
+                },
+            })
             .collect()
     }
 }
