@@ -35,6 +35,7 @@ fn boot_config(store: StoreId) -> BootConfig {
         },
         options: Settings::default().store_options(),
         scheduler: Settings::default().scheduler_options(),
+        has_consecutive_region_ids: false,
         rules: None,
     }
 }

@@ -58,6 +58,7 @@
 //!     },
 //!     options: Settings::default().store_options(),
 //!     scheduler: Settings::default().scheduler_options(),
+//!     has_consecutive_region_ids: false,
 //!     rules: None,
 //! };
 //!

@@ -17,6 +17,7 @@ use crate::{
     operators::Operators,
     patrol::PatrolTimers,
     region::RegionInfo,
+    region_ids::RegionIds,
     rng::Rng,
     rows::{self, LoadedRows},
     rules::{CORRECT, RuleRegistry, Rules},
@@ -89,6 +90,9 @@ impl Scheduler {
             last_seen_at: now,
             cluster: Cluster::default(),
             ids: Ids::starting_at(1),
+            region_ids: config
+                .has_consecutive_region_ids
+                .then(|| RegionIds::starting_at(config.first_region.id.next())),
             operators: Operators::default(),
             orphan_peers: SortedMap::new(),
             split_parents: SortedMap::new(),
@@ -125,7 +129,7 @@ impl Scheduler {
     }
 
     fn load_image(&mut self, config: &BootConfig, image: &DiskImage) -> Result<(), Stop> {
-        let LoadedRows { ident, ids, stores, regions } = rows::decode_image(image)?;
+        let LoadedRows { ident, ids, next_region, stores, regions } = rows::decode_image(image)?;
         let ident = ident.ok_or_else(|| Stop::CorruptRow {
             table: Table::Meta,
             reason: "the store ident row is missing".to_owned(),
@@ -138,6 +142,9 @@ impl Scheduler {
         // Skip the rest of the reserved block, because there is no record of which of its IDs were
         // allocated.
         self.ids = Ids::starting_at(ids.reserved_to);
+        if let Some(next) = next_region {
+            self.region_ids = Some(RegionIds::starting_at(next));
+        }
         self.written = store_rows::last_cycle(image)?;
         self.durable = self.written;
         for info in regions {

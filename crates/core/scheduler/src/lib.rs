@@ -43,6 +43,7 @@
 //!     },
 //!     options: Settings::default().store_options(),
 //!     scheduler: SchedulerOptions::default(),
+//!     has_consecutive_region_ids: false,
 //!     rules: None,
 //! };
 //! let (mut disk, mut output) = (MemoryDisk::new(), Output::default());
@@ -84,6 +85,7 @@ pub mod operators;
 pub mod patrol;
 mod refused;
 pub mod region;
+mod region_ids;
 pub mod repair;
 pub mod rng;
 mod rows;

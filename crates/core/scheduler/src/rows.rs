@@ -33,6 +33,7 @@ pub(crate) struct StoreRow {
 pub(crate) struct LoadedRows {
     pub(crate) ident: Option<StoreIdent>,
     pub(crate) ids: Option<IdsRow>,
+    pub(crate) next_region: Option<RegionId>,
     pub(crate) stores: Vec<StoreRow>,
     pub(crate) regions: Vec<RegionInfo>,
 }
@@ -61,6 +62,10 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
             let row: IdsRow = decode_value(bytes)?;
             vec![number_field("reserved_to", row.reserved_to)]
         }
+        SchedulerKey::RegionIds => {
+            let next: RegionId = decode_value(bytes)?;
+            vec![number_field("next_region_id", next.get())]
+        }
         SchedulerKey::Store { .. } => {
             let row: StoreRow = decode_value(bytes)?;
             vec![
@@ -88,6 +93,10 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
 
 pub(crate) fn put_ids_op(reserved_to: u64) -> RowOp {
     put_scheduler_row_op(SchedulerKey::Ids, &IdsRow { reserved_to })
+}
+
+pub(crate) fn put_region_ids_op(next: RegionId) -> RowOp {
+    put_scheduler_row_op(SchedulerKey::RegionIds, &next)
 }
 
 pub(crate) fn put_store_op(row: StoreRow) -> RowOp {
@@ -143,6 +152,7 @@ fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
         (RowKey::LastCycle, _) => {}
         (RowKey::Scheduler(key), Content::Scheduler(bytes)) => match key {
             SchedulerKey::Ids => loaded.ids = Some(decode_value(&bytes)?),
+            SchedulerKey::RegionIds => loaded.next_region = Some(decode_value(&bytes)?),
             SchedulerKey::Store { store } => {
                 let row: StoreRow = decode_value(&bytes)?;
                 check_key_matches(row.store == *store)?;

@@ -30,6 +30,7 @@ use crate::{
     patrol::PatrolTimers,
     refused::Refused,
     region::RegionInfo,
+    region_ids::RegionIds,
     rng::Rng,
     rows::{self, StoreRow},
     rules::{CORRECT, RuleRegistry, Rules},
@@ -61,6 +62,9 @@ pub struct Scheduler {
     pub(crate) last_seen_at: StoreTime,
     pub(crate) cluster: Cluster,
     pub(crate) ids: Ids,
+    /// `None` if regions get their IDs from `ids`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) region_ids: Option<RegionIds>,
     pub(crate) operators: Operators,
     /// Replicas that a canceled operator may have added. When such a replica appears in a region
     /// heartbeat, `remove_orphan_peer` decides whether to remove it.
@@ -196,6 +200,9 @@ impl Scheduler {
         }
         self.durable = cycle;
         self.ids.on_durable();
+        if let Some(region_ids) = &mut self.region_ids {
+            region_ids.on_durable();
+        }
         Ok(())
     }
 
@@ -228,9 +235,7 @@ impl Scheduler {
             }
             ToScheduler::Region(heartbeat) => self.handle_region_heartbeat(from, heartbeat, output),
             ToScheduler::AskSplit { region, key } => {
-                let response = self.handle_ask_split(region, key)?;
-                output.from_scheduler.push((from, response));
-                Ok(())
+                self.handle_ask_split(from, region, key, output)
             }
             ToScheduler::AskPeerIds(change) => self.handle_ask_peer_ids(from, change, output),
             ToScheduler::ValidatePeer { region, epoch, peer } => {
@@ -319,6 +324,9 @@ impl Scheduler {
 
     pub(crate) fn skip_ids_used_by_region(&mut self, region: &Region) {
         self.ids.skip_past(region.id.get());
+        if let Some(region_ids) = &mut self.region_ids {
+            region_ids.skip_past(region.id);
+        }
         for peer in &region.peers {
             self.ids.skip_past(peer.id.get());
             self.ids.skip_past(peer.store.get());
@@ -327,9 +335,11 @@ impl Scheduler {
 
     fn handle_ask_split(
         &mut self,
+        from: StoreId,
         region: &Region,
         key: &bytes::Bytes,
-    ) -> Result<FromScheduler, Refused> {
+        output: &mut Output,
+    ) -> Result<(), Refused> {
         heartbeat::validate_region(region, self.ids.max_id())?;
         let known = self.cluster.map().get(region.id).ok_or(Refused::UnknownRegion)?.epoch();
         let epoch = region.epoch;
@@ -343,17 +353,26 @@ impl Scheduler {
         let peers = region.peers.len() as u64;
         let first = self.ids.allocate(self.table, 1 + peers).ok_or(Refused::NoIds)?;
         let new_peers = (first + 1..=first + peers).map(PeerId::new);
+        let new_region = match &mut self.region_ids {
+            Some(region_ids) => region_ids.allocate(region).ok_or(Refused::NoIds)?,
+            None => RegionId::new(first),
+        };
         if self.split_parents.len() == MAX_PENDING_SPLITS {
             self.split_parents.pop_first();
         }
-        self.split_parents.insert(RegionId::new(first), region.id);
-        Ok(FromScheduler::SplitIds {
+        self.split_parents.insert(new_region, region.id);
+        let response = FromScheduler::SplitIds {
             region: region.id,
             epoch,
             key: key.clone(),
-            new_region: RegionId::new(first),
+            new_region,
             new_peers: new_peers.collect(),
-        })
+        };
+        match &mut self.region_ids {
+            Some(region_ids) => region_ids.hold(new_region, from, response),
+            None => output.from_scheduler.push((from, response)),
+        }
+        Ok(())
     }
 
     fn handle_ask_peer_ids(
@@ -500,6 +519,7 @@ impl Scheduler {
     /// Adds the next disk write, the next wake-up time and any operator responses to `output`.
     pub(crate) fn finish_output(&mut self, first: Vec<RowOp>, output: &mut Output) {
         output.write = self.build_next_write(first).map(Arc::new);
+        output.from_scheduler.extend(self.region_ids.iter_mut().flat_map(RegionIds::release));
         output.wake_at = self.wake_at();
         output.admin_replies.extend(self.operators.take_replies());
     }
@@ -512,6 +532,8 @@ impl Scheduler {
         }
         let mut ops = first;
         ops.extend(self.ids.reserve_next_block().map(rows::put_ids_op));
+        let next_region = self.region_ids.as_mut().and_then(RegionIds::start_write);
+        ops.extend(next_region.map(rows::put_region_ids_op));
         for id in std::mem::take(&mut self.changed_regions) {
             let info = self.cluster.map().get(id);
             ops.push(info.map_or_else(|| rows::delete_region_op(id), rows::put_region_op));

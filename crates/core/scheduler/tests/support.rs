@@ -83,6 +83,7 @@ pub(crate) fn config(scheduler: SchedulerOptions) -> BootConfig {
         first_region: first_region(),
         options: settings.store_options(),
         scheduler,
+        has_consecutive_region_ids: false,
         rules: None,
     }
 }

@@ -109,6 +109,8 @@ pub enum SchedulerKey {
     Store { store: StoreId },
     /// A region known to the scheduler.
     Region { region: RegionId },
+    /// The next region ID, if regions are numbered consecutively.
+    RegionIds,
 }
 
 impl RowKey {

@@ -4,8 +4,19 @@
 //! store reports, and the in-flight messages from its event queue. The UI must not render any time
 //! later than the newest frame.
 
+mod actors;
+mod damage;
+mod quorum;
+mod summary;
+
 use serde::{Deserialize, Serialize};
 
+pub use self::{
+    actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
+    damage::{Damage, Incident, IncidentKind},
+    quorum::{Quorum, Tally},
+    summary::EntrySummary,
+};
 use crate::{
     action::{Action, CrashMoment, OperationId},
     admin::AdminOperation,
@@ -76,6 +87,11 @@ pub struct Frame {
     /// frames, and so never appear in `messages`.
     pub arrived: Vec<MessageFrame>,
     pub recovery: RecoveryFrame,
+    /// The UI client's requests and replies that are in flight.
+    pub client_messages: Vec<ClientMessage>,
+    /// The scheduler's most recent commands, oldest first.
+    pub scheduler_commands: Vec<SchedulerCommand>,
+    pub damage: Damage,
 }
 
 /// How long a lost message stays in [`Frame::lost`], in microseconds of virtual time.
@@ -90,13 +106,20 @@ pub const MAX_FRAME_FACTS: usize = 256;
 pub const MAX_FRAME_ENTRIES: usize = 32;
 
 /// How fast virtual time advances relative to real time. The conductor has no wall clock, so its
-/// caller sets these values.
+/// caller sets these values, except for `auto_permille` and `next_event`.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pace {
     /// Whether the cluster is running, as opposed to paused.
     pub running: bool,
-    /// The requested speed, in thousandths of real time, from 10 to 10,000.
+    /// Whether the speed follows `auto_permille`.
+    pub is_auto: bool,
+    /// The requested speed, in thousandths of real time.
     pub requested_permille: u32,
+    /// The speed at which a viewer can follow what the cluster is doing now, in thousandths of real
+    /// time. It holds until `next_event`.
+    pub auto_permille: u32,
+    /// When the next event is due.
+    pub next_event: Option<VirtualTime>,
     /// The speed achieved over the last second, in thousandths of real time.
     pub actual_permille: u32,
     /// Real milliseconds since the conductor started.
@@ -148,6 +171,8 @@ pub struct RegionFrame {
     pub learners: Vec<PeerId>,
     /// The old and new voters, or `None` outside joint consensus.
     pub joint: Option<JointVoters>,
+    /// Whether the region rejects requests until its merge commits or is rolled back.
+    pub is_frozen: bool,
 }
 
 /// The state of a store, including the Raft state of its peer in the region that the UI displays.
@@ -165,6 +190,11 @@ pub struct StoreFrame {
     pub rules_in_force: Option<String>,
     /// The store's peer of the displayed region, if any.
     pub peer: Option<PeerId>,
+    /// The generation of that peer. It is lower than the region's if an unsafe recovery has
+    /// replaced the peer.
+    pub generation: u64,
+    /// Whether the peer is frozen as the source of a merge.
+    pub is_frozen: bool,
     /// The number of regions with a peer on this store.
     pub regions: u64,
     /// The regions with a peer on this store, sorted by ID, each with that peer's role.
@@ -190,6 +220,8 @@ pub struct StoreFrame {
     pub flushed: LogIndex,
     /// The newest log entries, oldest first; at most [`MAX_FRAME_ENTRIES`].
     pub entries: Vec<EntryBrief>,
+    /// The commands of `entries`, by index. An entry is missing until a store begins to write it.
+    pub summaries: Vec<(LogIndex, EntrySummary)>,
     /// The election timer's start time and deadline, or `None` if it is not running.
     pub timer: Option<(VirtualTime, VirtualTime)>,
     /// For a candidate: the voters that responded, and whether each granted its vote.

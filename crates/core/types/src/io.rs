@@ -29,6 +29,9 @@ pub struct BootConfig {
     pub first_region: Region,
     pub options: StoreOptions,
     pub scheduler: SchedulerOptions,
+    /// Whether the scheduler numbers regions consecutively. Otherwise, as in TinyKV, regions and
+    /// peers share one counter.
+    pub has_consecutive_region_ids: bool,
     /// The name of the injected bug, or `None` if no bug is injected.
     pub rules: Option<String>,
 }

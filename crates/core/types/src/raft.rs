@@ -130,6 +130,9 @@ pub enum Preset {
     Mit6824,
     /// etcd: pre-vote, check quorum and ReadIndex reads.
     Etcd,
+    /// TinyKV's variant with the paper's start: term 0, an empty log, and regions that are numbered
+    /// consecutively.
+    Raft,
 }
 
 /// The options in which Raft variants differ. Each option has a setting of the same name, which
@@ -163,7 +166,10 @@ pub struct Dialect {
 }
 
 impl Preset {
-    pub const ALL: [Self; 3] = [Self::TinyKv, Self::Mit6824, Self::Etcd];
+    /// All presets, in the order of the values of the `preset` setting.
+    pub const ALL: [Self; 4] = [Self::TinyKv, Self::Mit6824, Self::Etcd, Self::Raft];
+    /// The presets whose protocols differ. [`Preset::Raft`] only starts differently from TinyKV.
+    pub const PROTOCOLS: [Self; 3] = [Self::TinyKv, Self::Mit6824, Self::Etcd];
 
     /// The options that this preset selects. Settings can override each of them.
     #[must_use]
@@ -178,7 +184,7 @@ impl Preset {
             step_down_on_removal: is_etcd,
             fixed_membership: is_mit,
             own_compaction: is_mit,
-            empty_log_at_start: is_mit || is_etcd,
+            empty_log_at_start: !matches!(self, Self::TinyKv),
         }
     }
 
@@ -189,6 +195,7 @@ impl Preset {
             Self::TinyKv => "tinykv",
             Self::Mit6824 => "mit6824",
             Self::Etcd => "etcd",
+            Self::Raft => "raft",
         }
     }
 }

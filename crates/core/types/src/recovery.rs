@@ -76,7 +76,7 @@ pub struct RecoveryFrame {
     pub corrupt: Vec<StoreId>,
     /// Each store that is down, with each region that can never form a quorum without its disk.
     pub critical: Vec<(StoreId, RegionId)>,
-    /// The most recent recoveries since the cluster was opened, oldest first.
+    /// The most recent recoveries, oldest first.
     pub reports: Vec<RecoveryReport>,
 }
 

@@ -7,12 +7,14 @@
 mod actions;
 mod admin;
 mod buffer_pool;
+mod damage;
 mod frames;
 mod lateness;
 mod machines;
 mod manual_clients;
 mod merge;
 mod messages;
+mod pace;
 mod planned_crash;
 mod recovery;
 mod rounds;
@@ -25,9 +27,10 @@ use types::{
     admin::AdminState,
     codec,
     event::EventId,
-    frame::OperationState,
+    frame::{Incident, OperationState},
     id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::{BootConfig, Output},
+    raft::Preset,
     settings::Settings,
     sorted::{SortedMap, SortedSet},
     store::{PeerMeta, Region, RegionEpoch},
@@ -42,7 +45,7 @@ use crate::{
     id_allocator::IdAllocator,
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
-    projection::Projection,
+    projection::{Actors, Projection},
     queue::{Event, Queue, ceil_ms},
     recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
     recovery::RecoveryTracker,
@@ -109,6 +112,10 @@ pub struct Conductor {
     recorder: Option<Recorder>,
     #[serde(skip)]
     projection: Projection,
+    #[serde(skip)]
+    actors: Actors,
+    #[serde(skip)]
+    incidents: Vec<Incident>,
     #[serde(skip)]
     admin: AdminTracker,
     #[serde(skip)]
@@ -188,8 +195,14 @@ impl Conductor {
             effects: Vec::new(),
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
+            actors: Actors::default(),
+            incidents: saved.damage.incidents.clone(),
             admin: AdminTracker::resume(saved.pending_admin.clone(), saved.now),
-            recovery: RecoveryTracker::new(segment, saved.regions.recoveries.clone()),
+            recovery: RecoveryTracker::new(
+                segment,
+                saved.regions.recoveries.clone(),
+                &saved.damage,
+            ),
             history: History::default(),
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
@@ -301,6 +314,7 @@ impl Conductor {
                 self.projection.merge_attempts(),
                 self.recovery.started.iter().cloned(),
             ),
+            damage: self.saved_damage(),
         }
     }
 
@@ -505,6 +519,7 @@ impl Conductor {
             first_region: self.region.clone(),
             options: self.settings.store_options(),
             scheduler: self.settings.scheduler_options(),
+            has_consecutive_region_ids: self.settings.preset == Preset::Raft,
             rules: self.slots[&store].rules.clone(),
         }
     }
@@ -559,6 +574,9 @@ impl Conductor {
             self.projection.check_stop_event(Until { store, ..UntilEvent::Operation.anywhere() });
         }
         self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
+        if id == UI_CLIENT {
+            self.track_client_messages();
+        }
         Some(result)
     }
 }

@@ -52,7 +52,8 @@ pub use crate::recording::{
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{
-    SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedRegions, SavedStore,
+    SAVED_VERSION, SavedCluster, SavedDamage, SavedError, SavedProcessState, SavedRegions,
+    SavedStore,
 };
 pub use crate::workload::{
     ClientLoop, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,

@@ -3,9 +3,13 @@
 //! The view is excluded from the state hash. It affects the simulation only through unsafe
 //! recoveries, which the conductor plans and completes from it.
 
+mod actors;
+mod commands;
 mod generations;
 mod merge;
 mod quorum;
+mod rows;
+mod waiting;
 
 use std::collections::VecDeque;
 
@@ -22,13 +26,14 @@ use types::{
     raft::{ConfState, EntryBrief, LogIndex, LogPosition, RaftFact, Role, Term, VoteVerdict},
     scheduler::RegionHeartbeat,
     sorted::{SortedMap, SortedSet},
-    store::Region,
+    store::{Region, RegionEpoch},
     time::{StoreClock, VirtualTime},
     until::{Occurrence, Until, UntilEvent},
-    view::{Fact, FactBody},
+    view::{Fact, FactBody, RegionChange},
 };
 
-pub(crate) use self::{merge::MergeAttempt, quorum::Replica};
+use self::commands::LogTail;
+pub(crate) use self::{actors::Actors, merge::MergeAttempt, quorum::Replica};
 use crate::saved::{SavedRegion, SavedRegions};
 
 /// A second of virtual time, in microseconds.
@@ -51,6 +56,9 @@ pub(crate) struct Projection {
     recovered: Vec<Region>,
     /// Each region's last attempt to merge into its right neighbor.
     merges: SortedMap<RegionId, MergeAttempt>,
+    /// The epochs at which regions were frozen by `PrepareMerge`.
+    frozen: SortedSet<(RegionId, RegionEpoch)>,
+    logs: SortedMap<(RegionId, StoreId), LogTail>,
     /// The stores that have started since the cluster was opened, so that their peers are known.
     started_stores: SortedSet<StoreId>,
     /// For each store, the times at which its writes became durable during the last second.
@@ -267,6 +275,7 @@ impl Projection {
                 size: view.size,
                 learners: view.learners.clone(),
                 joint: view.joint.clone(),
+                is_frozen: self.is_frozen(&view.region),
             }
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
@@ -292,8 +301,13 @@ impl Projection {
             }
             _ => false,
         };
-        if let FactBody::RulesChanged { name } = &fact.body {
-            self.rules.insert(store, name.clone());
+        match &fact.body {
+            FactBody::RulesChanged { name } => drop(self.rules.insert(store, name.clone())),
+            FactBody::RegionChanged { region, by: RegionChange::PrepareMerge, .. } => {
+                self.on_frozen(region);
+            }
+            FactBody::PeerRemoved { .. } => drop(self.logs.remove(&(fact.region, store))),
+            _ => {}
         }
         if let Some(view) = self.regions.get_mut(&fact.region) {
             view.update_members(store, &fact.body, is_newest);
@@ -494,6 +508,10 @@ impl Projection {
         let mut frame =
             entry.map_or_else(|| empty_store_frame(store), |entry| trimmed_frame(&entry.frame));
         frame.members = entry.and_then(|entry| entry.members(&self.store_of));
+        if let Some(region) = entry.and_then(|entry| entry.region.as_ref()) {
+            frame.is_frozen = self.is_frozen(region);
+            frame.summaries = self.summaries(region.id, &frame);
+        }
         if let Some(instants) = self.durable_at.get_mut(&store) {
             drop_times_older_than_one_second(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
@@ -525,6 +543,7 @@ impl Projection {
         for view in self.regions.values_mut() {
             view.peers.remove(&store);
         }
+        self.logs.retain(|(_, owner), _| *owner != store);
         self.durable_at.remove(&store);
         self.rules.remove(&store);
     }
@@ -553,6 +572,7 @@ fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
         votes: frame.votes.clone(),
         progress: frame.progress.clone(),
         received_at: frame.received_at.clone(),
+        summaries: Vec::new(),
         roles: Vec::new(),
         members: None,
         status: frame.status.clone(),
@@ -632,15 +652,16 @@ impl PeerProjection {
             FactBody::Started {
                 incarnation,
                 peer,
+                region,
                 hard_state,
                 truncated,
                 entries,
                 applied,
-                ..
             } => {
                 *frame = empty_store_frame(frame.id);
                 self.members = None;
                 frame.peer = Some(*peer);
+                frame.generation = region.epoch.generation;
                 frame.incarnation = *incarnation;
                 frame.term = hard_state.term;
                 frame.vote = hard_state.vote.and_then(|peer| store_of.get(&peer).copied());

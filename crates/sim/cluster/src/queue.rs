@@ -256,6 +256,11 @@ impl Queue {
             .collect()
     }
 
+    /// All events with their due times, in order.
+    pub(crate) fn schedule(&self) -> impl Iterator<Item = (VirtualTime, &Event)> {
+        self.events.iter().map(|(key, event)| (key.due, event))
+    }
+
     /// All events, in order.
     pub(crate) fn events(&self) -> impl Iterator<Item = &Event> {
         self.events.iter().map(|(_, event)| event)

@@ -3,6 +3,7 @@
 
 mod history;
 mod ledger;
+mod ui_writes;
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -12,22 +13,34 @@ use types::{
     event::EventId,
     id::{ClientId, RegionId, StoreId},
     raft::LogIndex,
-    recovery::{RecoveredState, RecoveryPlan, RecoveryReport},
+    recovery::{RecoveredState, RecoveryPlan, RecoveryReport, Writes},
     sorted::{SortedMap, SortedSet},
-    store::{Change, CommandResult, Region, Reply, Request},
+    store::{Change, CommandResult, Region, RegionEpoch, Reply, Request},
     time::VirtualTime,
     view::{Fact, FactBody},
 };
 
+pub(crate) use self::ui_writes::UiWrites;
 use self::{
     history::{Correction, HistoryEditor},
     ledger::{KeySet, Ledger, MAX_DETAILED_WRITES, Write, is_affected, is_kept, is_same_operation},
 };
-use crate::{client::Client, projection::Projection, workload::History};
+use crate::{
+    UI_CLIENT, client::Client, projection::Projection, saved::SavedDamage, workload::History,
+};
 
 /// The number of requests after which the ledger is pruned.
 const PRUNE_INTERVAL: u64 = 256;
 const MAX_REPORTS: usize = 64;
+/// The maximum number of reports in a frame, and in the saved cluster.
+pub(crate) const MAX_SHOWN_REPORTS: usize = 8;
+/// The maximum number of writes that those reports list for each count.
+const MAX_SHOWN_WRITES: usize = 20;
+
+pub(crate) fn newest_writes(writes: &Writes) -> Writes {
+    let first = writes.listed.len().saturating_sub(MAX_SHOWN_WRITES);
+    Writes { count: writes.count, listed: writes.listed[first..].to_vec() }
+}
 
 /// A recovery that a store has received. Until the store reports the result, or starts again after
 /// a crash, the new regions may or may not exist.
@@ -65,6 +78,24 @@ struct Confirmed {
     /// The recovered state, without its data.
     state: RecoveredState,
     report: RecoveryReport,
+    /// Whether the recovery happened before a reload.
+    is_restored: bool,
+}
+
+impl Confirmed {
+    /// Restores a saved recovery. Its state has no log, so it keeps no write that old replicas
+    /// acknowledge from now on.
+    fn restore(report: &RecoveryReport) -> Option<Self> {
+        let source = Region { epoch: RegionEpoch::default(), ..report.regions.first()?.clone() };
+        let state = RecoveredState {
+            plan: RecoveryPlan { source, regions: report.regions.clone() },
+            applied: LogIndex::ZERO,
+            forced: Vec::new(),
+            sessions: Vec::new(),
+            data: Vec::new(),
+        };
+        Some(Self { state, report: report.clone(), is_restored: true })
+    }
 }
 
 /// The first write that a Raft group acknowledged after a reload. A survivor that has applied it
@@ -91,6 +122,7 @@ pub(crate) struct RecoveryTracker {
     pub(crate) corrupted: SortedSet<StoreId>,
     /// Whether the queue contains an `Event::NotifySuperseded`.
     pub(crate) are_notices_scheduled: bool,
+    pub(crate) ui_writes: UiWrites,
     /// Whether writes were acknowledged before the tracker was created.
     is_resumed: bool,
     first_writes: Vec<FirstWrite>,
@@ -105,8 +137,19 @@ pub(crate) struct RecoveryTracker {
 
 impl RecoveryTracker {
     /// Creates the tracker for a segment. `started` are the undecided recoveries of earlier ones.
-    pub(crate) fn new(segment: u32, started: Vec<StartedRecovery>) -> Self {
-        Self { started, is_resumed: segment > 1, ..Self::default() }
+    pub(crate) fn new(segment: u32, started: Vec<StartedRecovery>, damage: &SavedDamage) -> Self {
+        Self {
+            started,
+            is_resumed: segment > 1,
+            ui_writes: damage.ui_writes.clone(),
+            confirmed: damage.reports.iter().filter_map(Confirmed::restore).collect(),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn reports_of_segment(&self) -> impl Iterator<Item = &RecoveryReport> {
+        let current = self.confirmed.iter().filter(|recovery| !recovery.is_restored);
+        current.map(|recovery| &recovery.report)
     }
 
     pub(crate) fn reports(&self) -> impl DoubleEndedIterator<Item = &RecoveryReport> {
@@ -177,6 +220,10 @@ impl RecoveryTracker {
             self.editor.correct(request.id.client, operation, correction);
         }
         if result.has_written() && self.ledger.is_first_acknowledgment(request) {
+            if let Some(operation) = operation.filter(|_| request.id.client == UI_CLIENT) {
+                let is_lost = is_stale && !self.is_kept_by_recovery(&write);
+                self.ui_writes.push(operation, &write, is_lost);
+            }
             if is_stale {
                 self.on_stale_write(write);
             } else {
@@ -216,13 +263,21 @@ impl RecoveryTracker {
             .find(|first| first.region == region && first.generation == generation)
     }
 
+    /// Whether the recovery that replaced the group of `write` has its effect.
+    fn is_kept_by_recovery(&self, write: &Write) -> bool {
+        let mut states = self.confirmed.iter().map(|recovery| &recovery.state);
+        states
+            .find(|state| is_affected(state, &write.request))
+            .is_some_and(|state| is_kept(state, write))
+    }
+
     /// Records a write that old replicas acknowledged after a recovery.
     fn on_stale_write(&mut self, write: Write) {
         // One of those replicas can become the survivor of a later recovery.
         self.ledger.add_untracked_keys(&write.request.command);
         let recovery =
             self.confirmed.iter_mut().find(|recovery| is_affected(&recovery.state, &write.request));
-        let Some(Confirmed { state, report }) = recovery else {
+        let Some(Confirmed { state, report, .. }) = recovery else {
             return;
         };
         if is_kept(state, &write) {
@@ -297,6 +352,7 @@ impl RecoveryTracker {
         if is_from_old_generation {
             self.ledger.stop_tracking_keys();
         }
+        self.ui_writes.on_recovery(&state);
         let mut damage = self.ledger.assess(&state);
         if is_from_old_generation || !has_known_past {
             // The survivor's values may come from writes that are not in the history.
@@ -319,7 +375,7 @@ impl RecoveryTracker {
         if self.confirmed.len() == MAX_REPORTS {
             self.confirmed.remove(0);
         }
-        self.confirmed.push(Confirmed { state, report });
+        self.confirmed.push(Confirmed { state, report, is_restored: false });
     }
 
     fn has_writes_from_before_reload(&self, state: &RecoveredState) -> bool {

@@ -1,5 +1,6 @@
 //! The cluster state that is persisted across page reloads.
 
+mod damage;
 mod regions;
 
 use bytes::Bytes;
@@ -16,8 +17,8 @@ use types::{
     time::{StoreClock, VirtualTime},
 };
 
-pub(crate) use self::regions::SavedRegion;
-pub use self::regions::SavedRegions;
+pub(crate) use self::{damage::MAX_INCIDENTS, regions::SavedRegion};
+pub use self::{damage::SavedDamage, regions::SavedRegions};
 use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::WorkloadPlan};
 
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
@@ -51,6 +52,9 @@ pub struct SavedCluster {
     /// resumes.
     pub pending_admin: Vec<Action>,
     pub regions: SavedRegions,
+    /// Encoded separately, because the run hash must not depend on it.
+    #[serde(skip)]
+    pub damage: SavedDamage,
 }
 
 /// The saved state of a store, excluding its disk.
@@ -143,6 +147,7 @@ impl SavedCluster {
             ids: IdAllocator::new(settings.stores),
             pending_admin: Vec::new(),
             regions: SavedRegions::default(),
+            damage: SavedDamage::default(),
         }
     }
 
@@ -151,6 +156,9 @@ impl SavedCluster {
         let mut bytes = MAGIC.to_vec();
         bytes.extend_from_slice(&SAVED_VERSION.to_le_bytes());
         bytes.extend_from_slice(&codec::encode(self));
+        if !self.damage.is_empty() {
+            bytes.extend_from_slice(&codec::encode(&self.damage));
+        }
         bytes
     }
 
@@ -164,7 +172,9 @@ impl SavedCluster {
         if found != SAVED_VERSION {
             return Err(SavedError::OtherVersion { found, known: SAVED_VERSION });
         }
-        let saved: Self = codec::decode(rest)
+        let saved = codec::decode(rest)
+            .map(|(saved, damage)| Self { damage, ..saved })
+            .or_else(|_| codec::decode(rest))
             .map_err(|error| SavedError::Malformed { reason: error.to_string() })?;
         saved.check()?;
         Ok(saved)
@@ -196,6 +206,7 @@ impl SavedCluster {
         self.check_network()?;
         require(self.workload.is_none_or(|plan| plan.is_valid()), "invalid workload parameters")?;
         require(self.regions.is_valid(), "invalid regions")?;
+        require(self.damage.is_valid(), "invalid record of damage")?;
         self.check_operations()
     }
 

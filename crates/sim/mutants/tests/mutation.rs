@@ -129,7 +129,7 @@ fn correct_rules_pass_trials_on_many_seeds() {
 /// comes from `BUG_SEED` or the Git commit hash.
 fn assert_correct_rules_pass(seeds: Range<u64>) {
     let first = seed_from_env().unwrap_or_else(seed_from_git_hash);
-    let cases = seeds.flat_map(|nth| Preset::ALL.map(|preset| (nth, preset))).collect();
+    let cases = seeds.flat_map(|nth| Preset::PROTOCOLS.map(|preset| (nth, preset))).collect();
     let failures = map_on_two_threads(cases, |(nth, preset)| {
         trial::run(&Trial::new(first + nth, preset)).err().map(|failure| failure.to_string())
     });

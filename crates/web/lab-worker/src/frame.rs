@@ -125,6 +125,9 @@ impl TraceRun {
             facts_skipped: 0,
             checks: Checks::default(),
             recovery: types::recovery::RecoveryFrame::default(),
+            client_messages: Vec::new(),
+            scheduler_commands: Vec::new(),
+            damage: types::frame::Damage::default(),
             admin: Vec::new(),
             arrived: Vec::new(),
         };
@@ -212,6 +215,7 @@ fn region_frame(id: u32, group: &Group) -> RegionFrame {
         size: None,
         learners: Vec::new(),
         joint: None,
+        is_frozen: false,
     }
 }
 

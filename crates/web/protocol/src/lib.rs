@@ -434,6 +434,8 @@ pub enum Run {
     /// Set the speed, in thousandths of real time. The minimum is 10. The maximum is 10,000, or
     /// 1,000,000 for a simulated cluster.
     Speed(u32),
+    /// Let the speed follow what the cluster is doing, until the next [`Run::Speed`].
+    AutoSpeed,
     /// Run until this condition is met, then pause.
     Until(Until),
 }

@@ -352,7 +352,7 @@ fn oldest_unacked_heartbeat_rounds_are_dropped() {
 
 #[test]
 fn lease_enables_quorum_check_in_every_preset() {
-    for preset in types::raft::Preset::ALL {
+    for preset in types::raft::Preset::PROTOCOLS {
         let mut config = with_lease(crate::harness::preset_config(preset, 1, 5));
         config.pre_vote = false;
         let mut node = start(config, Restored::default());

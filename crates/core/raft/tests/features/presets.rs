@@ -44,7 +44,7 @@ fn presets_set_expected_options() {
 
 #[test]
 fn every_preset_survives_leader_change() {
-    for preset in Preset::ALL {
+    for preset in Preset::PROTOCOLS {
         let mut network = network_with_preset(preset);
         network.campaign(1);
         network.propose(1, "first");

@@ -69,7 +69,7 @@ struct Driver<O: Instrumentation> {
 
 impl<O: Instrumentation> Driver<O> {
     fn new(rng: &mut dyn RandomSource, instrumentation: O) -> Self {
-        let preset = Preset::ALL[usize::try_from(rng.random_below(3)).expect("out of range")];
+        let preset = Preset::PROTOCOLS[usize::try_from(rng.random_below(3)).expect("out of range")];
         let voters = (1..=1 + rng.random_below(5)).map(PeerId::new).collect();
         let lease = Lease { duration_us: 900, refusal_us: 1_000 };
         let config = Config {

@@ -53,7 +53,7 @@ fn default_options() -> StoreOptions {
 #[test]
 fn every_replica_serves_reads_in_every_mode() {
     for (preset, read_mode) in
-        Preset::ALL.into_iter().flat_map(|preset| ReadMode::ALL.map(|mode| (preset, mode)))
+        Preset::PROTOCOLS.into_iter().flat_map(|preset| ReadMode::ALL.map(|mode| (preset, mode)))
     {
         let options = StoreOptions { dialect: preset.dialect(), read_mode, ..default_options() };
         let (mut env, _) = cluster_with(4, options);

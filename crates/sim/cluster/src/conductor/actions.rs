@@ -33,6 +33,7 @@ impl Conductor {
             self.record_received_output(store);
         }
         self.record_input(ExternalInput::Act(action.clone()));
+        self.record_destructive_action(&action);
         match action {
             Action::Crash { store } => {
                 self.cancel_pending_output(store);

@@ -3,8 +3,8 @@
 use types::{
     action::OperationId,
     frame::{
-        FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, Pace, ProcessStatus,
-        StoreFrame,
+        ClientMessage, FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, Pace,
+        ProcessStatus, StoreFrame,
     },
     id::{RegionId, StoreId},
     store::RequestId,
@@ -19,7 +19,7 @@ use crate::{
 
 impl Conductor {
     /// Returns the current cluster state, with the facts reported since the previous frame. The
-    /// caller must fill in the `pace` field, because it depends on real time.
+    /// caller must complete the `pace` field, because it depends on real time.
     pub fn frame(&mut self) -> Frame {
         let (facts, facts_skipped) = self.projection.take_facts();
         let regions = self.projection.region_frames();
@@ -27,7 +27,11 @@ impl Conductor {
             event: self.event,
             now: self.now,
             run_hash: self.run_hash,
-            pace: Pace::default(),
+            pace: Pace {
+                auto_permille: self.auto_speed_permille(),
+                next_event: self.next_event_time(),
+                ..Pace::default()
+            },
             settings: self.settings,
             region: self.projection.shown_region().unwrap_or(&self.region).clone(),
             recovery: self.recovery_frame(&regions),
@@ -52,7 +56,26 @@ impl Conductor {
                 ..Checks::default()
             },
             arrived: self.projection.take_arrived_messages(),
+            client_messages: self.actors.client_messages(self.now).collect(),
+            scheduler_commands: self.actors.scheduler_commands().cloned().collect(),
+            damage: self.damage_frame(),
         }
+    }
+
+    /// Notes the requests and replies of the UI client that were queued just now.
+    pub(super) fn track_client_messages(&mut self) {
+        let queued = self.queue.schedule().filter_map(|(due, event)| {
+            let (request, store, is_reply) = match event {
+                Event::Request { store, request } => (request.id, *store, false),
+                Event::Reply { from, reply } => (reply.id, *from, true),
+                _ => return None,
+            };
+            (request.client == UI_CLIENT).then(|| {
+                let operation = self.ui_operation_for_request(request);
+                ClientMessage { request, operation, store, is_reply, sent: self.now, due }
+            })
+        });
+        self.actors.set_client_messages(queued.collect());
     }
 
     /// Finds the UI client's operation that an unanswered request belongs to.

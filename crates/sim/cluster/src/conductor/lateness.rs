@@ -98,6 +98,9 @@ impl Conductor {
             slot.is_image_recorded || image.is_some(),
             "{store} loads for the first time in this segment, so its image is needed"
         );
+        for row in image.iter().flat_map(|image| &image.rows) {
+            self.projection.on_row(store, row);
+        }
         self.record_input(ExternalInput::Loaded { store, cycle: last_cycle, image });
         self.notify_monitor(|invariant_monitor, moment| {
             invariant_monitor.on_loaded(moment, store, last_cycle);

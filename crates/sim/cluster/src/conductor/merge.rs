@@ -2,7 +2,7 @@
 
 use invariants::Moment;
 use types::{
-    disk::DiskWrite,
+    disk::{DiskWrite, RowOp},
     event::{EventId, OutputId},
     fingerprint,
     frame::LoggedOperation,
@@ -11,7 +11,7 @@ use types::{
     raft::RaftFact,
     scheduler::ToScheduler,
     store::{Reply, StoreMessage},
-    time::{ClockRate, StoreClock, StoreTime},
+    time::{ClockRate, StoreClock, StoreTime, VirtualTime},
     until::{Until, UntilEvent},
     view::{Fact, FactBody},
 };
@@ -149,7 +149,11 @@ impl Conductor {
 
     fn send_reply(&mut self, from: StoreId, reply: Reply) {
         self.track_reply(&reply);
+        let client = reply.id.client;
         self.schedule_with_client_latency(Event::Reply { from, reply: Box::new(reply) });
+        if client == UI_CLIENT {
+            self.track_client_messages();
+        }
     }
 
     /// Sends messages between stores and the scheduler, with the same latency as client messages.
@@ -172,20 +176,28 @@ impl Conductor {
             }
         }
         for (to, message) in output.from_scheduler.drain(..) {
-            self.schedule_with_client_latency(Event::FromScheduler {
-                to,
-                message: Box::new(message),
-            });
+            let due = self.sample_client_arrival();
+            self.actors.on_scheduler_message(to, &message, self.now, due);
+            self.queue.push(due, Event::FromScheduler { to, message: Box::new(message) });
         }
     }
 
     pub(super) fn schedule_with_client_latency(&mut self, event: Event) {
-        let latency = sample_client_latency(&self.settings, &mut self.rng);
-        self.queue.push(after_ms(self.now, latency), event);
+        let due = self.sample_client_arrival();
+        self.queue.push(due, event);
+    }
+
+    fn sample_client_arrival(&mut self) -> VirtualTime {
+        after_ms(self.now, sample_client_latency(&self.settings, &mut self.rng))
     }
 
     fn start_write(&mut self, store: StoreId, write: &DiskWrite) {
         let due = self.sample_write_completion_time();
+        for op in &write.ops {
+            if let RowOp::Put(row) = op {
+                self.projection.on_row(store, row);
+            }
+        }
         self.counter.on_write(write, due.since(self.now));
         self.meter.sample_at(self.now).log_writes += u64::from(writes_entries(write));
         expect_slot(&mut self.slots, store).start_write(write.cycle, due, &mut self.queue);

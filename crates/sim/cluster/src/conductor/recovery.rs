@@ -100,6 +100,6 @@ impl Conductor {
 
     /// The recoveries of this segment, with all writes whose commands are still known.
     pub fn recovery_reports(&self) -> impl Iterator<Item = &RecoveryReport> {
-        self.recovery.reports()
+        self.recovery.reports_of_segment()
     }
 }

@@ -28,12 +28,9 @@ impl Recording {
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for segment in &self.segments {
-            let start = Record::Start {
-                engine_version: segment.engine_version,
-                saved: Box::new(segment.saved.clone()),
-            };
-            let inputs = segment.inputs.iter().cloned().map(Record::Input);
-            let mut records: Vec<Record> = std::iter::once(start).chain(inputs).collect();
+            let mut records =
+                Record::start_of_segment(segment.engine_version, segment.saved.clone());
+            records.extend(segment.inputs.iter().cloned().map(Record::Input));
             records.push(Record::Checkpoint(segment.end));
             bytes.extend(encode_chunk(segment.segment, 0, &records));
         }

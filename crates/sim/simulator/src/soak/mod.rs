@@ -104,7 +104,7 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
 
 /// Picks the Raft dialect for a seed, so that consecutive seeds use different dialects.
 fn preset_for_seed(seed: u64) -> Preset {
-    let all = Preset::ALL;
+    let all = Preset::PROTOCOLS;
     let nth = seed % u64::try_from(all.len()).unwrap_or(1);
     usize::try_from(nth).map_or(all[0], |nth| all[nth])
 }

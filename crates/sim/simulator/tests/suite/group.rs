@@ -220,7 +220,7 @@ fn follower_read_appends_no_log_entry() {
 
 #[test]
 fn random_group_run_is_deterministic() {
-    for preset in Preset::ALL {
+    for preset in Preset::PROTOCOLS {
         let trial = Trial::new(3, preset);
         let first = run(&trial).expect("trial failed");
         assert_eq!(run(&trial), Ok(first));

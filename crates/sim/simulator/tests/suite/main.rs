@@ -1,9 +1,11 @@
 //! Integration tests that run the cluster in virtual time over many seeds.
 
 mod admin;
+mod auto_speed;
 mod batching;
 mod clients;
 mod corrupted_recordings;
+mod damage;
 mod dialects;
 mod elections;
 mod faults;
@@ -17,6 +19,7 @@ mod many_seeds;
 mod merge;
 mod merge_recovery;
 mod operations;
+mod paper_preset;
 mod planned_crashes;
 mod recovery;
 mod recovery_checks;
@@ -33,6 +36,7 @@ mod stalls;
 mod state_hash;
 mod steps;
 mod stores;
+mod summaries;
 mod support;
 mod why;
 mod withdrawn_requests;

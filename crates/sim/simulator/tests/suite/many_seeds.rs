@@ -29,7 +29,7 @@ fn env_override(name: &str) -> Option<String> {
 fn build_trials(default_seeds: Range<u64>) -> Vec<Trial> {
     let number = |name| env_override(name).map(|text| text.parse().expect("invalid number"));
     let preset = env_override("GROUP_PRESET").map(|name| {
-        let mut presets = Preset::ALL.into_iter();
+        let mut presets = Preset::PROTOCOLS.into_iter();
         let found = presets.find(|preset| preset.name() == name);
         found.expect("unknown preset")
     });
@@ -37,7 +37,7 @@ fn build_trials(default_seeds: Range<u64>) -> Vec<Trial> {
         Some(seed) => seed..seed + 1,
         None => number("GROUP_SEEDS").map_or(default_seeds, |count| 0..count),
     };
-    let presets = Preset::ALL.into_iter().cycle();
+    let presets = Preset::PROTOCOLS.into_iter().cycle();
     seeds.zip(presets).map(|(seed, next)| Trial::new(seed, preset.unwrap_or(next))).collect()
 }
 

@@ -24,6 +24,8 @@ const MAX_LAG_US: u64 = 1_000_000;
 #[derive(Debug)]
 pub(super) struct Clock {
     running: bool,
+    /// Whether the speed is set by [`Clock::follow`].
+    is_auto: bool,
     permille: u32,
     max_permille: u32,
     last_read_us: u64,
@@ -37,6 +39,7 @@ impl Clock {
     pub(super) fn new(now: VirtualTime, real_us: u64, is_simulated: bool) -> Self {
         Self {
             running: true,
+            is_auto: false,
             permille: 1_000,
             max_permille: if is_simulated {
                 MAX_SIMULATED_SPEED_PERMILLE
@@ -53,8 +56,25 @@ impl Clock {
         self.running
     }
 
+    pub(super) const fn is_auto(&self) -> bool {
+        self.is_auto
+    }
+
     pub(super) const fn speed_permille(&self) -> u32 {
         self.permille
+    }
+
+    pub(super) const fn enable_auto_speed(&mut self) {
+        self.is_auto = true;
+    }
+
+    /// Changes the automatic speed. Slowing down gives up the time that was already due, so that
+    /// whatever has started at `now` is shown from its beginning.
+    pub(super) fn follow(&mut self, permille: u32, now: VirtualTime) {
+        if permille < self.permille {
+            self.target = now.get() * 1_000;
+        }
+        self.permille = permille.max(1);
     }
 
     /// Starts or pauses virtual time.
@@ -67,6 +87,7 @@ impl Clock {
     /// Changes the speed. Values out of range are clamped.
     pub(super) fn set_speed(&mut self, permille: u32, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
+        self.is_auto = false;
         self.permille = permille.clamp(MIN_SPEED_PERMILLE, self.max_permille);
         self.clamp_target(now, self.max_gap_us);
     }
@@ -218,6 +239,15 @@ mod tests {
         let mut clock = Clock::new(at_us(0), 0, false);
         clock.set_running(false, at_us(0), 0);
         assert_eq!(clock.read(at_us(70_000), 10), at_us(70_000));
+    }
+
+    #[test]
+    fn slowing_down_automatically_stops_at_the_current_event() {
+        let mut clock = Clock::new(at_us(0), 0, false);
+        clock.follow(400, at_us(0));
+        assert_eq!(clock.read(at_us(0), 100_000), at_us(40_000));
+        clock.follow(20, at_us(5_000));
+        assert_eq!(clock.read(at_us(5_000), 200_000), at_us(7_000));
     }
 
     #[test]

@@ -265,6 +265,7 @@ impl Live {
         let real_us = port::real_us();
         match run {
             Run::Speed(permille) => self.clock.set_speed(permille, now, real_us),
+            Run::AutoSpeed => self.clock.enable_auto_speed(),
             Run::Step if self.clock.is_running() => {}
             Run::Step => self.steps += 1,
             Run::Play | Run::Pause | Run::Until(_) => {
@@ -454,6 +455,7 @@ impl Live {
             return self.track_pending_io(pending, real_us);
         }
         self.forward_history_and_check_pause(real_us);
+        self.follow_auto_speed();
         if self.clock.is_running() && self.frames.visible {
             self.replay.catch_up_if_due(real_us);
         }
@@ -499,14 +501,32 @@ impl Live {
         }
     }
 
+    /// Updates the automatic speed. This must happen before every round.
+    fn follow_auto_speed(&mut self) {
+        if self.clock.is_auto() {
+            // A hidden page has no viewer to slow down for.
+            let permille =
+                if self.frames.visible { self.conductor.auto_speed_permille() } else { 1_000 };
+            self.clock.follow(permille, self.conductor.now());
+        }
+    }
+
     /// Handles a message from the replay worker.
     pub(super) fn on_replay_message(&mut self, message: Result<FromReplay, port::Error>) {
         match message {
             Ok(message) => self.replay.on_message(message),
             Err(error) => self.replay.on_worker_failure(&error.to_string()),
         }
+        self.record_history_check();
         self.frames.stale = true;
         self.drive();
+    }
+
+    /// Saves a violation that the replay worker has found, because its check ends with a reload.
+    fn record_history_check(&mut self) {
+        if self.conductor.record_history_check(&self.replay.history_check()) {
+            self.autosave.request_save();
+        }
     }
 
     /// Forwards the client history to the replay worker. Pauses virtual time if the [`Run::Until`]
@@ -602,7 +622,7 @@ impl Live {
         frame.arrived.splice(..0, self.arrived.drain(..));
         let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);
         frame.arrived.drain(..too_many);
-        frame.pace = self.playback_pace(real_us);
+        frame.pace = self.complete_pace(&frame.pace, real_us);
         frame.checks.history = self.replay.history_check();
         PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }
@@ -642,7 +662,8 @@ impl Live {
         }
     }
 
-    fn playback_pace(&self, real_us: u64) -> Pace {
+    /// Adds the values that depend on real time to the conductor's `pace`.
+    fn complete_pace(&self, pace: &Pace, real_us: u64) -> Pace {
         let running = self.clock.is_running();
         // While a cluster opens, loading disks is normal and not shown as a delay.
         let is_opening = self.conductor.event().seq == 0;
@@ -657,10 +678,12 @@ impl Live {
         let reached = self.meter.speed_permille(self.conductor.now(), real_us);
         Pace {
             running,
+            is_auto: self.clock.is_auto(),
             requested_permille: self.clock.speed_permille(),
             actual_permille: if running { reached } else { 0 },
             real_ms: real_us / 1_000,
             held_by,
+            ..*pace
         }
     }
 

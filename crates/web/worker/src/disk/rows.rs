@@ -73,6 +73,7 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
                 SchedulerKey::Ids => (0, 0),
                 SchedulerKey::Store { store } => (1, store.get()),
                 SchedulerKey::Region { region } => (2, region.get()),
+                SchedulerKey::RegionIds => (3, 0),
             };
             Array::of2(&to_js_number(kind), &to_js_number(id)).into()
         }
@@ -113,6 +114,7 @@ fn parse_scheduler_key(key: &JsValue) -> Option<SchedulerKey> {
         (0, 0) => Some(SchedulerKey::Ids),
         (1, id) => Some(SchedulerKey::Store { store: StoreId::try_from(id).ok()? }),
         (2, id) => Some(SchedulerKey::Region { region: RegionId::try_from(id).ok()? }),
+        (3, 0) => Some(SchedulerKey::RegionIds),
         _ => None,
     }
 }

@@ -130,7 +130,7 @@ fn vote_request_advances_voter_commit_index() {
 
 #[test]
 fn candidate_cannot_win_after_seeing_own_removal() {
-    for preset in Preset::ALL {
+    for preset in Preset::PROTOCOLS {
         let mut config = preset_config(preset, 2, 4);
         config.pre_vote = false;
         let removal = types::raft::Entry {

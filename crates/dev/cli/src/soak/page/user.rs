@@ -55,7 +55,7 @@ impl User {
             stores: self.rng.between(3, 6),
             replicas: self.rng.between(1, 5),
             scheduler: self.rng.chance(700),
-            preset: self.pick(&[Preset::TinyKv, Preset::TinyKv, Preset::Etcd, Preset::Mit6824]),
+            preset: self.pick(&[Preset::TinyKv, Preset::Raft, Preset::Etcd, Preset::Mit6824]),
             read_mode: self.pick(&[ReadMode::Log, ReadMode::ReadIndex]),
             ..Settings::default()
         }

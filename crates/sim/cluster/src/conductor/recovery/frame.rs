@@ -3,21 +3,15 @@
 use types::{
     frame::RegionFrame,
     id::StoreId,
-    recovery::{Outage, RecoveryFrame, RecoveryReport, Writes},
+    recovery::{Outage, RecoveryFrame, RecoveryReport},
     store::Region,
 };
 
-use crate::{conductor::Conductor, projection::Replica};
-
-/// The maximum number of reports in a frame.
-const MAX_FRAME_REPORTS: usize = 8;
-/// The maximum number of writes that a frame lists for each count.
-const MAX_FRAME_WRITES: usize = 20;
-
-fn newest_writes(writes: &Writes) -> Writes {
-    let first = writes.listed.len().saturating_sub(MAX_FRAME_WRITES);
-    Writes { count: writes.count, listed: writes.listed[first..].to_vec() }
-}
+use crate::{
+    conductor::Conductor,
+    projection::Replica,
+    recovery::{MAX_SHOWN_REPORTS, newest_writes},
+};
 
 impl Conductor {
     pub(in crate::conductor) fn recovery_frame(&self, regions: &[RegionFrame]) -> RecoveryFrame {
@@ -39,7 +33,7 @@ impl Conductor {
                 frame.outages.push(outage);
             }
         }
-        let reports = self.recovery.reports().rev().take(MAX_FRAME_REPORTS);
+        let reports = self.recovery.reports().rev().take(MAX_SHOWN_REPORTS);
         frame.reports = reports.map(|report| self.report_frame(report)).collect();
         frame.reports.reverse();
         frame

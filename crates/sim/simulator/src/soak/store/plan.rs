@@ -148,7 +148,7 @@ fn random_settings(seed: u64, rng: &mut Rng) -> Settings {
     let disk_ms_min = rng.between(0, 3);
     Settings {
         seed: seed & MAX_SAFE,
-        preset: pick_random(&Preset::ALL, rng),
+        preset: pick_random(&Preset::PROTOCOLS, rng),
         stores: rng.between(3, 7),
         tick_ms: rng.between(10, 30),
         heartbeat_ticks: rng.between(2, 4),

@@ -1,0 +1,118 @@
+//! Which stores form a quorum, and which disks have an entry.
+
+use super::{Frame, Members, ProcessStatus, StoreFrame};
+use crate::{id::StoreId, raft::LogIndex};
+
+/// How many voters of a configuration are running.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Tally {
+    pub running: usize,
+    pub total: usize,
+}
+
+impl Tally {
+    #[must_use]
+    pub const fn is_majority(self) -> bool {
+        2 * self.running > self.total
+    }
+}
+
+/// The voters of the displayed region among a group of stores.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Quorum {
+    /// During joint consensus, the new voters.
+    pub voters: Tally,
+    /// The old voters, or `None` outside joint consensus.
+    pub outgoing: Option<Tally>,
+    /// Whether the group has only replicas that an unsafe recovery has replaced. They keep their
+    /// old configuration, and the writes that they commit will be lost.
+    pub is_superseded: bool,
+}
+
+impl Quorum {
+    /// Whether the group can elect a leader and commit entries.
+    #[must_use]
+    pub fn is_reached(&self) -> bool {
+        self.voters.is_majority() && self.outgoing.is_none_or(Tally::is_majority)
+    }
+}
+
+impl Frame {
+    /// Counts the running voters among `stores`, such as one side of a partition.
+    #[must_use]
+    pub fn quorum_among(&self, stores: &[StoreId]) -> Quorum {
+        let running: Vec<&StoreFrame> = self
+            .stores
+            .iter()
+            .filter(|store| stores.contains(&store.id))
+            .filter(|store| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
+            .collect();
+        let superseded = running
+            .iter()
+            .filter(|store| {
+                store.members.as_ref().is_some_and(|applied| !applied.voters.is_empty())
+            })
+            .max_by_key(|store| (store.generation, store.applied))
+            .filter(|store| store.generation < self.region.epoch.generation);
+        let members = superseded
+            .and_then(|store| store.members.clone())
+            .unwrap_or_else(|| self.newest_members());
+        // A store that has destroyed its old replica never takes part in that generation again.
+        let can_vote = |store: &StoreFrame| {
+            superseded.is_none_or(|old| store.peer.is_some() && store.generation <= old.generation)
+        };
+        let tally = |voters: &[StoreId]| Tally {
+            running: running
+                .iter()
+                .filter(|store| voters.contains(&store.id) && can_vote(store))
+                .count(),
+            total: voters.len(),
+        };
+        Quorum {
+            voters: tally(members.joint.as_ref().map_or(&members.voters, |joint| &joint.new)),
+            outgoing: members.joint.as_ref().map(|joint| tally(&joint.old)),
+            is_superseded: superseded.is_some(),
+        }
+    }
+
+    fn newest_members(&self) -> Members {
+        let shown = self.regions.iter().find(|shown| shown.region.id == self.region.id);
+        let learners = shown.map_or(&[][..], |shown| &shown.learners);
+        let voters = self.region.peers.iter().filter(|peer| !learners.contains(&peer.id));
+        Members {
+            voters: voters.map(|peer| peer.store).collect(),
+            joint: shown.and_then(|shown| shown.joint.clone()),
+            is_learner: false,
+        }
+    }
+}
+
+impl StoreFrame {
+    /// Whether this store's disk has the entry at `index` of the log of `other`. The entry need not
+    /// be one of [`StoreFrame::entries`].
+    #[must_use]
+    pub fn has_persisted(&self, other: &Self, index: LogIndex) -> bool {
+        let is_comparable = self.peer.is_some() && self.generation == other.generation;
+        is_comparable
+            && index <= self.durable.max(self.flushed)
+            && index <= self.common_prefix(other)
+    }
+
+    /// The highest index up to which the frames show that both logs are the same.
+    fn common_prefix(&self, other: &Self) -> LogIndex {
+        // Logs that end in the same term are prefixes of the log of that term's leader.
+        if self.last.term == other.last.term {
+            return self.last.index.min(other.last.index);
+        }
+        let committed = self.commit.min(other.commit);
+        let acknowledged = other
+            .progress
+            .iter()
+            .find(|(store, ..)| *store == self.id && self.term == other.term)
+            .map(|(_, matched, _)| *matched);
+        let shared = self.entries.iter().rev().find(|entry| other.entries.contains(entry));
+        committed
+            .max(acknowledged.unwrap_or_default())
+            .max(shared.map(|entry| entry.index).unwrap_or_default())
+    }
+}

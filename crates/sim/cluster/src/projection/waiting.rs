@@ -1,0 +1,64 @@
+//! Finds out what the regions are waiting for, so that the automatic speed can skip it.
+
+use types::{
+    frame::MessageFrame,
+    id::{RegionId, StoreId},
+    raft::{LogIndex, Role},
+};
+
+use super::{Projection, RegionView};
+
+/// Whether the first store is running, and its messages reach the second, which is running too.
+pub(crate) type Reachability<'a> = &'a dyn Fn(StoreId, StoreId) -> bool;
+
+impl Projection {
+    pub(crate) fn region_count(&self) -> usize {
+        self.current_views().count()
+    }
+
+    /// Whether the stores that `store` can exchange messages with are a quorum of `region`.
+    pub(crate) fn can_reach_quorum(
+        &self,
+        region: RegionId,
+        store: StoreId,
+        reaches: Reachability<'_>,
+    ) -> bool {
+        self.missing_voters(region, &|other| reaches(store, other) && reaches(other, store))
+            .is_none()
+    }
+
+    /// Whether an election timer is running out, and its timeout will change something. That is
+    /// not so for a peer that has already given up on its leader and cannot win an election.
+    pub(crate) fn is_election_due(&self, reaches: Reachability<'_>) -> bool {
+        self.current_views().any(|view| {
+            view.peers.values().map(|peer| &peer.frame).any(|peer| {
+                peer.timer.is_some()
+                    && reaches(peer.id, peer.id)
+                    && !view.has_leader_for(peer.id, reaches)
+                    && (peer.leader.is_some()
+                        || self.can_reach_quorum(view.region.id, peer.id, reaches))
+            })
+        })
+    }
+
+    /// Whether the leader of some region is running.
+    pub(crate) fn has_running_leader(&self, reaches: Reachability<'_>) -> bool {
+        self.current_views().any(|view| view.leader().is_some_and(|peer| reaches(peer.id, peer.id)))
+    }
+
+    pub(crate) fn is_leader(&self, region: RegionId, store: StoreId) -> bool {
+        self.replica_on(region, store).is_some_and(|replica| replica.frame.role == Role::Leader)
+    }
+
+    /// The match index that the recipient of `response` has for its sender.
+    pub(crate) fn match_index(&self, response: &MessageFrame) -> Option<LogIndex> {
+        let progress = &self.replica_on(response.region, response.to)?.frame.progress;
+        progress.iter().find(|(store, ..)| *store == response.from).map(|(_, matched, _)| *matched)
+    }
+}
+
+impl RegionView {
+    fn has_leader_for(&self, store: StoreId, reaches: Reachability<'_>) -> bool {
+        self.peers.iter().any(|(id, peer)| peer.frame.role == Role::Leader && reaches(*id, store))
+    }
+}
