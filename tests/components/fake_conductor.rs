@@ -81,7 +81,11 @@ impl FakeConductor {
             Run::Until(until) => (true, Some(until)),
             Run::Pause => (false, None),
             Run::Step => return self.sim.step(),
-            Run::Speed(permille) => return self.pace.requested_permille = permille,
+            Run::Speed(permille) => {
+                (self.pace.is_auto, self.pace.requested_permille) = (false, permille);
+                return;
+            }
+            Run::AutoSpeed => return self.pace.is_auto = true,
         };
         self.pace.running = running;
         self.sim.conductor_mut().set_stop_event(until);
@@ -113,8 +117,14 @@ impl FakeConductor {
         for event in conductor.take_history().events {
             self.history.observe(&event);
         }
+        let history = self.history.check();
+        conductor.record_history_check(&history);
         let mut frame = conductor.frame();
-        frame.checks.history = self.history.check();
+        frame.checks.history = history;
+        self.pace.auto_permille = frame.pace.auto_permille;
+        if self.pace.is_auto {
+            self.pace.requested_permille = frame.pace.auto_permille;
+        }
         let reached = self.pace.requested_permille.min(self.max_permille);
         frame.pace =
             Pace { actual_permille: reached * u32::from(self.pace.running), ..self.pace.clone() };

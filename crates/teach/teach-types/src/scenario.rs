@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use types::{
     permission::Permission,
+    raft::Preset,
     settings::{SettingSpec, Settings},
 };
 
@@ -27,7 +28,7 @@ pub const BUILT_IN_SCENARIOS: [&str; 10] = [
 /// Default settings for a cluster without a scenario. URL parameters can override them.
 #[must_use]
 pub fn default_settings() -> Settings {
-    Settings { scheduler: true, ..Settings::default() }
+    Settings { preset: Preset::Raft, scheduler: true, ..Settings::default() }
 }
 
 /// An instructor's scenario, as parsed by the lesson worker.

@@ -52,6 +52,9 @@ pub(crate) fn store(id: u64) -> StoreFrame {
         commit: LogIndex::new(6),
         applied: LogIndex::new(6),
         flushed: LogIndex::new(6),
+        generation: 0,
+        is_frozen: false,
+        summaries: Vec::new(),
         entries: Vec::new(),
         timer: None,
         votes: Vec::new(),
@@ -96,5 +99,8 @@ pub(crate) fn frame(now: u64) -> Frame {
         arrived: Vec::new(),
         checks: types::verdict::Checks::default(),
         recovery: types::recovery::RecoveryFrame::default(),
+        client_messages: Vec::new(),
+        scheduler_commands: Vec::new(),
+        damage: types::frame::Damage::default(),
     }
 }

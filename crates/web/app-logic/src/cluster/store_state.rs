@@ -101,6 +101,7 @@ mod tests {
             term: Term::new(6),
             size: None,
             learners: Vec::new(),
+            is_frozen: false,
             joint: None,
         };
         frame.regions = vec![region(R1), region(R2)];

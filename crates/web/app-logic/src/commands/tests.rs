@@ -294,6 +294,7 @@ fn drain_requires_target_store_for_each_replica() {
         term: types::raft::Term::new(6),
         size: None,
         learners: Vec::new(),
+        is_frozen: false,
         joint: None,
     };
     frame.regions = vec![one.clone()];
@@ -330,6 +331,7 @@ fn learner_is_not_counted_as_voter() {
         term: types::raft::Term::new(6),
         size: None,
         learners: vec![types::id::PeerId::new(15)],
+        is_frozen: false,
         joint: None,
     }];
     let state = open_page(frame);

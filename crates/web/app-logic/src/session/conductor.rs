@@ -115,13 +115,13 @@ impl Model {
                 self.storage.full = usage.map(|usage| (usage, None));
                 Vec::new()
             }
-            FromConductor::OpenElsewhere => match self.setup.advance_embed_slot() {
-                true => self.restart_worker(),
-                false => {
-                    self.phase = Phase::Elsewhere;
-                    Vec::new()
+            FromConductor::OpenElsewhere => {
+                if self.setup.advance_embed_slot() || self.setup.give_up_saved_cluster() {
+                    return self.restart_worker();
                 }
-            },
+                self.phase = Phase::Elsewhere;
+                Vec::new()
+            }
             FromConductor::TakenOver => {
                 self.phase = Phase::TakenOver;
                 vec![Effect::StopWorker]

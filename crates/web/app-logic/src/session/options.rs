@@ -8,6 +8,7 @@ use types::{
     until::{Until, UntilEvent},
 };
 
+use crate::session::speed::Speed;
 use crate::{
     features::{lessons::files::is_custom_file, settings::appearance::Theme},
     session::setup::{Setup, SetupError, closest_parameter},
@@ -98,8 +99,8 @@ pub struct Options {
     pub caption: Option<String>,
     /// Whether virtual time is paused at first.
     pub is_paused: bool,
-    /// The speed, in thousandths of real time. `None` uses the default.
-    pub speed: Option<u32>,
+    /// `None` uses the default.
+    pub speed: Option<Speed>,
     /// If set, the simulation pauses the first time that this event occurs.
     pub until: Option<Until>,
     /// The region to show. Defaults to the first one.
@@ -168,7 +169,7 @@ impl Setup {
             // Unlike the title, the goal is not truncated, because that would change its meaning.
             "goal" => self.options.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.parse_flag(name, text),
-            "speed" => self.options.speed = self.parse(name, text, parse_speed, "0.01 to 10"),
+            "speed" => self.options.speed = self.parse(name, text, parse_speed, "auto, 0.01 to 10"),
             "until" => {
                 let all = "leader, vote, commit, snapshot, members, split";
                 self.options.until = self.parse(name, text, parse_until, all);
@@ -238,10 +239,13 @@ pub(crate) fn parse_until(name: &str) -> Option<Until> {
     lookup_by_name(&UNTIL_EVENTS, name).map(UntilEvent::anywhere)
 }
 
-/// Parses a speed factor from 0.01 to 10 into thousandths.
-pub(crate) fn parse_speed(text: &str) -> Option<u32> {
+/// Parses `auto`, or a speed factor from 0.01 to 10.
+pub(crate) fn parse_speed(text: &str) -> Option<Speed> {
+    if text == "auto" {
+        return Some(Speed::Auto);
+    }
     let permille = u32::try_from(parse_decimal(text, 3)?).ok()?;
-    (10..=10_000).contains(&permille).then_some(permille)
+    (10..=10_000).contains(&permille).then_some(Speed::Fixed(permille))
 }
 
 /// Parses an unsigned decimal as a fixed-point number with `digits` places, truncating the rest.
@@ -345,9 +349,10 @@ mod tests {
 
     #[test]
     fn speed_must_be_in_range() {
-        assert_eq!(parse_speed("0.1"), Some(100));
-        assert_eq!(parse_speed("10"), Some(10_000));
-        assert_eq!(parse_speed("0.0123"), Some(12));
+        assert_eq!(parse_speed("0.1"), Some(Speed::Fixed(100)));
+        assert_eq!(parse_speed("10"), Some(Speed::Fixed(10_000)));
+        assert_eq!(parse_speed("auto"), Some(Speed::Auto));
+        assert_eq!(parse_speed("0.0123"), Some(Speed::Fixed(12)));
         for text in ["", "0", "0.001", "-1", "11", "NaN", "inf", "1e99", "fast", "1.", ".5"] {
             assert_eq!(parse_speed(text), None, "{text}");
         }

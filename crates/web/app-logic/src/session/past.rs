@@ -8,7 +8,7 @@ use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violat
 use crate::{
     Model,
     features::{events::feed::Feed, stage::ring::Ring, timeline::Timeline},
-    session::requests::Purpose,
+    session::{requests::Purpose, speed::Speed},
 };
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
@@ -35,8 +35,8 @@ pub struct Past {
     pub(crate) subject: Option<VirtualTime>,
     /// The real time of the last playback step in milliseconds, or `None` while paused.
     pub(crate) played_ms: Option<f64>,
-    /// The speed that the user chose for the playback, in thousandths of real time.
-    pub(crate) speed: Option<u32>,
+    /// The speed that the user chose for the playback.
+    pub(crate) speed: Option<Speed>,
     /// The time at which the slow replay of an action stops, or `None` if none was started.
     pub(crate) replay_end: Option<VirtualTime>,
     /// The newest frame of the live run.

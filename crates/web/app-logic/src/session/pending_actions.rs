@@ -9,7 +9,10 @@ use types::{
     settings::{SettingSpec, Settings},
 };
 
-use crate::{Model, session::Phase};
+use crate::{
+    Model,
+    session::{Phase, speed::Speed},
+};
 
 /// An action that the conductor has not acknowledged, or that was applied after the latest frame.
 #[derive(Debug, Clone, PartialEq)]
@@ -24,7 +27,7 @@ pub(crate) struct PendingAction {
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub(crate) struct PendingSpeed {
     running: Option<bool>,
-    permille: Option<u32>,
+    speed: Option<Speed>,
     is_next_frame_late: bool,
 }
 
@@ -33,7 +36,9 @@ impl Model {
         match run {
             Run::Play | Run::Until(_) => self.requests.pending_speed.running = Some(true),
             Run::Pause => self.requests.pending_speed.running = Some(false),
-            Run::Speed(permille) => self.requests.pending_speed.permille = Some(permille),
+            Run::Speed(_) | Run::AutoSpeed => {
+                self.requests.pending_speed.speed = Speed::requested_by(run);
+            }
             Run::Step => return,
         }
         self.requests.pending_speed.is_next_frame_late = true;
@@ -50,13 +55,23 @@ impl Model {
         self.phase == Phase::Open && self.requests.pending_speed.running.or(shown).unwrap_or(false)
     }
 
-    /// The requested speed, in thousandths of real time.
+    /// The speed that the user has chosen.
+    #[must_use]
+    pub fn chosen_speed(&self) -> Speed {
+        let playback = self.past.as_ref().and_then(|past| past.speed);
+        let shown = self.frame.as_ref().map(|frame| Speed::of(&frame.pace));
+        self.requests.pending_speed.speed.or(playback).or(shown).unwrap_or(Speed::Auto)
+    }
+
+    #[must_use]
+    pub fn is_auto_speed(&self) -> bool {
+        self.chosen_speed() == Speed::Auto
+    }
+
+    /// The current rate, in thousandths of real time. At the automatic speed, it changes often.
     #[must_use]
     pub fn speed(&self) -> u32 {
-        let chosen = self.past.as_ref().and_then(|past| past.speed);
-        let shown = self.frame.as_ref().map(|frame| frame.pace.requested_permille);
-        let shown = chosen.or(shown);
-        self.requests.pending_speed.permille.or(shown).unwrap_or(1_000)
+        self.frame.as_ref().map_or(1_000, |frame| self.chosen_speed().permille(&frame.pace))
     }
 
     /// Clears the pending speed on the second call after it was requested, because the first frame

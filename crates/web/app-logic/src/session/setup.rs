@@ -370,6 +370,28 @@ impl Setup {
         parse_cluster_name(&name).unwrap_or_else(|_| hashed_name("cluster", text))
     }
 
+    /// Switches to a cluster in memory if the URL opens another run, such as a share link, so that
+    /// the saved cluster can stay open in another tab. Returns whether it has switched.
+    pub fn give_up_saved_cluster(&mut self) -> bool {
+        let options = &self.options;
+        let plays_file = options.file.is_some() && !self.is_scenario_live();
+        let opens_other_run = self.run.is_some()
+            || plays_file
+            || options.recording.is_some()
+            || options.playlist.is_some()
+            || self.test.is_some()
+            || self.bug.is_some();
+        let is_saved = !self.is_simulated() || self.cluster.is_branch();
+        if !opens_other_run || !is_saved {
+            return false;
+        }
+        self.simulated = Some(true);
+        if self.cluster.is_branch() {
+            self.cluster = Self::default().cluster;
+        }
+        true
+    }
+
     /// Switches an embed to the next numbered cluster name, for use when the current cluster is
     /// already open elsewhere. Returns `false` if no name is left.
     pub fn advance_embed_slot(&mut self) -> bool {

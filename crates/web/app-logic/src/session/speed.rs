@@ -1,7 +1,9 @@
-//! Detects when virtual time runs slower than requested for a sustained period. Short delays are
-//! normal and are not reported.
+//! The speed of virtual time, and whether it stays below the requested one. Short delays are normal
+//! and are not reported.
 
-use types::frame::{Frame, PendingIo};
+use protocol::Run;
+use serde::{Deserialize, Serialize};
+use types::frame::{Frame, Pace, PendingIo};
 
 use crate::Model;
 
@@ -9,6 +11,60 @@ use crate::Model;
 const DEBOUNCE_MS: f64 = 1_500.0;
 /// Minimum interval between updates of the shown speed, in real milliseconds.
 const UPDATE_INTERVAL_MS: f64 = 1_000.0;
+
+/// A choice of speed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Speed {
+    /// Slow while messages travel, and fast while the cluster waits.
+    Auto,
+    /// In thousandths of real time.
+    Fixed(u32),
+}
+
+impl Speed {
+    /// The choice that `pace` reflects.
+    #[must_use]
+    pub const fn of(pace: &Pace) -> Self {
+        if pace.is_auto { Self::Auto } else { Self::Fixed(pace.requested_permille) }
+    }
+
+    /// The choice that `run` makes, if any.
+    pub(crate) const fn requested_by(run: Run) -> Option<Self> {
+        match run {
+            Run::AutoSpeed => Some(Self::Auto),
+            Run::Speed(permille) => Some(Self::Fixed(permille)),
+            Run::Play | Run::Pause | Run::Step | Run::Until(_) => None,
+        }
+    }
+
+    /// The current rate in thousandths of real time, for a cluster whose state has `pace`.
+    #[must_use]
+    pub const fn permille(self, pace: &Pace) -> u32 {
+        match self {
+            Self::Auto if pace.auto_permille > 0 => pace.auto_permille,
+            // The frames of a student's servers have no automatic speed.
+            Self::Auto => 100,
+            Self::Fixed(permille) => permille,
+        }
+    }
+
+    /// Limits an untrusted value to the speeds that the page offers.
+    pub(crate) fn clamped(self) -> Self {
+        match self {
+            Self::Auto => Self::Auto,
+            Self::Fixed(permille) => Self::Fixed(permille.clamp(10, 10_000)),
+        }
+    }
+}
+
+impl From<Speed> for Run {
+    fn from(speed: Speed) -> Self {
+        match speed {
+            Speed::Auto => Self::AutoSpeed,
+            Speed::Fixed(permille) => Self::Speed(permille),
+        }
+    }
+}
 
 /// A period in which virtual time runs slower than requested.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -32,7 +88,10 @@ impl SpeedMonitor {
     fn record(&mut self, frame: &Frame, real_ms: f64) {
         let pace = &frame.pace;
         let reached = u64::from(pace.actual_permille);
-        let is_behind = pace.running && reached * 4 < u64::from(pace.requested_permille) * 3;
+        // The automatic speed changes faster than it is measured, except under load.
+        let is_expected = !pace.is_auto || pace.requested_permille == 1_000;
+        let is_behind =
+            pace.running && is_expected && reached * 4 < u64::from(pace.requested_permille) * 3;
         if is_behind != self.is_behind {
             (self.is_behind, self.since_ms) = (is_behind, real_ms);
         }

@@ -121,6 +121,7 @@ pub const fn preset_name(preset: Preset) -> &'static str {
         Preset::TinyKv => "preset-name-tinykv",
         Preset::Mit6824 => "preset-name-mit6824",
         Preset::Etcd => "preset-name-etcd",
+        Preset::Raft => "preset-name-raft",
     }
 }
 
@@ -131,6 +132,7 @@ pub const fn preset_key(preset: Preset) -> &'static str {
         Preset::TinyKv => "preset-tinykv",
         Preset::Mit6824 => "preset-mit6824",
         Preset::Etcd => "preset-etcd",
+        Preset::Raft => "preset-raft",
     }
 }
 

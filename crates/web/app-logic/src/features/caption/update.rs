@@ -18,7 +18,7 @@ use crate::{
         inspector::StoreMsg,
         regions::RegionMsg,
     },
-    session::{notices::PageNotice, requests::Purpose},
+    session::{notices::PageNotice, requests::Purpose, speed::Speed},
 };
 
 /// The speed of a slow replay, in thousandths of real time.
@@ -64,7 +64,8 @@ impl Model {
                 effects.extend(self.seek_and_show_region(Goal::Time(start), Some(region)));
                 if let Some(past) = &mut self.past {
                     past.replay_end = Some(end.plus(REPLAY_TAIL_US).min(past.live.now));
-                    (past.speed, past.played_ms) = (Some(REPLAY_SPEED), Some(real_ms));
+                    (past.speed, past.played_ms) =
+                        (Some(Speed::Fixed(REPLAY_SPEED)), Some(real_ms));
                 }
                 effects
             }

@@ -97,8 +97,8 @@ fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
         ("link", time) => HostCommand::Link(Some(parse_time(time)?)),
         ("go", time) => HostCommand::Go(parse_time(time)?),
         ("speed", factor) => {
-            let speed = options::parse_speed(factor).ok_or("speed must be 0.01 to 10")?;
-            HostCommand::Run(Run::Speed(speed))
+            let speed = options::parse_speed(factor).ok_or("speed must be auto, or 0.01 to 10")?;
+            HostCommand::Run(speed.into())
         }
         ("until", event) => {
             let until = options::parse_until(event).ok_or("unknown event")?;

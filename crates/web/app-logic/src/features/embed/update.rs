@@ -14,7 +14,7 @@ use crate::{
         embed::host::{self, HostCommand, Rejection, Request},
         share::update::encode_link,
     },
-    session::{Phase, notices::PageNotice, past::ScenarioPart, requests::Purpose},
+    session::{Phase, notices::PageNotice, past::ScenarioPart, requests::Purpose, speed::Speed},
 };
 
 /// The default speed for a scenario, in thousandths of real time. Slow enough to follow messages.
@@ -162,13 +162,11 @@ impl Model {
         if let Some(region) = options.region {
             effects.push(Effect::send(ToConductor::Show(region)));
         }
-        // Do not slow down exercises, because the reader would have to wait too long for timeouts.
+        // A scenario scripts its pauses, and the automatic speed would not skip them.
         let is_watched =
             options.scenario.is_some() || (self.files.live.is_some() && options.goal.is_none());
-        let default = is_watched.then_some(SCENARIO_SPEED);
-        if let Some(speed) = options.speed.or(default) {
-            effects.extend(self.run(Run::Speed(speed)));
-        }
+        let default = if is_watched { Speed::Fixed(SCENARIO_SPEED) } else { Speed::Auto };
+        effects.extend(self.run(options.speed.unwrap_or(default).into()));
         let run = match options.until {
             Some(until) => Run::Until(until),
             None if options.is_paused => Run::Pause,

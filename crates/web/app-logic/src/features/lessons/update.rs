@@ -233,6 +233,7 @@ mod tests {
             term: frame.stores[0].term,
             size: None,
             learners: Vec::new(),
+            is_frozen: false,
             joint: None,
         });
         for region in [frame.region.id, RegionId::new(4)] {

@@ -8,7 +8,7 @@ use protocol::{
 };
 use types::{
     action::Action,
-    frame::{Frame, TimelineItem, WhyTopic},
+    frame::{Frame, Pace, TimelineItem, WhyTopic},
     id::RegionId,
     settings::{SettingSpec, TABLE},
     store::ReadMode,
@@ -30,6 +30,7 @@ use crate::{
         notices::PageNotice,
         past::{LiveRun, Past},
         requests::Purpose,
+        speed::Speed,
     },
 };
 
@@ -281,6 +282,7 @@ impl Model {
     /// Advances playback according to the real time that has elapsed since the previous call.
     pub(crate) fn advance_playback(&mut self, real_ms: f64) -> Vec<Effect> {
         let (speed, is_live) = (f64::from(self.speed()), self.has_live_servers());
+        let is_auto = self.is_auto_speed();
         let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
             return Vec::new();
         };
@@ -294,7 +296,9 @@ impl Model {
         let end = self.lab_run.as_ref().and_then(|run| run.until);
         let end = end.or(past.replay_end);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
-        let next = next.min(end);
+        // The automatic speed holds only until the next event, which may send a message.
+        let next_event = frame.pace.next_event.filter(|at| is_auto && *at > frame.now);
+        let next = next.min(end).min(next_event.unwrap_or(end));
         self.go_to(match self.lab_run {
             // Step through individual messages only below real-time speed.
             Some(_) if speed < 1_000.0 => Goal::Toward(next),
@@ -436,6 +440,12 @@ impl Model {
         let pace = frame.as_ref().map(|frame| frame.pace.clone());
         let mut pace = pace.unwrap_or_default();
         pace.running = false;
+        // Scripted runs have long stretches of heartbeats, which the automatic speed does not skip.
+        let is_scripted = self.has_scenario()
+            || self.course.open.is_some()
+            || self.demo.shown_bug.is_some()
+            || self.lab_run.is_some();
+        pace.is_auto = self.is_auto_speed() && !is_scripted;
         pace.requested_permille = match self.has_scenario() {
             true => SCENARIO_SPEED,
             false => DEFAULT_SPEED,
@@ -652,9 +662,15 @@ impl Model {
         let Some(past) = &mut self.past else {
             return;
         };
-        frame.pace = past.live.pace.clone();
-        let speed = past.speed.unwrap_or(frame.pace.requested_permille);
-        frame.pace.requested_permille = speed;
+        let chosen = past.speed.unwrap_or(Speed::of(&past.live.pace));
+        let speed = chosen.permille(&frame.pace);
+        frame.pace = Pace {
+            is_auto: chosen == Speed::Auto,
+            requested_permille: speed,
+            auto_permille: frame.pace.auto_permille,
+            next_event: frame.pace.next_event,
+            ..past.live.pace
+        };
         if frame.now >= past.replay_end.unwrap_or(past.live.now) && !is_live {
             past.played_ms = None;
         }

@@ -9,11 +9,13 @@ use types::{
 use crate::{
     Effect, Model,
     features::events::feed::What,
-    session::{Phase, notices::PageNotice, past::Past},
+    session::{Phase, notices::PageNotice, past::Past, speed::Speed},
 };
 
 /// The speeds that *faster* and *slower* step through, in thousandths of real time.
 const SPEEDS: [u32; 6] = [10, 100, 500, 1_000, 4_000, 10_000];
+/// Where the automatic speed lies among [`SPEEDS`]: about its average in an idle cluster.
+const NOMINAL_AUTO_SPEED: u32 = 30;
 
 /// A user action that controls virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,6 +27,8 @@ pub enum TimeMsg {
     Step,
     /// Sets the speed, in thousandths of real time.
     Speed(u32),
+    /// Lets the speed follow what the cluster is doing.
+    AutoSpeed,
     /// Sets the next higher speed.
     Faster,
     /// Sets the next lower speed.
@@ -58,6 +62,7 @@ impl Model {
             TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
             TimeMsg::Step => self.run(Run::Step),
             TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
+            TimeMsg::AutoSpeed => self.run(Run::AutoSpeed),
             TimeMsg::Faster => self.request_speed(self.next_faster_speed()),
             TimeMsg::Slower => self.request_speed(self.next_slower_speed()),
             TimeMsg::Until(until) => {
@@ -144,13 +149,21 @@ impl Model {
         if keep_view { Vec::new() } else { self.go_live() }
     }
 
+    /// The speed from which *faster* and *slower* step.
+    fn nominal_speed(&self) -> u32 {
+        match self.chosen_speed() {
+            Speed::Auto => NOMINAL_AUTO_SPEED,
+            Speed::Fixed(permille) => permille,
+        }
+    }
+
     fn next_faster_speed(&self) -> Option<u32> {
-        SPEEDS.into_iter().find(|speed| *speed > self.speed())
+        SPEEDS.into_iter().find(|speed| *speed > self.nominal_speed())
     }
 
     fn next_slower_speed(&self) -> Option<u32> {
         let mut speeds = SPEEDS.into_iter().rev();
-        speeds.find(|speed| *speed < self.speed())
+        speeds.find(|speed| *speed < self.nominal_speed())
     }
 
     fn request_speed(&mut self, permille: Option<u32>) -> Vec<Effect> {
@@ -161,18 +174,18 @@ impl Model {
         if self.phase != Phase::Open || self.is_preparing_scenario() {
             return Vec::new();
         }
-        if let (Some(past), Run::Speed(permille)) = (&mut self.past, run)
+        if let (Some(past), Some(speed)) = (&mut self.past, Speed::requested_by(run))
             && past.is_playback()
         {
             // Change only the playback speed. The live cluster keeps its own speed.
-            past.speed = Some(permille);
+            past.speed = Some(speed);
             return Vec::new();
         }
         self.set_pending_speed(run);
         match run {
             Run::Until(until) => (self.host.awaited, self.host.resumes) = (Some(until), None),
             Run::Play | Run::Pause => (self.host.awaited, self.host.resumes) = (None, None),
-            Run::Step | Run::Speed(_) => {}
+            Run::Step | Run::Speed(_) | Run::AutoSpeed => {}
         }
         vec![Effect::send(ToConductor::Run(run))]
     }

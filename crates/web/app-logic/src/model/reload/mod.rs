@@ -14,6 +14,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
+use crate::session::speed::Speed;
 use crate::{
     Model,
     features::{inspector::Section, side_panel::SidePanel},
@@ -28,8 +29,7 @@ pub struct Place {
     /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
     /// own cluster, even while a recording is shown.
     pub(crate) is_paused: bool,
-    /// The requested speed, in thousandths of real time.
-    pub(crate) speed: u32,
+    pub(crate) speed: Speed,
     pub(crate) region: RegionId,
     pub(crate) now: VirtualTime,
     /// The displayed point in time, or `None` if the user was watching the running cluster.
@@ -62,8 +62,8 @@ pub(crate) struct ShownRecording {
     pub(crate) scenario: Option<String>,
     /// The hash of the run at its last frame, which identifies the recording.
     pub(crate) run_hash: u64,
-    /// The playback speed that the user chose, in thousandths of real time.
-    pub(crate) speed: Option<u32>,
+    /// The playback speed that the user chose.
+    pub(crate) speed: Option<Speed>,
 }
 
 /// The saved run of an exercise. An exercise's disks are not persisted, so the page replays this
@@ -167,7 +167,7 @@ impl Model {
             selected: self.stage.selected,
             is_presenting: self.presenter.on,
             is_paused,
-            speed: own.pace.requested_permille,
+            speed: Speed::of(&own.pace),
             region: own.region.id,
             now: own.now,
             moment: (is_paused || recording.is_some()).then_some(moment),

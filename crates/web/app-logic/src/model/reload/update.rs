@@ -6,15 +6,11 @@ use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayJob, Repla
 use crate::{
     Effect, Model,
     model::reload::{ExerciseRun, Place, Reload, SaveRequest, ShownMoment, is_same_instant},
-    session::{Phase, notices::PageNotice, options::Options, requests::Purpose},
+    session::{Phase, notices::PageNotice, options::Options, requests::Purpose, speed::Speed},
 };
 
 /// How often a running exercise is saved while the user is idle, in real milliseconds.
 const SAVE_INTERVAL_MS: f64 = 2_000.0;
-
-fn clamp_speed(permille: u32) -> u32 {
-    permille.clamp(10, 10_000)
-}
 
 impl Model {
     /// Starts restoring the view state that was saved before a reload. Call this before the
@@ -64,7 +60,7 @@ impl Model {
         let Some(place) = &self.reload.pending else {
             return options;
         };
-        options.speed = Some(clamp_speed(place.speed));
+        options.speed = Some(place.speed.clamped());
         if self.storage.resumed || self.reload.replays_exercise || self.setup.cluster.is_branch() {
             (options.is_paused, options.until) = (place.is_paused, None);
             options.region = Some(place.region);
@@ -120,7 +116,7 @@ impl Model {
         };
         match &moment.recording {
             Some(shown) if shown.run_hash == past.live.run_hash && moment.now <= past.live.now => {
-                (past.speed, past.played_ms) = (shown.speed.map(clamp_speed), None);
+                (past.speed, past.played_ms) = (shown.speed.map(Speed::clamped), None);
                 self.seek_to_saved_moment(&moment)
             }
             _ => Vec::new(),

@@ -214,3 +214,15 @@ fn settings_round_trip_through_url() {
     assert_eq!(text, "?cluster=x&stores=7&seed=99");
     assert_eq!(parse_query(&text[1..]).settings, settings);
 }
+
+#[test]
+fn share_link_leaves_a_cluster_that_is_open_elsewhere_alone() {
+    for cluster in ["default", "branch-2"] {
+        let mut setup = parse_query(&format!("cluster={cluster}"));
+        assert!(!setup.give_up_saved_cluster());
+        setup.run = Some(protocol::OtherRun::Recording(vec![1]));
+        assert!(setup.give_up_saved_cluster());
+        assert_eq!(setup.worker_role(), "simulated");
+        assert!(!setup.give_up_saved_cluster());
+    }
+}

@@ -122,9 +122,11 @@ open-browser = 浏览器错误：{ $reason }
 open-file-title = 打开文件
 open-file-more = 运行记录或场景文件
 
-preset-tinykv = 新 Leader 先追加一个 no-op 条目。Region 可以分裂和迁移。
+preset-raft = 与 Raft 论文一样，从任期 0 和空日志开始。其余与 TinyKV 相同。
+preset-tinykv = 新 Leader 先追加一个 no-op 条目。Region 可以分裂和迁移。日志从任期 5、索引 5 开始，这样新副本总是先收到快照。
 preset-mit6824 = 新 Leader 不追加条目。成员固定，客户端有会话。
 preset-etcd = 选举之前，节点先询问自己能否当选。失去多数派的 Leader 会退位。
+preset-name-raft = Raft 论文
 preset-name-tinykv = TinyKV
 preset-name-mit6824 = MIT 6.5840（6.824）
 preset-name-etcd = etcd

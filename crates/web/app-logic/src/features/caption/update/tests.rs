@@ -40,6 +40,7 @@ fn frame_at(ms: u64) -> Frame {
         term: Term::new(6),
         size: None,
         learners: Vec::new(),
+        is_frozen: false,
         joint: None,
     });
     frame

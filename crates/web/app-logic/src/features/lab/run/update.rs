@@ -17,7 +17,7 @@ use types::{
 use crate::{
     Effect, Model,
     features::lab::run::LabRun,
-    session::{Phase, notices::PageNotice, requests::Purpose},
+    session::{Phase, notices::PageNotice, requests::Purpose, speed::Speed},
 };
 
 /// Minimum playback time for a run's key moments, in real seconds.
@@ -233,7 +233,7 @@ impl Model {
             }
             let permille = length / (MIN_PLAYBACK_SECS * 1_000);
             let speed = SPEEDS.into_iter().rev().find(|speed| u64::from(*speed) <= permille);
-            past.speed = speed.or(Some(SPEEDS[0]));
+            past.speed = Some(Speed::Fixed(speed.unwrap_or(SPEEDS[0])));
         }
     }
 }

@@ -43,6 +43,7 @@ fn frame_with_two_regions() -> Frame {
             term: Term::new(6),
             size: Some(2_048),
             learners: Vec::new(),
+            is_frozen: false,
             joint: None,
         })
         .collect();

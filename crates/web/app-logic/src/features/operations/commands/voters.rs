@@ -124,6 +124,7 @@ mod tests {
             term: Term::new(6),
             size: None,
             learners: Vec::new(),
+            is_frozen: false,
             joint,
         }];
         frame

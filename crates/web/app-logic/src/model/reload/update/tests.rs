@@ -27,7 +27,7 @@ use crate::{
         side_panel::Tab,
     },
     fixtures::frame,
-    session::setup::Setup,
+    session::{setup::Setup, speed::Speed},
 };
 
 const S3: StoreId = StoreId::new(3);
@@ -132,7 +132,7 @@ fn invalid_saved_state_is_rejected_or_clamped() {
     for end in 0..text.len() {
         assert_eq!(Place::decode(&text[..end]), None);
     }
-    (place.speed, place.selected) = (u32::MAX, Some(StoreId::new(1 << 50)));
+    (place.speed, place.selected) = (Speed::Fixed(u32::MAX), Some(StoreId::new(1 << 50)));
     place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
     let mut state = load_page(&[], Some(place));
     let messages = open_cluster(&mut state, true, first_frame_after_reload(5_000));
