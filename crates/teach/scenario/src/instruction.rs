@@ -2,6 +2,7 @@
 //! to the user.
 
 mod parse;
+mod task;
 
 use serde::{Deserialize, Deserializer};
 use types::{

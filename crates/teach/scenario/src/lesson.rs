@@ -1,6 +1,9 @@
 //! Lesson files, and the scripts that bring a new cluster to the start of a step.
 
-use teach_types::{lesson::Lesson, scenario::ScenarioScript};
+use teach_types::{
+    lesson::{Lesson, Task},
+    scenario::ScenarioScript,
+};
 
 use crate::{
     Changes, FileProblem, LessonStep, Line, ReadError, Scenario, file::line_number_in_step,
@@ -79,6 +82,18 @@ impl LessonFile {
 }
 
 impl LessonStep {
+    /// The instructions of the step's solution, as tasks for the reader.
+    #[must_use]
+    pub fn tasks(&self) -> Vec<Task> {
+        self.solution
+            .iter()
+            .filter_map(|line| match line {
+                Line::Do(instruction) => Some(instruction.task()),
+                Line::Run(_) | Line::Wait(_) => None,
+            })
+            .collect()
+    }
+
     /// Returns the script that runs when the reader skips this step. It performs the step's task
     /// and then waits for the step's end conditions. Linearizability conditions are omitted,
     /// because that checker runs asynchronously and reports its result later.

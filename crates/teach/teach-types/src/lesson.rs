@@ -6,6 +6,7 @@ use serde::{
     Deserialize, Deserializer, Serialize,
     de::{Error, MapAccess, Visitor, value::MapAccessDeserializer},
 };
+use types::{id::StoreId, store::Command};
 
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or
 /// `text.zh = "…"`, it is used for both.
@@ -139,6 +140,40 @@ pub struct Answer {
     /// Whether this answer is correct.
     #[serde(default)]
     pub correct: bool,
+}
+
+/// One thing that a step asks the reader to do. The page shows a button for each task.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Task {
+    Crash(Vec<StoreId>),
+    Restart(Vec<StoreId>),
+    /// Start an election on this store.
+    Campaign(StoreId),
+    /// Partition the network into these groups.
+    Partition(Vec<Vec<StoreId>>),
+    Heal,
+    /// Make room on this store's full disk.
+    FreeDisk(StoreId),
+    /// Send a client request.
+    Submit {
+        command: Command,
+        /// Empty if the client finds the leader. Of several stores, the leader gets the request.
+        via: Vec<StoreId>,
+    },
+    AddPeer(StoreId),
+    RemovePeer(StoreId),
+    ChangeVoters(Vec<StoreId>),
+    /// Merge two regions.
+    Merge,
+    /// Run an unsafe recovery.
+    Recover,
+    InjectBug(StoreId),
+    /// Drop the messages in flight on a link.
+    Drop { from: StoreId, to: StoreId },
+    /// Release the held messages on a link.
+    Release { from: StoreId, to: StoreId },
+    /// Any other instruction, as written in the file.
+    Other(String),
 }
 
 /// Whether the reader reached the goal of an embedded exercise.

@@ -4,7 +4,7 @@
 //! the worker and the conductor without decoding them.
 
 use serde::{Deserialize, Serialize};
-pub use teach_types::lesson::{Answer, Chapter, Entry, GoalResult, Index, Lesson, Path, Text};
+pub use teach_types::lesson::{Answer, Chapter, Entry, GoalResult, Index, Lesson, Path, Task, Text};
 use types::action::Action;
 
 use crate::{RequestId, course::CourseTest, scenario::ScenarioFile};
@@ -59,6 +59,8 @@ pub enum Press {
     Next,
     /// "Do it for me": run the current step's script while the reader watches.
     DoIt,
+    /// Perform the step's next task, and pause before the one after it.
+    Task,
     /// Choose the answer with this 0-based index.
     Answer(usize),
     /// Go to the start of the step with this 0-based index, which may be the current step.
@@ -109,9 +111,14 @@ pub struct LessonView {
     /// The answers to choose from; empty if there is no question.
     pub answers: Vec<Answer>,
     /// The answer that the reader chose in this step or a recent one, if any.
-    pub prediction: Option<Text>,
-    /// The actions that [`Press::DoIt`] executed in this step or the previous one.
-    pub done: Vec<Action>,
+    pub prediction: Option<Answer>,
+    /// What the step asks the reader to do, in order.
+    pub tasks: Vec<Task>,
+    /// How many of the tasks the player has performed.
+    pub tasks_done: usize,
+    /// Whether [`Press::Task`] performs the next task. It does not while the script waits for the
+    /// cluster, or after the reader has acted through other controls.
+    pub is_task_ready: bool,
 }
 
 /// The state of a step.

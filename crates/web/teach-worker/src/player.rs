@@ -8,13 +8,12 @@ use std::collections::VecDeque;
 
 use protocol::{
     FromConductor, RequestId, Run, ToConductor,
-    lesson::{LessonView, Press, StepState, Text},
+    lesson::{Answer, LessonView, Press, StepState},
 };
 use scenario::{
     ConditionTracker, DEFAULT_TIMEOUT_MS, LessonFile, LessonStep, Line, ReadError, max_timeout_us,
 };
 use types::{
-    action::Action,
     frame::Frame,
     time::{US_PER_MS, VirtualTime},
 };
@@ -77,7 +76,8 @@ pub struct LessonPlayer {
     /// cluster before the reader sees the result.
     is_finished: bool,
     prediction: Option<Prediction>,
-    performed: PerformedStep,
+    /// The number of the current step's tasks that the player has performed.
+    tasks_done: usize,
     /// Number of pending `Reset` requests. While it is nonzero, messages come from an old cluster.
     pending_resets: u32,
     /// IDs of the last action sent and the last one acknowledged. While they differ, frames do not
@@ -95,22 +95,25 @@ struct Prediction {
     answer: usize,
 }
 
-/// The step that was last performed on the reader's behalf, and the actions sent for it.
-#[derive(Debug, Default)]
-struct PerformedStep {
-    step: usize,
-    actions: Vec<Action>,
-}
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mode {
     /// The conductor is running a script.
     Preparing(Then),
-    /// The player is performing the task while the reader watches.
-    Doing,
+    /// The player is running the step's solution while the reader watches.
+    Doing(Extent),
+    /// The solution is paused until the reader asks for its next task.
+    BetweenTasks,
     /// The player is waiting for the reader. If `has_acted` is set, the cluster has changed since
     /// the step began, so it must be recreated before the step's script can run.
     Reading { has_acted: bool },
+}
+
+/// How much of a solution to run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Extent {
+    All,
+    /// Pause once this many tasks are done and another one is due.
+    Tasks(usize),
 }
 
 /// What to do when a script completes.
@@ -143,7 +146,7 @@ impl LessonPlayer {
             is_late: false,
             is_finished: false,
             prediction: None,
-            performed: PerformedStep::default(),
+            tasks_done: 0,
             pending_resets: 0,
             last_request_id: FIRST_REQUEST_ID,
             last_acked_id: FIRST_REQUEST_ID,
@@ -191,7 +194,17 @@ impl LessonPlayer {
         let Mode::Reading { has_acted } = self.mode else {
             return match press {
                 Press::Go(step) => self.jump_to(step, Then::Read),
-                Press::Next if self.mode == Mode::Doing => self.jump_to(self.step + 1, Then::Read),
+                Press::Next if matches!(self.mode, Mode::Doing(_) | Mode::BetweenTasks) => {
+                    self.jump_to(self.step + 1, Then::Read)
+                }
+                Press::Task if self.mode == Mode::BetweenTasks => {
+                    self.run_solution(Extent::Tasks(self.tasks_done + 1), &mut out);
+                    out
+                }
+                Press::DoIt if self.mode == Mode::BetweenTasks => {
+                    self.run_solution(Extent::All, &mut out);
+                    out
+                }
                 _ => out,
             };
         };
@@ -211,7 +224,9 @@ impl LessonPlayer {
             }
             Press::DoIt if !is_open => {}
             Press::DoIt if has_acted => return self.jump_to(self.step, Then::Do),
-            Press::DoIt => self.perform_step(&mut out),
+            Press::DoIt => self.perform_step(Extent::All, &mut out),
+            Press::Task if self.is_task_ready() => self.perform_step(Extent::Tasks(1), &mut out),
+            Press::Task => {}
         }
         out
     }
@@ -225,10 +240,18 @@ impl LessonPlayer {
         !self.is_finished && !self.current_step().until.is_empty()
     }
 
+    fn is_task_ready(&self) -> bool {
+        match self.mode {
+            Mode::Reading { has_acted } => !has_acted && self.is_task_open(),
+            Mode::BetweenTasks => true,
+            Mode::Preparing(_) | Mode::Doing(_) => false,
+        }
+    }
+
     /// Recreates the cluster and runs it to the start of `step`.
     fn jump_to(&mut self, step: usize, then: Then) -> Vec<Reaction> {
         self.step = step.min(self.file.steps().len() - 1);
-        self.performed.actions.clear();
+        self.tasks_done = 0;
         let script = self.file.script_up_to(self.step);
         self.pending_resets += 1;
         self.last_acked_id = self.last_request_id;
@@ -263,7 +286,7 @@ impl LessonPlayer {
         match then {
             _ if !succeeded => self.abort_script(out),
             Then::Read => self.wait_for_reader(out),
-            Then::Do => self.perform_step(out),
+            Then::Do => self.perform_step(Extent::All, out),
             Then::Next => self.advance_to_next_step(out),
         }
     }
@@ -279,6 +302,7 @@ impl LessonPlayer {
         }
         let setup: Vec<String> = next.setup.iter().map(Line::text).collect();
         self.step += 1;
+        self.tasks_done = 0;
         if setup.is_empty() {
             self.wait_for_reader(out);
         } else {
@@ -294,10 +318,13 @@ impl LessonPlayer {
         self.set_mode(Mode::Reading { has_acted: false }, out);
     }
 
-    fn perform_step(&mut self, out: &mut Vec<Reaction>) {
+    fn perform_step(&mut self, extent: Extent, out: &mut Vec<Reaction>) {
         self.pending_lines = self.current_step().solution.iter().cloned().collect();
-        self.performed = PerformedStep { step: self.step, actions: Vec::new() };
-        self.set_mode(Mode::Doing, out);
+        self.run_solution(extent, out);
+    }
+
+    fn run_solution(&mut self, extent: Extent, out: &mut Vec<Reaction>) {
+        self.set_mode(Mode::Doing(extent), out);
         self.set_speed(Some(self.step_speed()), out);
     }
 
@@ -322,6 +349,13 @@ impl LessonPlayer {
             Mode::Reading { has_acted } if is_open => {
                 *has_acted = true;
                 self.since = None;
+                self.emit_view(out);
+                self.set_speed(Some(self.step_speed()), out);
+            }
+            // The reader finishes the step by hand.
+            Mode::BetweenTasks => {
+                self.pending_lines.clear();
+                self.set_mode(Mode::Reading { has_acted: true }, out);
                 self.set_speed(Some(self.step_speed()), out);
             }
             // The action invalidated the running script, so start over.
@@ -334,18 +368,26 @@ impl LessonPlayer {
             Mode::Reading { .. } if self.step + 1 == self.file.steps().len() => {
                 self.set_speed(Some(FAST_FORWARD_SPEED), out);
             }
-            Mode::Reading { .. } | Mode::Doing => {}
+            Mode::Reading { .. } | Mode::Doing(_) => {}
         }
     }
 
     fn on_frame(&mut self, frame: &Frame, out: &mut Vec<Reaction>) {
+        if self.mode == Mode::BetweenTasks {
+            return;
+        }
         while let Some(line) = self.pending_lines.front() {
+            let is_task = matches!(line, Line::Do(_));
+            if is_task && self.mode == Mode::Doing(Extent::Tasks(self.tasks_done)) {
+                self.set_speed(None, out);
+                self.set_mode(Mode::BetweenTasks, out);
+                return;
+            }
             let is_done = match line {
                 Line::Do(instruction) => {
                     let actions = instruction.actions(frame);
                     let has_target = !actions.is_empty();
                     for action in actions {
-                        self.performed.actions.push(action.clone());
                         self.last_request_id += 1;
                         let id = self.last_request_id;
                         out.push(Reaction::send(ToConductor::Act { id, action }));
@@ -364,16 +406,20 @@ impl LessonPlayer {
                 }
                 return;
             }
-            let acted = matches!(self.pending_lines.pop_front(), Some(Line::Do(_)));
+            self.pending_lines.pop_front();
             self.reset_wait();
+            if is_task {
+                self.tasks_done += 1;
+                self.emit_view(out);
+            }
             // Consecutive actions use the same frame, because no time passes between them.
-            if acted && !matches!(self.pending_lines.front(), Some(Line::Do(_))) {
+            if is_task && !matches!(self.pending_lines.front(), Some(Line::Do(_))) {
                 return;
             }
         }
         match self.mode {
-            Mode::Preparing(_) => {}
-            Mode::Doing => self.set_mode(Mode::Reading { has_acted: true }, out),
+            Mode::Preparing(_) | Mode::BetweenTasks => {}
+            Mode::Doing(_) => self.set_mode(Mode::Reading { has_acted: true }, out),
             Mode::Reading { .. } => self.update_step_progress(frame, out),
         }
     }
@@ -457,9 +503,10 @@ impl LessonPlayer {
             Mode::Preparing(_) => StepState::Preparing,
             Mode::Reading { .. } if self.is_finished => StepState::Reading,
             Mode::Reading { .. } if current.until.is_empty() && !self.is_late => StepState::Reading,
-            Mode::Reading { .. } | Mode::Doing => {
-                StepState::Open { is_scripted: self.mode == Mode::Doing, is_late: self.is_late }
+            Mode::Reading { .. } | Mode::BetweenTasks => {
+                StepState::Open { is_scripted: false, is_late: self.is_late }
             }
+            Mode::Doing(_) => StepState::Open { is_scripted: true, is_late: self.is_late },
         };
         out.push(Reaction::Show(Box::new(LessonView {
             lesson: self.file.lesson.clone(),
@@ -469,22 +516,17 @@ impl LessonPlayer {
             state,
             answers: current.answers.clone(),
             prediction: self.visible_answer(),
-            done: self.recent_actions(),
+            tasks: current.tasks(),
+            tasks_done: self.tasks_done,
+            is_task_ready: self.is_task_ready(),
         })));
-    }
-
-    /// Returns the actions performed on the reader's behalf in this step or the previous one.
-    fn recent_actions(&self) -> Vec<Action> {
-        let PerformedStep { step, actions } = &self.performed;
-        let is_recent = (*step..=step + 1).contains(&self.step);
-        if is_recent { actions.clone() } else { Vec::new() }
     }
 
     /// Returns the reader's answer to the last question, if that question is at most
     /// `ANSWER_VISIBLE_STEPS` steps before the current step.
-    fn visible_answer(&self) -> Option<Text> {
+    fn visible_answer(&self) -> Option<Answer> {
         let Prediction { step, answer } = self.prediction?;
         let is_shown = (step..=step + ANSWER_VISIBLE_STEPS).contains(&self.step);
-        is_shown.then(|| self.file.steps()[step].answers[answer].text.clone())
+        is_shown.then(|| self.file.steps()[step].answers[answer].clone())
     }
 }

@@ -8,7 +8,7 @@ use std::{fs, path::Path};
 use mutants::RULE_REGISTRIES;
 use protocol::{
     ClusterName, DiskKind, FromConductor, RequestId, Run as Pace, ToConductor,
-    lesson::{LessonView, Press, StepState},
+    lesson::{LessonView, Press, StepState, Task},
 };
 use scenario::{Run, Scenario, Script, ScriptStep};
 use teach_worker::{LessonPlayer, Reaction};
@@ -221,16 +221,45 @@ fn every_lesson_plays_to_completion() {
 }
 
 #[test]
-fn scripted_actions_stay_listed_until_next_step_ends() {
+fn every_lesson_completes_one_task_at_a_time() {
+    for id in lesson_ids() {
+        let mut page = Page::open(&id, 0);
+        for step in 0..page.view().steps - 1 {
+            println!("{id} {step}");
+            page.wait_for_step(step);
+            let is_over = |view: &LessonView| view.step != step || view.state == StepState::Reading;
+            while !is_over(page.view()) {
+                page.press(Press::Task);
+                page.wait_until(|view| is_over(view) || view.is_task_ready);
+            }
+            if page.view().step == step {
+                page.press(Press::Next);
+            }
+        }
+    }
+}
+
+#[test]
+fn cluster_pauses_between_tasks() {
     let mut page = Page::open("majority-quorum", 3);
     page.wait_for_step(3);
-    page.press(Press::DoIt);
+    let tasks = &page.view().tasks;
+    assert!(matches!(tasks[..], [Task::Crash(_), Task::Submit { .. }]), "{tasks:?}");
+    page.press(Press::Task);
+    page.wait_until(|view| view.is_task_ready);
+    assert_eq!((page.view().tasks_done, page.action_count), (1, 1));
+    assert!(!page.is_running);
+}
+
+#[test]
+fn reader_can_finish_remaining_tasks_by_hand() {
+    let mut page = Page::open("majority-quorum", 3);
+    page.wait_for_step(3);
+    page.press(Press::Task);
+    page.wait_until(|view| view.is_task_ready);
+    page.act(1, Action::Submit { command: Command::put("drink", "juice"), via: None });
+    assert!(!page.view().is_task_ready);
     page.wait_for_step(4);
-    let done = &page.view().done;
-    assert!(matches!(done[..], [Action::Crash { .. }, Action::Submit { .. }]), "{done:?}");
-    page.press(Press::Next);
-    page.wait_for_step(5);
-    assert_eq!(page.view().done, []);
 }
 
 #[test]
