@@ -8,6 +8,7 @@ use fluent_bundle::{
     resolver::{ResolverError, errors::ReferenceKind},
     types::{FluentNumber, FluentNumberOptions},
 };
+use fluent_syntax::ast::Entry;
 
 use crate::{Arg, Lang, Message};
 
@@ -50,6 +51,16 @@ impl Locale {
             bundle.add_resource_overriding(Arc::clone(resource));
         }
         Self { lang, resources, bundle }
+    }
+
+    /// The keys of all messages, in the order of their definitions.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        self.resources.iter().flat_map(|resource| resource.entries()).filter_map(|entry| {
+            match entry {
+                Entry::Message(message) => Some(message.id.name),
+                _ => None,
+            }
+        })
     }
 
     /// Formats the message `key`, which has no variables.

@@ -121,6 +121,14 @@ pub struct LessonView {
     pub is_task_ready: bool,
 }
 
+impl LessonView {
+    /// The answer that the reader chose to this step's question.
+    #[must_use]
+    pub fn chosen_answer(&self) -> Option<&Answer> {
+        self.prediction.as_ref().filter(|answer| self.answers.contains(answer))
+    }
+}
+
 /// The state of a step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StepState {

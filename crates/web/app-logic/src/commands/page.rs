@@ -7,7 +7,6 @@ use crate::{
     commands::{CONTINUE_FROM_PAST, Definition, DisabledReason, Needs, Toggled, USE_REAL_DISKS},
     features::{
         lab::LabMsg,
-        lessons::LessonMsg,
         presenter::Present,
         side_panel::{SidePanelMsg, Tab},
         stage::{NetworkMsg, Tool},
@@ -24,7 +23,9 @@ pub(crate) static NON_MENU_COMMANDS: &[&Definition] = &[
     &DETAILS,
     &REGION_MENU,
     &SELECT,
+    &SCENARIOS,
     &SETTINGS,
+    &CLUSTER_SETTINGS,
     &SEARCH,
     &THEME,
 ];
@@ -57,7 +58,21 @@ pub static LESSONS: Definition = Definition {
     icon: "lesson",
     label: "lessons-title",
     needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Lesson(LessonMsg::List)))
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Lessons)))
+};
+
+/// Opens the list of scenarios. Not available in embeds, which have exactly one run.
+pub static SCENARIOS: Definition = Definition {
+    id: "scenarios",
+    icon: "play",
+    label: "scenarios-title",
+    needs: Needs::Nothing,
+    ..Definition::new(|model, ()| {
+        if model.setup.embed {
+            return Err(DisabledReason::NotAllowed);
+        }
+        Ok(Msg::Open(Overlay::Scenarios))
+    })
 };
 
 /// Opens the presenter view.
@@ -126,12 +141,22 @@ pub static SELECT: Definition = Definition {
     ..Definition::new(|_, ()| Ok(Msg::Network(NetworkMsg::SelectTool(Tool::Select))))
 };
 
-/// Opens the settings dialog.
+/// Opens the settings menu.
 pub static SETTINGS: Definition = Definition {
     id: "settings",
     allowed_by: Some(Permission::Settings),
     icon: "settings",
     label: "settings-title",
+    needs: Needs::Nothing,
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::SettingsMenu)))
+};
+
+/// Opens the settings of the running cluster.
+pub static CLUSTER_SETTINGS: Definition = Definition {
+    id: "cluster-settings",
+    allowed_by: Some(Permission::Settings),
+    icon: "settings",
+    label: "settings-cluster-title",
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Settings)))
 };
@@ -185,12 +210,3 @@ impl Model {
             || self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown)
     }
 }
-
-/// Opens the list of scenarios.
-pub static SCENARIOS: Definition = Definition {
-    id: "scenarios",
-    icon: "play",
-    label: "top-bar-scenarios",
-    needs: Needs::Nothing,
-    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::ClusterMenu)))
-};

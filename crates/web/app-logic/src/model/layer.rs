@@ -18,8 +18,6 @@ pub enum Layer {
     Card,
     /// The presentation view.
     Presentation,
-    /// The explanation of a term.
-    Explanation,
     /// A pending job that will change the view, such as loading a run. Escape cancels it.
     Job,
     /// The view of a past state. Escape does not close a recording, because the user might not be
@@ -40,7 +38,6 @@ impl Model {
             (Layer::Comparison, is_comparing),
             (Layer::Card, self.shown_verdict().is_some()),
             (Layer::Presentation, self.presenter.on),
-            (Layer::Explanation, self.explanation.is_some()),
             (Layer::Job, self.has_pending_view_job()),
             (Layer::Past, self.past.is_some() && !self.shows_recording()),
             (Layer::Welcome, self.shows_welcome()),
@@ -80,13 +77,11 @@ mod tests {
             tests::open_page,
         },
         features::{
-            glossary::{Explanation, Topic},
             playback::PastMsg,
             presenter::Present,
             stage::{NetworkMsg, Tool},
         },
         fixtures::frame,
-        model::page::PageMsg,
     };
 
     fn dispatch(state: &mut Model, msg: Msg) {
@@ -100,7 +95,6 @@ mod tests {
             ("partition", state.stage.partition.tool == Tool::Partition),
             ("card", state.findings.verdict.is_some()),
             ("presentation", state.presenter.on),
-            ("explanation", state.explanation.is_some()),
             ("run", state.is_opening_run()),
             ("past", state.past.is_some()),
             ("welcome", state.shows_welcome()),
@@ -121,12 +115,6 @@ mod tests {
                 "card" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
-                "explanation" => Msg::Page(PageMsg::Explain(Some(Explanation {
-                    topic: Topic::Term("leader".to_owned()),
-                    x: 0.0,
-                    y: 0.0,
-                    is_above: false,
-                }))),
                 _ => {
                     state.welcome = true;
                     continue;
@@ -139,11 +127,10 @@ mod tests {
 
     #[test]
     fn escape_closes_layers_top_down() {
-        let cases: [&[&str]; 6] = [
-            &["dialog", "partition", "card", "explanation", "past"],
+        let cases: [&[&str]; 5] = [
+            &["dialog", "partition", "card", "past"],
             &["dialog", "card", "presentation", "past"],
             &["card", "past"],
-            &["explanation", "past"],
             &["dialog", "run"],
             &["dialog", "welcome"],
         ];

@@ -35,7 +35,6 @@ use crate::{
         client::ClientForm,
         embed::Host,
         events::feed::{Filter, What},
-        glossary::Explanation,
         inspector::Inspector,
         lab::{Lab, run::LabRun},
         lessons::{Lessons, course::CourseTests, files::Files},
@@ -103,8 +102,6 @@ pub struct Model {
     pub course: CourseTests,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
-    /// The open explanation.
-    pub explanation: Option<Explanation>,
     pub presenter: Presenter,
     /// The connection to the host page of an embed.
     pub host: Host,

@@ -104,6 +104,8 @@ msg_from! {
     Events: EventsMsg;
     Page: PageMsg;
     Finder: FinderMsg;
+    Lesson: LessonMsg;
+    CourseTest: PlayTest;
     Lab: LabMsg;
     Search: SearchMsg;
 }

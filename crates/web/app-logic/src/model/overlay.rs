@@ -29,6 +29,8 @@ pub enum Overlay {
     ClusterMenu,
     /// The form for creating a new cluster.
     NewCluster,
+    /// The menu of the settings button.
+    SettingsMenu,
     /// The settings of the running cluster.
     Settings,
     /// The menu of events at which virtual time can pause.
@@ -41,6 +43,8 @@ pub enum Overlay {
     Share,
     /// The list of lessons.
     Lessons,
+    /// The list of scenarios, course tests and injected bugs.
+    Scenarios,
     /// The search dialog.
     Search,
 }

@@ -4,7 +4,6 @@ use crate::{
     Effect, Model, Overlay,
     features::{
         checks::Verdict,
-        glossary::Explanation,
         settings::appearance::{Lang, Theme},
         stage::Tool,
     },
@@ -18,8 +17,6 @@ pub enum PageMsg {
     ShowVerdict(Option<Verdict>),
     /// Opens the details of this verdict, or closes them if they are open.
     ToggleVerdict(Verdict),
-    /// Shows the explanation of the hovered or focused term. `None` hides it.
-    Explain(Option<Explanation>),
     /// Shows or hides the scheduler and the run statistics.
     Details(bool),
     /// Changes the theme.
@@ -49,7 +46,6 @@ impl Model {
                 self.findings.verdict = (self.findings.verdict != Some(verdict)).then_some(verdict);
                 return self.poll_inspector(real_ms);
             }
-            PageMsg::Explain(explanation) => self.explanation = explanation,
             PageMsg::Details(on) => self.details = on,
             PageMsg::Theme(theme) => return self.set_theme(theme),
             PageMsg::NextTheme => return self.set_theme(self.appearance.theme.next()),
@@ -101,8 +97,13 @@ impl Model {
             }
             _ => {}
         }
-        let is_finder = overlay == Overlay::Finder;
+        let effects = match overlay {
+            Overlay::Finder => self.query_finder(),
+            Overlay::Lessons => self.fetch_lessons(),
+            Overlay::Scenarios => self.fetch_tests().into_iter().collect(),
+            _ => Vec::new(),
+        };
         self.overlay = Some(overlay);
-        if is_finder { self.query_finder() } else { Vec::new() }
+        effects
     }
 }

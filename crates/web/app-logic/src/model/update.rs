@@ -58,7 +58,7 @@ impl Model {
                 effects
             }
             Event::AdvancePlayback => self.advance_playback(real_ms),
-            Event::Lesson(message) => self.on_lesson_message(message, real_ms),
+            Event::Lesson(message) => self.on_lesson_message(message),
             Event::Scenario(text) => self.on_scenario_loaded(&text),
             // Ignore the downloaded recording, because the user has canceled loading it.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
@@ -140,7 +140,6 @@ impl Model {
             Some(Layer::Comparison) => self.demo.comparison = None,
             Some(Layer::Card) => return self.update_page(PageMsg::ShowVerdict(None), real_ms),
             Some(Layer::Presentation) => return self.update_presenter(Present::Leave),
-            Some(Layer::Explanation) => self.explanation = None,
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),
             // The welcome card is closed by `dismiss_welcome`.

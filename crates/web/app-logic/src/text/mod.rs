@@ -9,6 +9,13 @@ mod situations;
 pub mod variants;
 
 pub use i18n::{Arg, Lang, Locale, Message};
+use protocol::lesson::Text;
+
+/// Returns the version of an authored text, such as a lesson's, in the language of `locale`.
+#[must_use]
+pub fn localize(locale: &Locale, text: &Text) -> String {
+    locale.lang.pick(&text.en, &text.zh).clone()
+}
 
 #[cfg(test)]
 pub(crate) use self::tests::{english, locale};

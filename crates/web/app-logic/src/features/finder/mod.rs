@@ -3,6 +3,8 @@
 
 pub(crate) mod update;
 
+use std::rc::Rc;
+
 use symptoms::{Answer, Cause, Course, Demo, Found, MatchQuality};
 use types::id::StoreId;
 
@@ -18,7 +20,7 @@ pub struct Finder {
     /// The name of the test that the user selected, if any. An empty name selects all tests.
     pub(crate) test: Option<String>,
     /// The latest answer, or `None` until the worker first responds.
-    pub answer: Option<Answer>,
+    pub answer: Option<Rc<Answer>>,
     /// The browser's error if the worker could not start.
     pub failure: Option<String>,
     /// The expanded symptom, by its position in the answer.
@@ -85,7 +87,7 @@ impl Finder {
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
         let symptom = (answer.outcome == MatchQuality::Match).then_some(0);
-        self.answer = Some(answer);
+        self.answer = Some(Rc::new(answer));
         if is_new {
             self.ruled_out.clear();
             self.expand(symptom);

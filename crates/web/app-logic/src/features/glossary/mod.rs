@@ -1,11 +1,15 @@
 //! Inline explanations of terms and of an entry's commit status.
 
+mod explanation;
+
 use types::{
     frame::StoreFrame,
     id::StoreId,
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };
 
+pub use self::explanation::{Explanation, describe_entry};
+pub(crate) use self::explanation::terms;
 use crate::{
     Model,
     cluster::is_majority,
@@ -19,18 +23,6 @@ pub enum Topic {
     Term(String),
     /// An entry in the log of a store.
     Entry(StoreId, LogIndex),
-}
-
-/// An explanation that is open, and its position.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Explanation {
-    pub topic: Topic,
-    /// The left edge of the explained element, in page pixels.
-    pub x: f64,
-    /// The y coordinate of the element's edge to which the explanation is attached, in page pixels.
-    pub y: f64,
-    /// Whether the explanation is shown above the element rather than below it.
-    pub is_above: bool,
 }
 
 /// The reason why an entry is or is not committed.

@@ -35,9 +35,9 @@ impl Model {
             ),
             Msg::Page(msg) => matches!(
                 msg,
-                PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_) | PageMsg::Explain(_)
+                PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_)
             ),
-            Msg::Search(msg) => !matches!(msg, SearchMsg::Type(_) | SearchMsg::Choose(_)),
+            Msg::Search(msg) => !matches!(msg, SearchMsg::Type(_)),
             _ => true,
         }
     }

@@ -2,12 +2,17 @@
 
 pub mod course;
 pub mod files;
+mod tasks;
 pub(crate) mod update;
 
-use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
-use types::frame::Frame;
+use std::rc::Rc;
 
-pub use self::update::LessonMsg;
+use protocol::lesson::{Entry, Index, LessonView, StepState, Text};
+
+pub use self::{
+    tasks::{TaskButton, TaskState},
+    update::LessonMsg,
+};
 use crate::{Model, features::lessons::files::url_param};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -15,12 +20,9 @@ pub struct Lessons {
     /// All lessons, or `None` until the index has been fetched.
     pub index: Option<Index>,
     /// The open lesson, as reported by its worker.
-    pub open: Option<Box<LessonView>>,
+    pub open: Option<Rc<LessonView>>,
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
-    /// Whether the lesson advanced to a step that the user has not seen, because another panel was
-    /// open in the small layout.
-    pub has_unseen_step: bool,
     /// Whether the lesson named in the URL has started.
     pub(crate) has_started: bool,
 }
@@ -62,30 +64,17 @@ impl Model {
         open.is_some_and(|view| view.state == StepState::Preparing)
     }
 
-    /// Whether the small layout hides the checker verdicts to save vertical space. They are hidden
-    /// while a verdict's details are open, and during a lesson unless an invariant is violated.
+    /// The lesson after the open one.
     #[must_use]
-    pub fn should_hide_verdicts(&self) -> bool {
-        let is_reading = self.side_panel.tab.is_none() && self.has_side_panel();
-        let is_broken = |frame: &Frame| frame.checks.broken.is_some();
-        let holds = !self.frame.as_deref().is_some_and(is_broken);
-        self.findings.verdict.is_some() || is_reading && holds
-    }
-
-    /// The id and the title of the lesson after the open one.
-    #[must_use]
-    pub fn next_lesson(&self) -> Option<(&str, &Text)> {
+    pub fn next_lesson(&self) -> Option<&Entry> {
         let open = self.setup.lesson.as_deref()?;
-        let mut after = { self.lessons.all() }.skip_while(|lesson| lesson.id != open).skip(1);
-        after.next().map(|lesson| (lesson.id.as_str(), &lesson.title))
+        self.lessons.all().skip_while(|lesson| lesson.id != open).nth(1)
     }
 }
 
 /// Lesson fixtures and tests.
 #[cfg(test)]
 pub(crate) mod tests {
-    use std::rc::Rc;
-
     use protocol::lesson::Lesson;
     use types::{
         id::StoreId,
@@ -99,7 +88,7 @@ pub(crate) mod tests {
         let text = || Text { en: String::new(), zh: String::new() };
         let mut state = open_page(frame(1_000));
         state.setup.lesson = Some("partition".to_owned());
-        state.lessons.open = Some(Box::new(LessonView {
+        state.lessons.open = Some(Rc::new(LessonView {
             lesson: Lesson {
                 title: text(),
                 summary: text(),
@@ -114,7 +103,9 @@ pub(crate) mod tests {
             state: step,
             answers: Vec::new(),
             prediction: None,
-            done: Vec::new(),
+            tasks: Vec::new(),
+            tasks_done: 0,
+            is_task_ready: false,
         }));
         state
     }
@@ -123,23 +114,5 @@ pub(crate) mod tests {
     fn is_preparing_step_is_true_only_during_setup() {
         assert!(with_lesson_step(StepState::Preparing).is_preparing_step());
         assert!(!with_lesson_step(StepState::Reading).is_preparing_step());
-    }
-
-    #[test]
-    fn lesson_hides_verdicts_unless_invariant_is_violated() {
-        let mut state = with_lesson_step(StepState::Reading);
-        assert!(state.should_hide_verdicts());
-        let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
-        frame.checks.broken = Some(Broken {
-            invariant: Invariant::LogMatching,
-            store: StoreId::new(1),
-            moment: Moment::default(),
-        });
-        assert!(!state.should_hide_verdicts());
-        state.findings.verdict = Some(Verdict::Invariant);
-        assert!(state.should_hide_verdicts(), "open details replace the verdicts");
-        state.findings.verdict = None;
-        state.side_panel.open(crate::features::side_panel::Tab::Events);
-        assert!(!state.should_hide_verdicts());
     }
 }

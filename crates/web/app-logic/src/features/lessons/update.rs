@@ -6,7 +6,7 @@ use std::fmt::Display;
 use protocol::lesson::{FromLesson, LessonView, Press, StepState, ToLesson};
 use types::{
     frame::Frame,
-    id::{RegionId, StoreId},
+    id::RegionId,
 };
 
 use crate::{
@@ -17,8 +17,6 @@ use crate::{
 /// A user action on lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LessonMsg {
-    /// Opens the list of all lessons.
-    List,
     /// Opens the lesson at this index in the lesson list.
     Open(usize),
     /// Forwards a button press in the lesson panel to the lesson worker.
@@ -28,12 +26,6 @@ pub enum LessonMsg {
 impl Model {
     pub(crate) fn update_lesson(&mut self, msg: LessonMsg) -> Vec<Effect> {
         match msg {
-            LessonMsg::List => {
-                self.overlay = Some(Overlay::Lessons);
-                let mut effects = self.fetch_lessons();
-                effects.extend(self.fetch_tests());
-                effects
-            }
             LessonMsg::Open(nth) => {
                 let lesson = self.lessons.all().nth(nth);
                 let url = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
@@ -105,23 +97,8 @@ impl Model {
         }
     }
 
-    /// Selects the first store mentioned in `text`, so that the inspector has the buttons that the
-    /// reader needs.
-    fn select_mentioned_store(&mut self, text: &str, real_ms: f64) -> Vec<Effect> {
-        let store_of = |word: &str| {
-            let number: u64 = word.strip_prefix('S')?.parse().ok()?;
-            StoreId::try_from(number).ok()
-        };
-        let mut words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
-        let named = words.find_map(store_of);
-        let Some(store) = named.filter(|store| self.stores().contains(store)) else {
-            return Vec::new();
-        };
-        self.inspect_store(store, real_ms)
-    }
-
     /// Handles a message from the lesson worker.
-    pub(crate) fn on_lesson_message(&mut self, message: FromLesson, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn on_lesson_message(&mut self, message: FromLesson) -> Vec<Effect> {
         match message {
             FromLesson::Show(view) => {
                 self.lessons.failure = None;
@@ -133,21 +110,10 @@ impl Model {
                         format!("1 … {}", view.steps),
                     );
                 }
-                let previous_step = self.host.step;
                 let mut effects = self.report_lesson_step(&view);
-                if self.host.step.is_some() && self.host.step != previous_step {
-                    effects.extend(self.select_mentioned_store(&view.text.en, real_ms));
-                }
                 let was_preparing = self.is_preparing_step();
-                let stage = |view: &LessonView| {
-                    let is_open = matches!(view.state, StepState::Open { .. });
-                    (view.step, is_open)
-                };
-                let last = self.lessons.open.as_deref().map(stage);
-                let is_new = last.is_some_and(|last| last != stage(&view));
-                self.lessons.has_unseen_step |= is_new && self.side_panel.tab.is_some();
-                let has_moved = last.is_some_and(|(step, _)| step != view.step);
-                self.lessons.open = Some(view);
+                let has_moved = self.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
+                self.lessons.open = Some(view.into());
                 effects.extend(self.update_url().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
                     self.zoom_to_last_election();
@@ -168,9 +134,9 @@ impl Model {
             }
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
-                // Open the lesson list, which shows why the test in the URL cannot be played.
+                // Open the list of tests, which shows why the test in the URL cannot be played.
                 if self.setup.test.take().is_some() {
-                    self.overlay = Some(Overlay::Lessons);
+                    self.overlay = Some(Overlay::Scenarios);
                 }
             }
             // This message was already forwarded to the conductor.
@@ -202,6 +168,10 @@ mod tests {
         session::setup::Setup,
     };
 
+    fn open_view(model: &Model) -> Box<LessonView> {
+        Box::new(model.lessons.open.as_deref().expect("a lesson is open").clone())
+    }
+
     #[test]
     fn lesson_named_in_url_starts_only_once() {
         let pairs = [("lesson", "partition"), ("step", "3")];
@@ -221,10 +191,10 @@ mod tests {
     #[test]
     fn unknown_step_and_region_are_reported() {
         let mut state = with_lesson_step(StepState::Reading);
-        let view = state.lessons.open.clone().expect("a lesson");
+        let view = open_view(&state);
         state.setup.step = 98;
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view.clone()));
+        state.on_lesson_message(FromLesson::Show(view));
         state.host.is_ready = true;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
@@ -273,50 +243,14 @@ mod tests {
         let mut state = with_lesson_step(StepState::Preparing);
         let now = Rc::new(frame(3_001_000));
         state.frame = Some(now);
-        let mut view = state.lessons.open.clone().expect("a lesson");
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
+        let mut view = open_view(&state);
+        state.on_lesson_message(FromLesson::Show(view.clone()));
         assert!(state.dock.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
-        state.on_lesson_message(FromLesson::Show(view), 0.0);
+        state.on_lesson_message(FromLesson::Show(view));
         // The leader was elected three seconds ago.
         let scale = state.dock.viewport.scale(50);
         assert!(scale * 3.0 < state.window.stage.0, "{scale} pixels per second");
-    }
-
-    #[test]
-    fn new_step_selects_first_mentioned_store() {
-        let mut state = with_lesson_step(StepState::Preparing);
-        state.stage.selected = None;
-        let mut view = state.lessons.open.clone().expect("a lesson");
-        view.text.en = "Crash S2, and watch S3. SQL has nothing to do with it.".to_owned();
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert_eq!(state.stage.selected.map(StoreId::get), None);
-        view.state = StepState::Reading;
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert_eq!(state.stage.selected.map(StoreId::get), Some(2));
-        // The reader may change the selection during the step.
-        state.stage.selected = None;
-        state.on_lesson_message(FromLesson::Show(view), 0.0);
-        assert_eq!(state.stage.selected, None);
-    }
-
-    #[test]
-    fn new_step_is_flagged_while_lesson_panel_is_hidden() {
-        let is_open = StepState::Open { is_scripted: false, is_late: false };
-        let mut state = with_lesson_step(is_open);
-        let mut view = state.lessons.open.clone().expect("a lesson");
-        state.side_panel.open(Tab::Client);
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert!(!state.lessons.has_unseen_step);
-        view.step += 1;
-        state.on_lesson_message(FromLesson::Show(view.clone()), 0.0);
-        assert!(state.lessons.has_unseen_step);
-        state.side_panel.tab = None;
-        state.lessons.has_unseen_step = false;
-        assert!(!state.lessons.has_unseen_step);
-        view.state = StepState::Reading;
-        state.on_lesson_message(FromLesson::Show(view), 0.0);
-        assert!(!state.lessons.has_unseen_step, "lesson panel is visible");
     }
 
     #[test]

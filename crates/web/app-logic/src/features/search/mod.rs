@@ -1,8 +1,12 @@
 //! The search over commands, scenarios and symptoms.
 
+mod hits;
 pub(crate) mod update;
 
-pub use self::update::SearchMsg;
+pub use self::{
+    hits::{Hit, search},
+    update::SearchMsg,
+};
 use crate::{commands::CommandView, text::Locale};
 
 /// Added to the score of a match that needs a synonym, so that it ranks after matches by name.
@@ -12,14 +16,11 @@ const SYNONYM_PENALTY: usize = 100;
 pub struct Search {
     /// The text that the user typed.
     pub text: String,
-    /// The index of the highlighted search result, which the Enter key opens.
-    pub at: usize,
 }
 
 /// Scores `text` against `query`. The score is the number of query words that are found only in the
 /// middle of a word, so lower is better. Returns `None` if a query word is not found.
-#[must_use]
-pub fn match_score(query: &str, text: &str) -> Option<usize> {
+fn match_score(query: &str, text: &str) -> Option<usize> {
     let text = text.to_ascii_lowercase();
     let starts_word = |word: &str| {
         let mut matches = text.match_indices(word);
@@ -33,8 +34,7 @@ pub fn match_score(query: &str, text: &str) -> Option<usize> {
 }
 
 /// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`.
-#[must_use]
-pub fn command_score(
+fn command_score(
     locale: &Locale,
     query: &str,
     view: &CommandView,

@@ -10,8 +10,6 @@ use crate::{
 pub enum SearchMsg {
     /// Sets the search text.
     Type(String),
-    /// Highlights the result at this index.
-    Choose(usize),
     /// Opens a symptom, by its position in the finder's answer.
     Symptom(usize),
     /// Opens the symptom finder with this text.
@@ -26,7 +24,7 @@ impl Model {
         match msg {
             SearchMsg::Type(text) => {
                 let is_long_enough = text.trim().chars().count() >= MIN_QUERY_CHARS;
-                self.dialogs.forms.search = Search { text: text.clone(), at: 0 };
+                self.dialogs.forms.search = Search { text: text.clone() };
                 self.dialogs.finder.text = text;
                 if is_long_enough {
                     let mut effects = self.query_finder();
@@ -35,7 +33,6 @@ impl Model {
                     return effects;
                 }
             }
-            SearchMsg::Choose(at) => self.dialogs.forms.search.at = at,
             SearchMsg::Lookup(text) => {
                 self.dialogs.finder.text = text;
                 self.overlay = Some(Overlay::Finder);

@@ -62,6 +62,19 @@ pub enum ClusterMsg {
 }
 
 impl Model {
+    /// The key of the reason why the form cannot start its cluster, if there is one.
+    #[must_use]
+    pub fn new_cluster_obstacle(&self) -> Option<&'static str> {
+        if self.form_settings().is_err() {
+            Some("settings-invalid")
+        } else if self.dialogs.forms.keeps_cluster {
+            self.new_cluster_name().is_none().then_some("settings-invalid-name")
+        } else {
+            let can_wipe = matches!(self.phase, Phase::Open | Phase::CannotOpen(_));
+            (!can_wipe).then_some("menu-not-open")
+        }
+    }
+
     pub(crate) fn update_cluster(&mut self, msg: ClusterMsg) -> Vec<Effect> {
         match msg {
             ClusterMsg::EditSetting(name, text) => {

@@ -1,12 +1,16 @@
 //! The state of the course test list and of the open test.
 
 pub(crate) mod update;
+mod view;
 
 use protocol::course::{CourseRun, CourseTest};
 use symptoms::Course;
 use types::time::VirtualTime;
 
-pub use self::update::{FILES as COURSE_FILES, PlayTest};
+pub use self::{
+    update::{FILES as COURSE_FILES, PlayTest},
+    view::{TestStep, TestView},
+};
 use crate::Model;
 
 /// The state of the course tests.

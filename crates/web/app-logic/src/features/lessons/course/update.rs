@@ -50,7 +50,7 @@ impl Model {
         if self.course.files == FILES.len() {
             self.setup.test = None;
             self.overlay = Some(Overlay::Search);
-            self.dialogs.forms.search = Search { text: name, at: 0 };
+            self.dialogs.forms.search = Search { text: name };
         }
         Vec::new()
     }

@@ -1,0 +1,121 @@
+//! The buttons for the tasks of a lesson's step.
+
+use protocol::lesson::{LessonView, Task};
+use types::{id::StoreId, store::Command};
+
+use crate::text::{Message, format::join_stores, variants::command_text};
+
+/// The button for one task.
+#[derive(Debug, Clone, PartialEq)]
+pub struct TaskButton {
+    pub icon: &'static str,
+    pub label: Message,
+    pub state: TaskState,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TaskState {
+    Done,
+    /// The reader can perform this task now.
+    Ready,
+    /// The task comes later, or the reader is performing the step with other controls.
+    Waiting,
+}
+
+impl TaskButton {
+    /// The buttons of the current step, in order.
+    #[must_use]
+    pub fn all(view: &LessonView) -> Vec<Self> {
+        view.tasks
+            .iter()
+            .enumerate()
+            .map(|(position, task)| {
+                let label = label(task);
+                if position < view.tasks_done {
+                    Self { icon: "check", label, state: TaskState::Done }
+                } else if position == view.tasks_done && view.is_task_ready {
+                    Self { icon: icon(task), label, state: TaskState::Ready }
+                } else {
+                    Self { icon: icon(task), label, state: TaskState::Waiting }
+                }
+            })
+            .collect()
+    }
+}
+
+const fn icon(task: &Task) -> &'static str {
+    match task {
+        Task::Crash(_) => "power",
+        Task::Restart(_) => "restart",
+        Task::Campaign(_) => "vote",
+        Task::Partition(_) => "partition",
+        Task::Heal => "heal",
+        Task::FreeDisk(_) => "disk",
+        Task::Submit { .. } | Task::ChangeVoters(_) => "client",
+        Task::AddPeer(_) => "plus",
+        Task::RemovePeer(_) | Task::Drop { .. } => "minus",
+        Task::Merge => "merge",
+        Task::Recover => "warn",
+        Task::InjectBug(_) => "bolt",
+        Task::Release { .. } => "deliver",
+        Task::Other(_) => "play",
+    }
+}
+
+fn label(task: &Task) -> Message {
+    let about = |key, stores: &[StoreId]| Message::new(key).with("stores", join_stores(stores, ", "));
+    let link = |key, from: &StoreId, to: &StoreId| {
+        Message::new(key).with("from", from.to_string()).with("to", to.to_string())
+    };
+    match task {
+        Task::Crash(stores) => about("task-crash", stores),
+        Task::Restart(stores) => about("task-restart", stores),
+        Task::Campaign(store) => about("task-campaign", &[*store]),
+        Task::Partition(groups) => {
+            let groups: Vec<_> = groups.iter().map(|group| join_stores(group, " ")).collect();
+            Message::new("task-partition").with("groups", groups.join(" | "))
+        }
+        Task::Heal => Message::new("task-heal"),
+        Task::FreeDisk(store) => about("task-free-disk", &[*store]),
+        Task::Submit { command, via } => request_label(command, via),
+        Task::AddPeer(store) => about("task-add-peer", &[*store]),
+        Task::RemovePeer(store) => about("task-remove-peer", &[*store]),
+        Task::ChangeVoters(stores) => about("task-change-voters", stores),
+        Task::Merge => Message::new("task-merge"),
+        Task::Recover => Message::new("task-recover"),
+        Task::InjectBug(store) => about("task-inject-bug", &[*store]),
+        Task::Drop { from, to } => link("task-drop", from, to),
+        Task::Release { from, to } => link("task-release", from, to),
+        Task::Other(line) => Message::new("task-other").with("line", line.clone()),
+    }
+}
+
+fn request_label(command: &Command, via: &[StoreId]) -> Message {
+    let message = match via {
+        [] => Message::new("task-send"),
+        [store] => Message::new("task-send-to").with("store", store.to_string()),
+        _ => Message::new("task-send-to-leader"),
+    };
+    message.with("request", command_text(command))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+
+    use protocol::lesson::StepState;
+
+    use super::*;
+    use crate::features::lessons::tests::with_lesson_step;
+
+    #[test]
+    fn only_the_next_task_is_ready() {
+        let model = with_lesson_step(StepState::Open { is_scripted: false, is_late: false });
+        let mut view = Rc::unwrap_or_clone(model.lessons.open.expect("a lesson is open"));
+        view.tasks = vec![Task::Heal, Task::Merge, Task::Recover];
+        view.tasks_done = 1;
+        view.is_task_ready = true;
+        let states: Vec<_> = TaskButton::all(&view).iter().map(|task| task.state).collect();
+        assert_eq!(states, [TaskState::Done, TaskState::Ready, TaskState::Waiting]);
+    }
+}

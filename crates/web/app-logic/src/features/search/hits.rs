@@ -1,0 +1,291 @@
+//! The results for the query of the search dialog.
+
+use std::collections::HashSet;
+
+use protocol::{BUILT_IN_SCENARIOS, OtherRun};
+use symptoms::MatchQuality;
+
+use super::{SearchMsg, command_score, match_score};
+use crate::{
+    Model, Msg,
+    commands::{self, Command},
+    features::{
+        glossary::{self, Explanation},
+        lessons::{LessonMsg, course::PlayTest},
+        playback::PastMsg,
+    },
+    text::{Locale, localize},
+};
+
+const MAX_COMMANDS: usize = 7;
+const MAX_LESSONS: usize = 4;
+const MAX_TESTS: usize = 6;
+const MAX_SYMPTOMS: usize = 4;
+const MAX_TERMS: usize = 3;
+
+/// A search result.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Hit {
+    /// The key of the heading above the result. The results of a group are adjacent.
+    pub group: &'static str,
+    pub id: String,
+    pub icon: &'static str,
+    pub title: String,
+    /// A note about the result, or the reason why it is disabled.
+    pub detail: String,
+    /// Empty if there is none.
+    pub shortcut: &'static str,
+    /// What opening the result does, or `None` if it cannot be opened.
+    pub msg: Option<Msg>,
+}
+
+/// The results for the current query. Without a query, these are the most common commands.
+#[must_use]
+pub fn search(model: &Model, locale: &Locale) -> Vec<Hit> {
+    let query = Query { model, locale, text: model.dialogs.forms.search.text.trim() };
+    if query.text.is_empty() {
+        return query.rank(query.suggested_commands());
+    }
+    let mut hits = query.rank(query.all_commands());
+    hits.truncate(MAX_COMMANDS);
+    // Scenarios and course tests open another run, which an embed cannot do.
+    let can_open_runs = !model.setup.embed;
+    hits.extend(query.scenarios().filter(|_| can_open_runs));
+    hits.extend(query.lessons().take(MAX_LESSONS));
+    hits.extend(query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS));
+    hits.extend(query.symptoms());
+    hits.extend(query.terms().take(MAX_TERMS));
+    hits
+}
+
+struct Query<'a> {
+    model: &'a Model,
+    locale: &'a Locale,
+    text: &'a str,
+}
+
+impl Query<'_> {
+    fn matches(&self, text: &str) -> bool {
+        match_score(self.text, text).is_some()
+    }
+
+    fn suggested_commands(&self) -> Vec<Command> {
+        let others = [&commands::FIND_SYMPTOM, &commands::NEW_CLUSTER, &commands::SHORTCUTS];
+        self.model
+            .toolbar_commands()
+            .into_iter()
+            .chain(others.map(commands::Definition::command))
+            .filter(|command| self.model.is_applicable(*command))
+            .collect()
+    }
+
+    /// The commands of the selected store come first, so they win ties.
+    fn all_commands(&self) -> Vec<Command> {
+        let mut stores = self.model.stores();
+        stores.sort_by_key(|store| Some(*store) != self.model.stage.selected);
+        let mut commands = self.model.commands(&stores);
+        commands.retain(|command| *command != commands::SEARCH.command());
+        commands
+    }
+
+    /// The commands that match, with the enabled ones first, and then the best matches.
+    fn rank(&self, mut commands: Vec<Command>) -> Vec<Hit> {
+        let score = |command: Command| {
+            let view = self.model.command(command);
+            let score = command_score(self.locale, self.text, &view, &target_name(command))?;
+            Some((view.availability.is_err(), score))
+        };
+        commands.retain(|command| score(*command).is_some());
+        commands.sort_by_cached_key(|command| score(*command));
+        // A command is listed for one store only, unless the query may name a store.
+        let may_name_store = self.text.contains(|ch: char| ch.is_ascii_digit());
+        let mut listed = HashSet::new();
+        commands
+            .into_iter()
+            .map(|command| self.command_hit(command))
+            .filter(|hit| listed.insert(hit.id.clone()) || may_name_store)
+            .collect()
+    }
+
+    fn command_hit(&self, command: Command) -> Hit {
+        let view = self.model.command(command);
+        let store = command.store();
+        // Shortcuts act on the selected store.
+        let has_shortcut = store.is_none() || store == self.model.stage.selected;
+        let mut hit = Hit {
+            group: "search-commands",
+            id: view.id.to_owned(),
+            icon: view.icon,
+            title: self.locale.t(view.label).trim_end_matches('…').to_owned(),
+            detail: target_name(command),
+            shortcut: if has_shortcut { view.shortcut } else { "" },
+            msg: Some(Msg::Run(command)),
+        };
+        if let Err(reason) = view.availability {
+            hit.detail = format!("{} {}", hit.detail, self.locale.t(reason.key()));
+            hit.msg = reason.why_topic(store).map(|topic| PastMsg::WhyTopic(topic).into());
+            if hit.msg.is_some() {
+                hit.detail = format!("{}. {}", hit.detail, self.locale.t("why-ask"));
+            }
+        }
+        hit
+    }
+
+    fn scenarios(&self) -> impl Iterator<Item = Hit> {
+        BUILT_IN_SCENARIOS
+            .into_iter()
+            .map(|id| Hit {
+                group: "scenarios-title",
+                id: format!("scenario-{id}"),
+                icon: "play",
+                title: self.locale.t(&format!("scenario-{id}")),
+                msg: Some(PastMsg::Open(OtherRun::BuiltIn(id.to_owned())).into()),
+                ..Hit::default()
+            })
+            .filter(|hit| self.matches(&hit.title))
+    }
+
+    fn lessons(&self) -> impl Iterator<Item = Hit> {
+        self.model
+            .lessons
+            .all()
+            .enumerate()
+            .map(|(position, lesson)| Hit {
+                group: "lessons-title",
+                id: format!("lesson-{}", lesson.id),
+                icon: "lesson",
+                title: localize(self.locale, &lesson.title),
+                detail: localize(self.locale, &lesson.reading),
+                msg: Some(LessonMsg::Open(position).into()),
+                ..Hit::default()
+            })
+            .filter(|hit| self.matches(&format!("{} {}", hit.title, hit.detail)))
+    }
+
+    fn course_tests(&self) -> impl Iterator<Item = Hit> {
+        self.model
+            .course
+            .all
+            .iter()
+            .enumerate()
+            .filter(|(_, test)| {
+                self.matches(&format!("{} {}", test.name, test.other_names.join(" ")))
+            })
+            .map(|(nth, test)| Hit {
+                group: "course-title",
+                id: test.name.clone(),
+                icon: "play",
+                title: test.title(),
+                detail: test.course.clone(),
+                msg: Some(PlayTest { nth, has_bug: false }.into()),
+                ..Hit::default()
+            })
+    }
+
+    /// If the user must choose a course first, returns one result that opens the finder.
+    fn symptoms(&self) -> Vec<Hit> {
+        let finder = &self.model.dialogs.finder;
+        let Some(answer) = finder.answer.as_ref().filter(|_| finder.text.trim() == self.text)
+        else {
+            return Vec::new();
+        };
+        let template = Hit { group: "finder-title", icon: "warn", ..Hit::default() };
+        match answer.course {
+            Some(course) if answer.outcome >= MatchQuality::Keywords => answer
+                .found
+                .iter()
+                .take(MAX_SYMPTOMS)
+                .enumerate()
+                .map(|(position, symptom)| Hit {
+                    id: symptom.id.clone(),
+                    title: symptom.meaning.replace('`', ""),
+                    detail: course.name().to_owned(),
+                    msg: Some(SearchMsg::Symptom(position).into()),
+                    ..template.clone()
+                })
+                .collect(),
+            _ if answer.other_courses.is_empty() => Vec::new(),
+            _ => vec![Hit {
+                id: "lookup".to_owned(),
+                title: self.locale.t("search-lookup"),
+                msg: Some(SearchMsg::Lookup(self.text.to_owned()).into()),
+                ..template
+            }],
+        }
+    }
+
+    /// The explanations that a pointer gets from tooltips.
+    fn terms(&self) -> impl Iterator<Item = Hit> {
+        glossary::terms(self.locale).filter(|key| self.matches(&self.locale.t(key))).filter_map(
+            |key| {
+                Some(Hit {
+                    group: "search-glossary",
+                    id: format!("term-{key}"),
+                    icon: "info",
+                    title: self.locale.t(key),
+                    detail: Explanation::of_term(self.locale, key)?.text,
+                    ..Hit::default()
+                })
+            },
+        )
+    }
+}
+
+fn target_name(command: Command) -> String {
+    command.store().map(|store| store.to_string()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use types::id::StoreId;
+
+    use super::*;
+    use crate::{
+        commands::tests::open_page,
+        fixtures::frame,
+        text::{Lang, locale},
+    };
+
+    fn search_for(model: &mut Model, query: &str) -> Vec<Hit> {
+        query.clone_into(&mut model.dialogs.forms.search.text);
+        search(model, &locale(Lang::En))
+    }
+
+    #[test]
+    fn every_command_is_found_by_its_label() {
+        let mut model = open_page(frame(1_000));
+        let english = locale(Lang::En);
+        for command in model.commands(&[StoreId::new(2)]) {
+            let view = model.command(command);
+            let query = format!("{} {} {}", english.t(view.label), view.id, target_name(command));
+            let is_found = search_for(&mut model, &query).iter().any(|hit| hit.id == view.id);
+            assert!(is_found || view.id == "search", "{query}");
+        }
+    }
+
+    #[test]
+    fn store_command_is_listed_once_for_selected_store() {
+        let mut model = open_page(frame(1_000));
+        model.stage.selected = Some(StoreId::new(3));
+        let mut hits = search_for(&mut model, "crash");
+        hits.retain(|hit| hit.id == "crash");
+        let msgs: Vec<_> = hits.into_iter().map(|hit| hit.msg).collect();
+        assert_eq!(msgs, [Some(Msg::Run(commands::CRASH.on(StoreId::new(3))))]);
+    }
+
+    #[test]
+    fn embed_lists_no_scenarios() {
+        let mut model = open_page(frame(1_000));
+        let is_scenario = |hit: &Hit| hit.id == "scenario-figure-8";
+        assert!(search_for(&mut model, "figure 8").iter().any(is_scenario));
+        model.setup.embed = true;
+        assert!(!search_for(&mut model, "figure 8").iter().any(is_scenario));
+    }
+
+    #[test]
+    fn glossary_terms_are_explained() {
+        let hits = search_for(&mut open_page(frame(1_000)), "learner");
+        let term = hits.iter().find(|hit| hit.id == "term-role-learner").expect("it is a term");
+        assert!(term.detail.contains("no vote"), "{}", term.detail);
+    }
+}

@@ -1,0 +1,151 @@
+//! The fields that a settings form shows.
+
+use i18n::group_digits;
+use types::settings::{Scope, SettingSpec, Settings};
+
+use super::{labels::value_label, setting_groups::GROUPS};
+use crate::{
+    Model, Overlay,
+    text::{Arg, Locale, Message, decimals::decimals},
+};
+
+/// A collapsible group of fields.
+#[derive(Debug, Clone, PartialEq)]
+pub struct GroupView {
+    pub name: &'static str,
+    /// The key of the title.
+    pub title: &'static str,
+    /// The most important values, which are visible while the group is collapsed.
+    pub summary: Message,
+    pub fields: Vec<FieldView>,
+}
+
+impl GroupView {
+    /// The groups of the open form. For a running cluster, they have only its live settings.
+    #[must_use]
+    pub fn all(model: &Model) -> Vec<Self> {
+        let settings = model.form_settings().unwrap_or_else(|_| model.settings());
+        let is_live = model.overlay == Some(Overlay::Settings);
+        GROUPS
+            .iter()
+            .map(|group| Self {
+                name: group.name,
+                title: group.title,
+                summary: group_summary(group.name, settings),
+                fields: group
+                    .settings
+                    .iter()
+                    .filter_map(|name| SettingSpec::by_name(name).ok())
+                    .filter(|spec| !is_live || spec.scope == Scope::Live)
+                    .map(|spec| FieldView {
+                        name: spec.name,
+                        text: model.setting_field_text(spec.name),
+                        unit: spec.unit(),
+                        options: spec.option_names(),
+                        is_on_by_preset: spec.option_names().contains(&"preset")
+                            && is_enabled_by_preset(spec, settings),
+                        in_force: value_in_force(model, spec).filter(|_| is_live),
+                    })
+                    .collect(),
+            })
+            .filter(|group| !group.fields.is_empty())
+            .collect()
+    }
+}
+
+/// The field of one setting.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FieldView {
+    pub name: &'static str,
+    pub text: String,
+    /// The values to choose from. Empty for a number.
+    pub options: &'static [&'static str],
+    /// The cluster's value, if the field holds a different one.
+    pub in_force: Option<String>,
+    unit: &'static str,
+    is_on_by_preset: bool,
+}
+
+impl FieldView {
+    #[must_use]
+    pub fn label_key(&self) -> String {
+        format!("settings-{}", self.name.replace('_', "-"))
+    }
+
+    #[must_use]
+    pub fn unit_label(&self, locale: &Locale) -> String {
+        match self.unit {
+            "" | "ms" => self.unit.to_owned(),
+            "ticks" => locale.t("unit-ticks"),
+            "bytes" => locale.t("unit-bytes"),
+            "entries" => locale.t("unit-entries"),
+            "bytes/ms" => locale.t("unit-bytes-per-ms"),
+            _ => "‰".to_owned(),
+        }
+    }
+
+    /// Like [`value_label`], but *by preset* also says what the preset chooses.
+    #[must_use]
+    pub fn option_label(&self, locale: &Locale, value: &str) -> String {
+        let label = value_label(locale, value);
+        if value != "preset" {
+            return label;
+        }
+        format!("{label}: {}", value_label(locale, if self.is_on_by_preset { "on" } else { "off" }))
+    }
+}
+
+fn value_in_force(model: &Model, spec: &SettingSpec) -> Option<String> {
+    let settings = model.settings();
+    let value = spec.format(settings.get(spec.name)?);
+    (value != model.dialogs.forms.settings.text(spec.name, settings)).then_some(value)
+}
+
+/// A short summary of a group's values.
+fn group_summary(group: &str, settings: Settings) -> Message {
+    let range = |key, min: u64, max: u64| {
+        let sentence = Message::new(key).with("min", group_digits(min));
+        sentence.with("max", group_digits(max))
+    };
+    let count = |count: u64| Arg::Count(count);
+    match group {
+        "network" => range("group-network-holds", settings.latency_ms_min, settings.latency_ms_max)
+            .with("loss", count(settings.loss_permille)),
+        "disks" => range("group-disks-holds", settings.disk_ms_min, settings.disk_ms_max),
+        "elections" => {
+            let least = settings.election_ticks * settings.tick_ms;
+            range("group-elections-holds", least, 2 * least)
+        }
+        "log" if settings.dialect().own_compaction => Message::new("group-log-holds-own")
+            .with("bytes", group_digits(settings.max_raft_state_bytes)),
+        "log" if settings.log_gc_entries == 0 => Message::new("group-log-never"),
+        "log" => {
+            Message::new("group-log-holds").with("entries", group_digits(settings.log_gc_entries))
+        }
+        "regions" if settings.replicas >= settings.stores => {
+            Message::new("group-regions-everywhere")
+        }
+        "regions" => Message::new("group-regions-holds").with("replicas", count(settings.replicas)),
+        "clients" => Message::new("group-clients-holds")
+            .with("seconds", decimals(settings.client_timeout_ms as f64 / 1e3, 3)),
+        _ => Message::new("group-run-holds").with("seed", group_digits(settings.seed)),
+    }
+}
+
+/// Whether the preset enables this setting.
+fn is_enabled_by_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
+    // The last option is *by preset*, which is always valid, so this cannot fail.
+    let _ = spec.set(&mut settings, spec.max());
+    let dialect = settings.dialect();
+    match spec.name {
+        "no_op_on_election" => dialect.no_op_on_election,
+        "heartbeat_as_append" => dialect.heartbeat_as_append,
+        "pre_vote" => dialect.pre_vote,
+        "check_quorum" => dialect.check_quorum,
+        "step_down_on_removal" => dialect.step_down_on_removal,
+        "fixed_membership" => dialect.fixed_membership,
+        "own_compaction" => dialect.own_compaction,
+        "empty_log_at_start" => dialect.empty_log_at_start,
+        _ => settings.has_sessions(),
+    }
+}
