@@ -55,12 +55,12 @@ impl Locale {
 
     /// The keys of all messages, in the order of their definitions.
     pub fn keys(&self) -> impl Iterator<Item = &str> {
-        self.resources.iter().flat_map(|resource| resource.entries()).filter_map(|entry| {
-            match entry {
+        self.resources.iter().flat_map(|resource| resource.entries()).filter_map(
+            |entry| match entry {
                 Entry::Message(message) => Some(message.id.name),
                 _ => None,
-            }
-        })
+            },
+        )
     }
 
     /// Formats the message `key`, which has no variables.

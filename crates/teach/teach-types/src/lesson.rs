@@ -169,9 +169,15 @@ pub enum Task {
     Recover,
     InjectBug(StoreId),
     /// Drop the messages in flight on a link.
-    Drop { from: StoreId, to: StoreId },
+    Drop {
+        from: StoreId,
+        to: StoreId,
+    },
     /// Release the held messages on a link.
-    Release { from: StoreId, to: StoreId },
+    Release {
+        from: StoreId,
+        to: StoreId,
+    },
     /// Any other instruction, as written in the file.
     Other(String),
 }

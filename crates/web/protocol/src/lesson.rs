@@ -4,7 +4,9 @@
 //! the worker and the conductor without decoding them.
 
 use serde::{Deserialize, Serialize};
-pub use teach_types::lesson::{Answer, Chapter, Entry, GoalResult, Index, Lesson, Path, Task, Text};
+pub use teach_types::lesson::{
+    Answer, Chapter, Entry, GoalResult, Index, Lesson, Path, Task, Text,
+};
 use types::action::Action;
 
 use crate::{RequestId, course::CourseTest, scenario::ScenarioFile};

@@ -44,7 +44,10 @@ impl Explanation {
 
 /// The keys of the terms that have an explanation.
 pub(crate) fn terms(locale: &Locale) -> impl Iterator<Item = &str> {
-    locale.keys().filter_map(|key| key.strip_prefix(TERM_PREFIX)).filter(|key| locale.has_message(key))
+    locale
+        .keys()
+        .filter_map(|key| key.strip_prefix(TERM_PREFIX))
+        .filter(|key| locale.has_message(key))
 }
 
 /// Says how many voters hold an entry, and whether it is committed or what it still needs.

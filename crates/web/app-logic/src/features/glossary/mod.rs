@@ -8,8 +8,8 @@ use types::{
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };
 
-pub use self::explanation::{Explanation, describe_entry};
 pub(crate) use self::explanation::terms;
+pub use self::explanation::{Explanation, describe_entry};
 use crate::{
     Model,
     cluster::is_majority,

@@ -33,10 +33,7 @@ impl Model {
                     | NetworkMsg::EndLine { .. }
                     | NetworkMsg::CancelLine
             ),
-            Msg::Page(msg) => matches!(
-                msg,
-                PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_)
-            ),
+            Msg::Page(msg) => matches!(msg, PageMsg::ShowVerdict(_) | PageMsg::ToggleVerdict(_)),
             Msg::Search(msg) => !matches!(msg, SearchMsg::Type(_)),
             _ => true,
         }

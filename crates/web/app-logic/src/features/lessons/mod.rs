@@ -76,13 +76,9 @@ impl Model {
 #[cfg(test)]
 pub(crate) mod tests {
     use protocol::lesson::Lesson;
-    use types::{
-        id::StoreId,
-        verdict::{Broken, Invariant, Moment},
-    };
 
     use super::*;
-    use crate::{commands::tests::open_page, features::checks::Verdict, fixtures::frame};
+    use crate::{commands::tests::open_page, fixtures::frame};
 
     pub(crate) fn with_lesson_step(step: StepState) -> Model {
         let text = || Text { en: String::new(), zh: String::new() };

@@ -63,7 +63,8 @@ const fn icon(task: &Task) -> &'static str {
 }
 
 fn label(task: &Task) -> Message {
-    let about = |key, stores: &[StoreId]| Message::new(key).with("stores", join_stores(stores, ", "));
+    let about =
+        |key, stores: &[StoreId]| Message::new(key).with("stores", join_stores(stores, ", "));
     let link = |key, from: &StoreId, to: &StoreId| {
         Message::new(key).with("from", from.to_string()).with("to", to.to_string())
     };

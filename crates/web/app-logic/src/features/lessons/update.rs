@@ -3,11 +3,8 @@
 
 use std::fmt::Display;
 
-use protocol::lesson::{FromLesson, LessonView, Press, StepState, ToLesson};
-use types::{
-    frame::Frame,
-    id::RegionId,
-};
+use protocol::lesson::{FromLesson, Press, ToLesson};
+use types::{frame::Frame, id::RegionId};
 
 use crate::{
     Effect, Model, Overlay,
@@ -112,7 +109,8 @@ impl Model {
                 }
                 let mut effects = self.report_lesson_step(&view);
                 let was_preparing = self.is_preparing_step();
-                let has_moved = self.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
+                let has_moved =
+                    self.lessons.open.as_ref().is_some_and(|last| last.step != view.step);
                 self.lessons.open = Some(view.into());
                 effects.extend(self.update_url().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
@@ -152,7 +150,7 @@ mod tests {
 
     use protocol::{
         DiskKind, FromConductor,
-        lesson::{Chapter, Entry, Index, Text},
+        lesson::{Chapter, Entry, Index, LessonView, StepState, Text},
     };
     use types::frame::RegionFrame;
 
@@ -162,7 +160,6 @@ mod tests {
         features::{
             lessons::tests::with_lesson_step,
             settings::appearance::{Lang, Theme},
-            side_panel::Tab,
         },
         fixtures::frame,
         session::setup::Setup,

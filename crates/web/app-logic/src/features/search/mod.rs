@@ -34,12 +34,7 @@ fn match_score(query: &str, text: &str) -> Option<usize> {
 }
 
 /// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`.
-fn command_score(
-    locale: &Locale,
-    query: &str,
-    view: &CommandView,
-    target: &str,
-) -> Option<usize> {
+fn command_score(locale: &Locale, query: &str, view: &CommandView, target: &str) -> Option<usize> {
     let name = format!("{} {target} {}", locale.t(view.label), view.id);
     match_score(query, &name).or_else(|| {
         let synonyms = locale.attribute("search-synonyms", view.id)?;

@@ -1,8 +1,14 @@
-//! The bugs.
+//! Injected bugs: choosing one for a store, demos of their effects, and the comparison of a run
+//! with and without its bug.
 
-use yew::prelude::*;
+mod comparison;
+mod guide;
+mod heading;
+mod select;
 
-#[function_component]
-pub fn Comparison() -> Html {
-    Html::default()
-}
+pub use self::{
+    comparison::Comparison,
+    guide::BugGuide,
+    heading::{BackToCauses, BugHeading},
+    select::{BugBadge, BugSelect},
+};

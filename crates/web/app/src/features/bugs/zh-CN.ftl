@@ -22,6 +22,7 @@ compare-correct = 同一次运行，规则正确
 compare-first = 第一处不同，在 { $at } 秒
 compare-nothing = 此刻什么也没发生。
 compare-same = 两次运行完全相同。
+compare-title = 有缺陷与无缺陷的对比
 
 bug-stale-requests-ignored = 不响应过期请求
     .symptom = 旧 Leader 永远不会退位，任期更高的 Candidate 也永远不会跟随。
@@ -167,3 +168,29 @@ bug-unlimited-log-compacted = 把“不限”当成很小的上限
     .symptom = 每条命令之后都做快照。
 bug-split-at-start-key = 在 Region 的起点处分裂
     .symptom = 分裂留下一个空的 Region。
+
+step-crash = 让 { $store } 宕机
+step-restart = 重启 { $store }
+step-crash-leader = 让 Leader 宕机
+step-isolate = 隔离 { $store }
+step-heal = 恢复网络
+step-write = 写入 3 个键
+step-write-here = 在 { $store } 上写入 6 个键
+step-read-here = 在 { $store } 上读取一个键
+step-compact = 压缩日志
+step-lead = 让 { $store } 成为 Leader
+step-campaign = 在 { $store } 上发起选举
+step-hold-vote = 在 { $store } 上发起只有 Leader 能收到的选举，并拦截它的选票
+step-remove = 移除 { $store } 上的 Peer
+step-remove-leader = 移除 Leader 的 Peer
+step-remove-two = 同时移除两个 Follower
+step-remove-and-isolate-leader = 移除 Leader 并丢失它的最后一条消息
+step-fill-disk = 填满 { $store } 的磁盘
+step-free-disk = 在 { $store } 上腾出空间
+step-add = 在 { $store } 上添加 Peer
+step-split = 分裂 Region
+
+guide-label = 观察注入的缺陷的步骤
+guide-place = 缺陷已注入 { $store }
+guide-everywhere = 缺陷已注入每个节点
+guide-remove = 移除缺陷

@@ -34,7 +34,3 @@ finder-shows = injects this bug into a store and lists the steps to trigger it.
 finder-shows-all = injects this bug into every store and lists the steps to trigger it.
 finder-waits = is not available yet: { $why }.
 
-guide-label = Steps to reproduce the bug
-guide-place = Injected bug on { $store }
-guide-everywhere = Injected bug on every store
-guide-remove = Remove the bug

@@ -1,8 +1,80 @@
-//! The finder.
+//! *My test fails*: looks up an error message or a symptom, and lists its possible causes.
 
+mod cause;
+mod filters;
+mod symptom;
+
+use app_logic::{Msg, Overlay, commands, features::finder::FinderMsg};
 use yew::prelude::*;
 
+use self::{
+    filters::{Filters, MatchStatus},
+    symptom::Symptoms,
+};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Dialog, Icon, field_value},
+};
+
+/// The dialog, while it is open.
 #[function_component]
 pub fn FinderDialog() -> Html {
-    Html::default()
+    let is_open = *use_selector(|model| model.overlay == Some(Overlay::Finder));
+    html! { if is_open { <Finder /> } }
+}
+
+#[function_component]
+fn Finder() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let finder = use_selector(|model| model.dialogs.finder.clone());
+    let rows = finder.text.lines().count().clamp(2, 6);
+    html! {
+        <Dialog wide=true class="finder" test_id="finder" title={t.t("finder-title")}
+            onclose={dispatch.on(Msg::Close)}>
+            <p class="muted">{ t.t("finder-explained") }</p>
+            <textarea class="field finder__query" data-testid="finder-text" autofocus=true
+                rows={rows.to_string()} spellcheck="false" autocapitalize="off"
+                aria-label={t.t("finder-label")} placeholder={t.t("finder-hint")}
+                value={finder.text.clone()}
+                oninput={dispatch.callback(|event: InputEvent| FinderMsg::Query(field_value(&event)))} />
+            if let Some(reason) = &finder.failure {
+                <p class="finder__error" role="alert">
+                    { t.tr("finder-failed", [("reason", reason.clone().into())]) }
+                </p>
+            } else if let Some(answer) = &finder.answer {
+                <Filters {answer} />
+                <MatchStatus {answer} />
+                <Symptoms {answer} have_error_line=true />
+                <Symptoms {answer} have_error_line=false />
+            } else {
+                <p class="muted" role="status">{ t.t("finder-loading") }</p>
+            }
+            <LabOffer />
+        </Dialog>
+    }
+}
+
+/// Offers to run the user's code. An embed cannot do that, so it links to the full page.
+#[function_component]
+fn LabOffer() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_embed = *use_selector(|model| model.setup.embed);
+    html! {
+        <footer class="finder__footer">
+            <p class="finder__offer">{ t.t("finder-lab") }</p>
+            if is_embed {
+                <a class="button" data-testid="finder-lab" target="_blank" rel="noopener"
+                    href={format!("?lab=1&lang={}", t.lang.tag())}>
+                    <Icon name="full" />{ t.t("lab-title") }
+                </a>
+            } else {
+                <Button icon="play" test_id="finder-lab"
+                    onclick={dispatch.on(Msg::Run(commands::LAB.command()))}>
+                    { t.t("lab-title") }
+                </Button>
+            }
+        </footer>
+    }
 }

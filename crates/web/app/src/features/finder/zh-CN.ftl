@@ -34,7 +34,3 @@ finder-shows = 会在一个节点上注入此缺陷，并列出观察其后果�
 finder-shows-all = 会在每个节点上注入此缺陷，并列出观察其后果的步骤。
 finder-waits = 需要等待：{ $why }。
 
-guide-label = 观察注入的缺陷的步骤
-guide-place = 缺陷已注入 { $store }
-guide-everywhere = 缺陷已注入每个节点
-guide-remove = 移除缺陷

@@ -1,9 +1,7 @@
 search-title = Search
 search-hint = Search or paste an error
-search-open = open
 search-commands = Commands
 search-none = No results. Paste an error line, or try another word.
-search-choose = choose
 search-paste = Paste an error line to see possible causes.
 search-lookup = Select a course to see matching failures
 # Other words that find a command, by its ID.
@@ -22,3 +20,4 @@ search-synonyms = Synonyms
     .remove-peer = membership replica leave
     .split = shard sharding divide region key range
     .add-store = node server
+search-glossary = Glossary

@@ -1,8 +1,129 @@
-//! The search.
+//! The search over commands, scenarios, lessons, course tests and symptoms.
 
+mod result;
+
+use app_logic::{
+    Msg, Overlay,
+    features::search::{SearchMsg, search},
+};
+use wasm_bindgen::JsCast;
+use web_sys::DataTransfer;
 use yew::prelude::*;
 
+use self::result::{SearchResult, result_id};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
+    ui::{Dialog, field_value},
+};
+
+/// The dialog, while it is open.
 #[function_component]
 pub fn SearchDialog() -> Html {
-    Html::default()
+    let is_open = *use_selector(|model| model.overlay == Some(Overlay::Search));
+    html! { if is_open { <Search /> } }
+}
+
+#[function_component]
+fn Search() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let query = use_selector(|model| model.dialogs.forms.search.text.clone());
+    let hits = use_selector({
+        let t = t.clone();
+        move |model| search(model, &t)
+    });
+    let is_waiting = *use_selector(|model| model.dialogs.finder.is_query_pending());
+    let has_query = !query.trim().is_empty();
+    // Nothing is highlighted until the user types or presses an arrow key, so that a stray Enter
+    // does not change the cluster.
+    let chosen = use_state(|| None::<usize>);
+    let highlighted = chosen.or(has_query.then_some(0)).filter(|position| *position < hits.len());
+
+    let activate = Callback::from({
+        let dispatch = dispatch.clone();
+        move |msg: Msg| {
+            dispatch.send(Msg::Close);
+            dispatch.send(msg);
+        }
+    });
+    let oninput = dispatch.callback({
+        let chosen = chosen.clone();
+        move |event: InputEvent| {
+            chosen.set(None);
+            SearchMsg::Type(field_value(&event))
+        }
+    });
+    let onkeydown = {
+        let (hits, activate) = (hits.clone(), activate.clone());
+        move |event: KeyboardEvent| {
+            // An input method uses these keys while it composes a character.
+            if event.is_composing() || hits.is_empty() {
+                return;
+            }
+            let last = hits.len() - 1;
+            match (event.key().as_str(), highlighted) {
+                ("ArrowDown", Some(position)) if position < last => chosen.set(Some(position + 1)),
+                ("ArrowDown", _) => chosen.set(Some(0)),
+                ("ArrowUp", Some(position)) if position > 0 => chosen.set(Some(position - 1)),
+                ("ArrowUp", _) => chosen.set(Some(last)),
+                ("Enter", Some(position)) if !event.repeat() => {
+                    if let Some(msg) = &hits[position].msg {
+                        activate.emit(msg.clone());
+                    }
+                }
+                _ => return,
+            }
+            event.prevent_default();
+        }
+    };
+    // Several pasted words are taken for test output.
+    let onpaste = {
+        let dispatch = dispatch.clone();
+        move |event: Event| {
+            let text = pasted_text(&event).unwrap_or_default();
+            if text.split_whitespace().nth(1).is_some() {
+                event.prevent_default();
+                dispatch.send(SearchMsg::Lookup(text));
+            }
+        }
+    };
+
+    let numbered: Vec<_> = hits.iter().enumerate().collect();
+    let groups =
+        numbered.chunk_by(|(_, left), (_, right)| left.group == right.group).map(|group| {
+            let title = t.t(group[0].1.group);
+            html! {
+                <div role="group" aria-label={title.clone()}>
+                    <div class="search__heading" aria-hidden="true">{ title }</div>
+                    { for group.iter().map(|&(position, hit)| html! {
+                        <SearchResult hit={hit.clone()} {position} query={(*query).clone()}
+                            is_highlighted={highlighted == Some(position)} onactivate={&activate} />
+                    }) }
+                </div>
+            }
+        });
+    html! {
+        <Dialog class="search" test_id="search" title={t.t("search-title")}
+            onclose={dispatch.on(Msg::Close)}>
+            <input type="text" class="field search__query" data-testid="search-text" autofocus=true
+                spellcheck="false" autocapitalize="off" autocomplete="off" role="combobox"
+                aria-expanded="true" aria-controls="search-results" aria-autocomplete="list"
+                aria-activedescendant={highlighted.map(result_id)} aria-label={t.t("search-hint")}
+                placeholder={t.t("search-hint")} value={(*query).clone()}
+                {oninput} {onkeydown} {onpaste} />
+            <div id="search-results" class="search__results" role="listbox" tabindex="-1"
+                aria-label={t.t("search-title")}>
+                { for groups }
+            </div>
+            <p class="muted" role="status">
+                { t.t(if hits.is_empty() && !is_waiting { "search-none" } else { "search-paste" }) }
+            </p>
+        </Dialog>
+    }
+}
+
+fn pasted_text(event: &Event) -> Option<String> {
+    let data = browser::property(event, "clipboardData");
+    data.unchecked_ref::<DataTransfer>().get_data("text").ok()
 }

@@ -1,9 +1,7 @@
 search-title = 搜索
 search-hint = 搜索，或粘贴报错
-search-open = 打开
 search-commands = 命令
 search-none = 没有结果。请粘贴报错，或换一个词。
-search-choose = 选择
 search-paste = 粘贴报错即可查看可能的原因。
 search-lookup = 选择课程以查看匹配的失败
 # Other words that find a command, by its ID.
@@ -22,3 +20,4 @@ search-synonyms = 同义词
     .remove-peer = 成员 副本 删除 membership replica leave
     .split = 分片 拆分 切分 shard sharding divide region key range
     .add-store = 服务器 node server
+search-glossary = 术语

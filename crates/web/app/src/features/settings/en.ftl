@@ -103,7 +103,12 @@ settings-store-down-ms = Store down timeout
     .help = After this long without a heartbeat, a store’s replicas can be replaced.
 settings-snapshot-chunk-bytes = Snapshot chunk size
     .help = Snapshots are sent in chunks of this size.
-settings-live = While the cluster runs
+settings-cluster = Cluster
+settings-cluster-title = Cluster settings
+settings-others = The other settings can be chosen only for a new cluster.
+settings-cancel = Cancel
+settings-invalid = Correct the invalid setting first.
+settings-invalid-name = This name cannot be used. Choose another, or leave it empty.
 
 shortcuts-title = Shortcuts
 

@@ -103,7 +103,12 @@ settings-store-down-ms = 节点失联超时
     .help = 超过这段时间没有心跳，它的副本就可以被替换。
 settings-snapshot-chunk-bytes = 快照分块大小
     .help = 快照按此大小分块发送。
-settings-live = 集群运行时
+settings-cluster = 集群
+settings-cluster-title = 集群设置
+settings-others = 其他设置只能在新建集群时选择。
+settings-cancel = 取消
+settings-invalid = 请先更正无效的设置。
+settings-invalid-name = 不能使用这个名称。请换一个，或者留空。
 
 shortcuts-title = 快捷键
 

@@ -7,3 +7,4 @@ share-link = Link
 share-html = To embed it in your page, copy this HTML:
 share-scenario = Save as a scenario
 share-scenario-more = All actions in a text file that you can edit and reopen
+share-wait = Creating the link…

@@ -1,8 +1,79 @@
-//! The share.
+//! Shares the displayed moment as a link, an embed, a scenario file or a picture.
 
+use app_logic::{Msg, Overlay, features::playback::PastMsg, features::share::SharedMoment};
 use yew::prelude::*;
 
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    platform::browser,
+    ui::{Button, Dialog, Variant},
+};
+
+/// The dialog, while it is open.
 #[function_component]
 pub fn ShareDialog() -> Html {
-    Html::default()
+    let is_open = *use_selector(|model| model.overlay == Some(Overlay::Share));
+    html! { if is_open { <Share /> } }
+}
+
+#[function_component]
+fn Share() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_submission = *use_selector(|model| model.can_submit());
+    let moment = use_selector(SharedMoment::new);
+    let page_url = browser::page_url_with_suffix("").unwrap_or_default();
+    html! {
+        <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)}
+            title={t.t(if is_submission { "hand-in" } else { "share-title" })}>
+            <p>{ t.t(if is_submission { "hand-in-text" } else { "share-text" }) }</p>
+            if let Some(moment) = &*moment {
+                <CopyField name="share-link" variant={Variant::Primary} text={moment.url(&page_url)} />
+                if !is_submission {
+                    <p>{ t.t("share-html") }</p>
+                    <CopyField name="share-html" variant={Variant::Default}
+                        text={moment.embed_html(&page_url)} />
+                }
+            } else {
+                <p class="muted" role="status">{ t.t("share-wait") }</p>
+            }
+            if !is_submission {
+                <div class="share__row">
+                    <Button icon="download" test_id="share-scenario"
+                        onclick={dispatch.on(PastMsg::SaveScenario)}>
+                        { t.t("share-scenario") }
+                    </Button>
+                    <span class="muted">{ t.t("share-scenario-more") }</span>
+                </div>
+                <h3 class="share__heading">{ t.t("picture-title") }</h3>
+            }
+        </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CopyFieldProps {
+    /// The key of the field's label, and its test id.
+    name: &'static str,
+    text: String,
+    variant: Variant,
+}
+
+#[function_component]
+fn CopyField(props: &CopyFieldProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_copied =
+        use_selector(|model| model.dialogs.share.copied.clone()).as_deref() == Some(&props.text);
+    html! {
+        <div class="share__row">
+            <input type="text" class="field mono share__text" readonly=true data-testid={props.name}
+                aria-label={t.t(props.name)} value={props.text.clone()} />
+            <Button variant={props.variant} icon={if is_copied { "check" } else { "double" }}
+                test_id={format!("{}-copy", props.name)}
+                onclick={dispatch.on(PastMsg::Copy(props.text.clone()))}>
+                <span role="status">{ t.t(if is_copied { "share-copied" } else { "share-copy" }) }</span>
+            </Button>
+        </div>
+    }
 }

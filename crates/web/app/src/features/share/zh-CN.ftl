@@ -7,3 +7,4 @@ share-link = 链接
 share-html = 要在自己的网页中显示它，请复制这行 HTML：
 share-scenario = 保存为场景
 share-scenario-more = 一个文本文件，包含所做的一切，可以编辑后再打开
+share-wait = 正在生成链接…

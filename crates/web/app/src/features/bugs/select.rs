@@ -1,0 +1,111 @@
+//! The bug that is injected into a store.
+
+use app_logic::{cluster::is_alive, features::bugs::injected_bugs, features::inspector::StoreMsg};
+use types::id::StoreId;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Icon, field_value},
+};
+
+#[derive(Properties, PartialEq)]
+pub struct BugSelectProps {
+    /// The selected store.
+    pub store: StoreId,
+    pub test_id: AttrValue,
+}
+
+#[derive(PartialEq)]
+struct Injection {
+    bug: Option<String>,
+    /// Whether the store is running but has not applied the choice yet.
+    is_pending: bool,
+}
+
+/// A list of all bugs that can be injected, with the symptom of the chosen one.
+#[function_component]
+pub fn BugSelect(props: &BugSelectProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let id = props.store;
+    let injection = use_selector(move |model| {
+        let store = model.store(id).filter(|_| !model.is_guessing_bug())?;
+        let bug = model.injected_bug(store).map(str::to_owned);
+        Some(Injection { is_pending: is_alive(&store.status) && bug != store.rules_in_force, bug })
+    });
+    let value = injection.as_ref().as_ref().and_then(|injection| injection.bug.clone());
+    let select = use_node_ref();
+    // A browser keeps showing the user's choice, whatever the options' attributes say.
+    use_effect({
+        let (select, value) = (select.clone(), value.clone());
+        move || {
+            if let Some(select) = select.cast::<HtmlSelectElement>() {
+                select.set_value(value.as_deref().unwrap_or_default());
+            }
+        }
+    });
+    let Some(injection) = &*injection else {
+        return Html::default();
+    };
+    let onchange = dispatch.callback(|event: Event| {
+        StoreMsg::InjectBugHere(Some(field_value(&event)).filter(|bug| !bug.is_empty()))
+    });
+    html! {
+        <div class="bug-select">
+            <label class="bug-select__label">
+                { t.t("bugs-label") }
+                <select class="field bug-select__field" ref={select} data-testid={&props.test_id}
+                    data-value={value.unwrap_or_default()} {onchange}>
+                    <option value="">{ t.t("bugs-correct") }</option>
+                    { for injected_bugs::CHAPTERS.iter().map(|(heading, bugs)| html! {
+                        <optgroup label={t.t(heading)}>
+                            { for bugs.iter().map(|bug| html! {
+                                <option value={*bug} title={injected_bugs::symptom(&t, bug)}>
+                                    { t.translate(&injected_bugs::title(bug)) }
+                                </option>
+                            }) }
+                        </optgroup>
+                    }) }
+                </select>
+            </label>
+            <p class="bug-select__symptom">
+                if let Some(bug) = &injection.bug {
+                    { injected_bugs::symptom(&t, bug) }
+                } else {
+                    { t.t("bugs-explained") }
+                }
+                if injection.is_pending {
+                    { " " }<b>{ t.t("bugs-waiting") }</b>
+                }
+            </p>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct BugBadgeProps {
+    pub store: StoreId,
+}
+
+/// Names the bug that a running store has, if any.
+#[function_component]
+pub fn BugBadge(props: &BugBadgeProps) -> Html {
+    let t = use_translation();
+    let id = props.store;
+    let bug = use_selector(move |model| {
+        let store = model.store(id).filter(|_| !model.is_guessing_bug())?;
+        store.rules_in_force.clone().filter(|_| is_alive(&store.status))
+    });
+    let Some(bug) = &*bug else {
+        return Html::default();
+    };
+    html! {
+        <span class="badge bug-badge" data-testid="bug-mark" data-rule={bug.clone()}
+            title={injected_bugs::symptom(&t, bug)}>
+            <Icon name="bolt" />
+            { t.tr("bugs-broken", [("rule", injected_bugs::title(bug).into())]) }
+        </span>
+    }
+}

@@ -1,0 +1,172 @@
+//! A possible cause of a symptom, its fix, and the ways to watch it.
+
+use std::rc::Rc;
+
+use app_logic::{
+    features::bugs::injected_bugs,
+    features::playback::PastMsg,
+    features::{finder::FinderMsg, lessons::course::PlayTest},
+    session::Phase,
+};
+use protocol::OtherRun;
+use symptoms::Cause;
+use yew::prelude::*;
+
+use crate::{
+    features::lessons::RichText,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Icon, is_checked},
+};
+
+#[derive(Properties, PartialEq)]
+pub struct CauseItemProps {
+    pub cause: Rc<Cause>,
+    pub position: usize,
+    /// Whether the symptom has other causes, from which the user needs to tell this one apart.
+    pub has_alternatives: bool,
+}
+
+#[function_component]
+pub fn CauseItem(CauseItemProps { cause, position, has_alternatives }: &CauseItemProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_expanded = *use_selector(|model| model.dialogs.finder.cause) == Some(*position);
+    let is_ruled_out =
+        use_selector(|model| model.dialogs.finder.ruled_out.clone()).contains(&cause.id);
+    let id = cause.id.clone();
+    let rule_out =
+        dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
+    html! {
+        <li class="cause">
+            <label class={classes!("cause__title", is_ruled_out.then_some("cause__title--ruled-out"))}>
+                <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
+                    checked={is_ruled_out} onchange={rule_out} />
+                <b><RichText text={cause.title.clone()} /></b>
+            </label>
+            <dl class="cause__facts">
+                if *has_alternatives {
+                    <dt class="muted">{ t.t("finder-sign") }</dt>
+                    <dd>{ &cause.sign }</dd>
+                }
+                <dt class="muted">{ t.t("finder-check") }</dt>
+                <dd><RichText text={cause.check.clone()} /></dd>
+            </dl>
+            <button type="button" class="finder__disclosure cause__toggle" data-testid="finder-cause"
+                data-cause={cause.id.clone()} aria-expanded={is_expanded.to_string()}
+                onclick={dispatch.on(FinderMsg::Cause((!is_expanded).then_some(*position)))}>
+                <Icon class="finder__chevron" name="chevron" />
+                { t.t(if cause.demo.is_some() { "finder-fix-and-demo" } else { "finder-fix" }) }
+            </button>
+            if is_expanded {
+                <Fix {cause} />
+            }
+        </li>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CauseProps {
+    cause: Rc<Cause>,
+}
+
+#[function_component]
+fn Fix(CauseProps { cause }: &CauseProps) -> Html {
+    let t = use_translation();
+    let is_embed = *use_selector(|model| model.setup.embed);
+    let code = cause.code.iter().map(|line| {
+        let text = format!("{}\n", line.text);
+        match line.mark {
+            '+' => html! { <ins class="cause__added">{ text }</ins> },
+            '-' => html! { <del class="cause__removed">{ text }</del> },
+            _ => html! { { text } },
+        }
+    });
+    html! {
+        <div class="cause__fix" data-testid="finder-details" data-cause={cause.id.clone()}>
+            <p><RichText text={cause.fix.clone()} /></p>
+            if !cause.code.is_empty() {
+                <pre class="cause__code" tabindex="0" role="group" aria-label={t.t("finder-code")}>
+                    <code>{ for code }</code>
+                </pre>
+            }
+            // An embed has no room for a demo.
+            if !is_embed {
+                <DemoButtons {cause} />
+                <DemoNote {cause} />
+            }
+        </div>
+    }
+}
+
+/// Opens a demo, or the course test, scenario or lesson that shows the cause.
+#[function_component]
+fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let disabled = *use_selector(|model| model.phase != Phase::Open);
+    let is_waiting = *use_selector(|model| model.dialogs.finder.waiting.is_some());
+    let bug = cause.bug.clone();
+    let test = *use_selector(move |model| {
+        model.find_test_for_bug(&bug, model.dialogs.finder.shown_course()?)
+    });
+    let lesson = cause.lesson.clone();
+    let lesson_url = use_selector(move |model| model.setup.lesson_url(Some(&lesson)));
+    html! {
+        <div class="finder__buttons">
+            if let Some(demo) = &cause.demo {
+                if !demo.is_fatal {
+                    <Button icon="play" test_id="finder-watch" {disabled}
+                        onclick={dispatch.on(FinderMsg::Watch)}>
+                        { t.t("finder-watch") }
+                    </Button>
+                }
+                <Button icon={if is_waiting { "hourglass" } else { "bolt" }} test_id="finder-show"
+                    onclick={dispatch.on(FinderMsg::Show)}>
+                    { t.t("finder-show") }
+                </Button>
+            } else if let Some(nth) = test {
+                <Button icon="play" test_id="finder-test" {disabled}
+                    onclick={dispatch.on(PlayTest { nth, has_bug: true })}>
+                    { t.t("finder-watch") }
+                </Button>
+            }
+            if !cause.scenario.is_empty() {
+                <Button icon="play" test_id="finder-scenario" {disabled}
+                    onclick={dispatch.on(PastMsg::Open(OtherRun::BuiltIn(cause.scenario.clone())))}>
+                    { t.t(&format!("scenario-{}", cause.scenario)) }
+                </Button>
+            }
+            if !cause.lesson.is_empty() {
+                <a class="button" data-testid="finder-lesson" href={(*lesson_url).clone()}>
+                    <Icon name="lesson" />{ t.t("lesson-label") }
+                </a>
+            }
+        </div>
+    }
+}
+
+/// Says what the demo does to the user's cluster, or what it is waiting for.
+#[function_component]
+fn DemoNote(CauseProps { cause }: &CauseProps) -> Html {
+    let t = use_translation();
+    let obstacle = use_selector(|model| {
+        let (_, demo) = model.dialogs.finder.waiting.as_ref()?;
+        model.resolve_target_store(demo.target).err()
+    });
+    html! {
+        if let Some(demo) = &cause.demo {
+            <p class="muted" role="status">
+                <b>{ t.t("finder-show") }</b>{ " " }
+                if let Some(reason) = *obstacle {
+                    { t.tr("finder-waits", [("why", t.t(reason.key()).into())]) }
+                } else {
+                    { t.t(if demo.is_everywhere { "finder-shows-all" } else { "finder-shows" }) }
+                }
+            </p>
+        } else if injected_bugs::is_injectable(&cause.bug) {
+            <p class="muted">
+                { t.tr("finder-bug", [("bug", injected_bugs::title(&cause.bug).into())]) }
+            </p>
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! The choice of a course and a test, and what the finder needs from the user next.
+
+use std::rc::Rc;
+
+use app_logic::features::finder::FinderMsg;
+use symptoms::{Answer, Course, MatchQuality};
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_translation},
+    ui::{Button, field_value},
+};
+
+#[derive(Properties, PartialEq)]
+pub struct AnswerProps {
+    pub answer: Rc<Answer>,
+}
+
+#[function_component]
+pub fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let courses = Course::ALL.into_iter().map(|course| {
+        html! {
+            <Button test_id={format!("finder-course-{}", course.id())}
+                pressed={answer.course == Some(course)}
+                onclick={dispatch.on(FinderMsg::Course(course))}>
+                { course.name() }
+            </Button>
+        }
+    });
+    let tests = answer.tests.iter().map(|group| {
+        html! {
+            <optgroup label={group.title.clone()}>
+                { for group.tests.iter().map(|test| html! {
+                    <option value={test.clone()} selected={*test == answer.test}>{ test }</option>
+                }) }
+            </optgroup>
+        }
+    });
+    html! {
+        <div class="finder__filters">
+            <div class="finder__buttons" role="group" aria-label={t.t("finder-course")}>
+                { for courses }
+            </div>
+            if !answer.tests.is_empty() {
+                <label class="finder__test">
+                    { t.t("finder-test") }
+                    <select class="field finder__tests" data-testid="finder-tests"
+                        data-value={answer.test.clone()}
+                        onchange={dispatch.callback(|event: Event| FinderMsg::Test(field_value(&event)))}>
+                        <option value="" selected={answer.test.is_empty()}>
+                            { t.t("finder-all-tests") }
+                        </option>
+                        { for tests }
+                    </select>
+                </label>
+            } else if answer.outcome >= MatchQuality::Keywords {
+                <Button test_id="finder-browse" onclick={dispatch.on(FinderMsg::Browse)}>
+                    { t.t("finder-browse") }
+                </Button>
+            }
+        </div>
+    }
+}
+
+/// Says whether a known error message matched, and what to do next.
+#[function_component]
+pub fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
+    let t = use_translation();
+    let next = match (answer.course, answer.outcome) {
+        (None, MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-course",
+        (None, _) => "finder-several-courses",
+        (Some(_), MatchQuality::Empty | MatchQuality::NoMatch) => "finder-select-symptom",
+        (Some(_), MatchQuality::Keywords) => "finder-keywords",
+        (Some(_), MatchQuality::Match) => "finder-matched",
+    };
+    let others: Vec<_> = answer.other_courses.iter().map(|course| course.name()).collect();
+    html! {
+        <p role="status">
+            if matches!(answer.outcome, MatchQuality::NoMatch | MatchQuality::Keywords) {
+                <b data-testid="finder-none">{ t.t("finder-none") }</b>{ " " }
+            }
+            if answer.course.is_some() && !others.is_empty() {
+                { t.tr("finder-other-course", [("courses", others.join("; ").into())]) }{ " " }
+            }
+            { t.t(next) }
+        </p>
+    }
+}

@@ -1,0 +1,189 @@
+//! The text of the open lesson.
+
+use std::rc::Rc;
+
+use app_logic::{features::lessons::LessonMsg, text::localize};
+use protocol::lesson::{LessonView, Press, StepState, Text};
+use yew::prelude::*;
+
+use super::{
+    course_test::CourseTestPanel,
+    question::{Prediction, Question},
+    rich_text::{Paragraphs, RichText},
+    tasks::Tasks,
+};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Choice, Icon, Select, Variant},
+};
+
+/// The open lesson or course test.
+#[function_component]
+pub fn LessonPanel() -> Html {
+    let t = use_translation();
+    let is_course_test = *use_selector(|model| model.shown_test().is_some());
+    let failure = use_selector(|model| model.lessons.failure.clone());
+    let lesson = use_selector(|model| model.lessons.open.clone());
+    if is_course_test {
+        return html! { <CourseTestPanel /> };
+    }
+    html! {
+        <section class="lesson" data-testid="lesson" aria-label={t.t("lesson-label")}>
+            if let Some(reason) = &*failure {
+                <Header />
+                <p class="lesson__body lesson__error" role="alert" data-testid="lesson-failure">
+                    { t.tr("lesson-failed", [("reason", reason.clone().into())]) }
+                </p>
+            } else if let Some(view) = &*lesson {
+                <Header>
+                    <h2 class="lesson__title">{ localize(&t, &view.lesson.title) }</h2>
+                </Header>
+                <Step {view} />
+                <Navigation {view} />
+            } else {
+                <Header />
+                <p class="lesson__body muted">{ t.t("lesson-loading") }</p>
+            }
+        </section>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct HeaderProps {
+    #[prop_or_default]
+    children: Html,
+}
+
+#[function_component]
+fn Header(props: &HeaderProps) -> Html {
+    let t = use_translation();
+    let exit_url = use_selector(|model| (!model.setup.embed).then(|| model.setup.lesson_url(None)));
+    html! {
+        <header class="lesson__header">
+            { props.children.clone() }
+            if let Some(url) = &*exit_url {
+                <a class="button button--quiet lesson__exit" data-testid="lesson-leave"
+                    href={url.clone()} title={t.t("lesson-leave")} aria-label={t.t("lesson-leave")}>
+                    <Icon name="x" />
+                </a>
+            }
+        </header>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct StepProps {
+    pub view: Rc<LessonView>,
+}
+
+#[function_component]
+fn Step(StepProps { view }: &StepProps) -> Html {
+    let t = use_translation();
+    let is_preparing = view.state == StepState::Preparing;
+    let state = match view.state {
+        StepState::Preparing => "preparing",
+        StepState::Reading => "reading",
+        StepState::Open { .. } => "open",
+    };
+    let body = use_node_ref();
+    use_effect_with((body.clone(), view.step), |(body, _)| {
+        if let Some(body) = body.cast::<web_sys::Element>() {
+            body.set_scroll_top(0);
+        }
+    });
+    html! {
+        <>
+            <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
+                aria-label={t.tr("lesson-step", [("step", (view.step + 1).into())])}
+                aria-live="polite" aria-busy={is_preparing.to_string()}
+                data-step={view.step.to_string()} data-state={state}>
+                // The text describes the cluster at the start of the step, so it waits for that.
+                if is_preparing {
+                    <p class="muted">
+                        { t.tr("lesson-preparing", [("step", (view.step + 1).into())]) }
+                    </p>
+                } else {
+                    <Paragraphs text={localize(&t, &view.text)} />
+                    if !view.answers.is_empty() {
+                        <Question {view} />
+                    } else if let Some(answer) = &view.prediction {
+                        <Prediction answer={answer.clone()} />
+                    }
+                    if view.step + 1 == view.steps {
+                        <Ending {view} />
+                    }
+                }
+            </div>
+            <Tasks {view} />
+        </>
+    }
+}
+
+/// An exercise and further reading.
+#[function_component]
+fn Ending(StepProps { view }: &StepProps) -> Html {
+    let t = use_translation();
+    html! {
+        <>
+            <h3 class="lesson__heading">{ t.t("lesson-alone") }</h3>
+            <Paragraphs text={localize(&t, &view.lesson.follow_up)} />
+            <p class="muted">
+                <RichText text={localize(&t, &view.lesson.reading)} />
+            </p>
+        </>
+    }
+}
+
+/// *Back*, the step counter, which also jumps to a step, and *Next*.
+#[function_component]
+fn Navigation(StepProps { view }: &StepProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let next_lesson = use_selector(|model| {
+        let lesson = model.next_lesson()?;
+        Some(NextLesson {
+            url: model.setup.lesson_url(Some(&lesson.id)),
+            title: lesson.title.clone(),
+        })
+    });
+    let steps: Vec<_> = (0..view.steps)
+        .map(|step| Choice {
+            value: step.to_string().into(),
+            label: t
+                .tr("course-step", [("step", (step + 1).into()), ("steps", view.steps.into())])
+                .into(),
+        })
+        .collect();
+    let go = |step| LessonMsg::Press(Press::Go(step));
+    let is_open = matches!(view.state, StepState::Open { .. });
+    let is_unanswered = !view.answers.is_empty() && view.chosen_answer().is_none();
+    html! {
+        <footer class="lesson__footer">
+            <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
+                onclick={dispatch.on(go(view.step.saturating_sub(1)))}>
+                { t.t("lesson-back") }
+            </Button>
+            <Select class="lesson__counter" test_id="lesson-steps" label={t.t("lesson-steps")}
+                options={steps} value={view.step.to_string()}
+                onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
+            if view.step + 1 < view.steps {
+                <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}
+                    variant={if is_open || is_unanswered { Variant::Quiet } else { Variant::Primary }}
+                    onclick={dispatch.on(LessonMsg::Press(Press::Next))}>
+                    { t.t(if is_open { "lesson-skip" } else { "lesson-next" }) }
+                </Button>
+            } else if let Some(lesson) = &*next_lesson {
+                <a class="button button--primary" data-testid="lesson-after"
+                    href={lesson.url.clone()} title={localize(&t, &lesson.title)}>
+                    { t.t("lesson-after") }
+                </a>
+            }
+        </footer>
+    }
+}
+
+#[derive(PartialEq)]
+struct NextLesson {
+    url: String,
+    title: Text,
+}

@@ -1,0 +1,71 @@
+//! One result of the search.
+
+use app_logic::{Msg, features::search::Hit};
+use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
+
+use crate::ui::Icon;
+
+/// The element id of the result at this position.
+pub fn result_id(position: usize) -> String {
+    format!("hit-{position}")
+}
+
+#[derive(Properties, PartialEq)]
+pub struct SearchResultProps {
+    pub hit: Hit,
+    pub position: usize,
+    pub query: AttrValue,
+    /// Whether Enter opens this result.
+    pub is_highlighted: bool,
+    pub onactivate: Callback<Msg>,
+}
+
+#[function_component]
+pub fn SearchResult(props: &SearchResultProps) -> Html {
+    let hit = &props.hit;
+    let node = use_node_ref();
+    use_effect_with((node.clone(), props.is_highlighted), |(node, is_highlighted)| {
+        if *is_highlighted && let Some(element) = node.cast::<Element>() {
+            let options = ScrollIntoViewOptions::new();
+            options.set_block(ScrollLogicalPosition::Nearest);
+            element.scroll_into_view_with_scroll_into_view_options(&options);
+        }
+    });
+    let shortcut = if props.is_highlighted && hit.msg.is_some() { "Enter" } else { hit.shortcut };
+    html! {
+        <div ref={node} id={result_id(props.position)} class="search__result" role="option"
+            aria-selected={props.is_highlighted.to_string()}
+            aria-disabled={hit.msg.is_none().to_string()} data-testid="search-hit"
+            data-hit={hit.id.clone()} data-runnable={matches!(hit.msg, Some(Msg::Run(_))).to_string()}
+            onclick={hit.msg.clone().map(|msg| props.onactivate.reform(move |_| msg.clone()))}>
+            <Icon name={hit.icon} />
+            <span class="search__title">
+                <Highlight text={hit.title.clone()} query={&props.query} />
+            </span>
+            <span class="search__detail">{ &hit.detail }</span>
+            if !shortcut.is_empty() {
+                <kbd>{ shortcut }</kbd>
+            }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct HighlightProps {
+    text: AttrValue,
+    query: AttrValue,
+}
+
+/// Marks the first occurrence of the query in the text.
+#[function_component]
+fn Highlight(HighlightProps { text, query }: &HighlightProps) -> Html {
+    let query = query.trim().to_ascii_lowercase();
+    let Some(start) = text.to_ascii_lowercase().find(&query).filter(|_| !query.is_empty()) else {
+        return html! { { text } };
+    };
+    let end = start + query.len();
+    html! {
+        <>{ &text[..start] }<mark class="search__match">{ &text[start..end] }</mark>{ &text[end..] }</>
+    }
+}

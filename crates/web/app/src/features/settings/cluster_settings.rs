@@ -1,0 +1,29 @@
+//! The settings that can change while the cluster runs.
+
+use app_logic::{Msg, commands};
+use yew::prelude::*;
+
+use super::fields::{SettingGroups, Validation};
+use crate::{
+    features::commands::CommandButton,
+    hooks::{use_dispatch, use_translation},
+    ui::Dialog,
+};
+
+#[function_component]
+pub fn ClusterSettings() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <Dialog class="settings" test_id="settings" title={t.t("settings-cluster-title")}
+            onclose={dispatch.on(Msg::Close)}>
+            <p class="muted">{ t.t("settings-live-explained") }</p>
+            <SettingGroups />
+            <footer class="settings__footer">
+                <Validation />
+                <p class="settings__note">{ t.t("settings-others") }</p>
+                <CommandButton command={commands::NEW_CLUSTER.command()} />
+            </footer>
+        </Dialog>
+    }
+}

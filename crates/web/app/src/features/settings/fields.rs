@@ -1,0 +1,103 @@
+//! The fields of the settings forms, in collapsed groups.
+
+use app_logic::{
+    features::settings::ClusterMsg,
+    features::settings::{FieldView, GroupView},
+    text::variants,
+};
+use yew::prelude::*;
+
+use crate::{
+    features::glossary::Term,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Choice, Icon, Select, field_value},
+};
+
+/// The settings of the open form.
+#[function_component]
+pub fn SettingGroups() -> Html {
+    let t = use_translation();
+    let groups = use_selector(GroupView::all);
+    html! {
+        <div>
+            { for groups.iter().map(|group| html! {
+                <details class="setting-group" data-testid="group" data-group={group.name}>
+                    <summary class="setting-group__summary">
+                        <Icon class="setting-group__chevron" name="chevron" />
+                        <b>{ t.t(group.title) }</b>
+                        <span class="setting-group__values">{ t.translate(&group.summary) }</span>
+                    </summary>
+                    { for group.fields.iter().map(|field| html! { <Field field={field.clone()} /> }) }
+                </details>
+            }) }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FieldProps {
+    field: FieldView,
+}
+
+#[function_component]
+fn Field(FieldProps { field }: &FieldProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let name = field.name;
+    let id = format!("field-{name}");
+    let key = field.label_key();
+    let apply = dispatch.callback(move |text| ClusterMsg::ApplySetting(name.to_owned(), text));
+    let edit = dispatch.callback(move |event: InputEvent| {
+        ClusterMsg::EditSetting(name.to_owned(), field_value(&event))
+    });
+    let options: Vec<_> = field
+        .options
+        .iter()
+        .map(|option| Choice {
+            value: (*option).into(),
+            label: field.option_label(&t, option).into(),
+        })
+        .collect();
+    html! {
+        <div class="setting">
+            <div>
+                <label for={id.clone()}><Term name={key.clone()} /></label>
+                if let Some(value) = &field.in_force {
+                    <p class="setting__in-force" data-testid="in-force" data-setting={name}>
+                        { t.tr("settings-in-force", [("value", field.option_label(&t, value).into())]) }
+                    </p>
+                }
+                <p class="setting__help">{ t.attribute(&key, "help") }</p>
+            </div>
+            if options.is_empty() {
+                <input type="text" inputmode="numeric" class="field setting__number" id={id.clone()}
+                    data-testid={id} value={field.text.clone()} oninput={edit}
+                    onchange={apply.reform(|event: Event| field_value(&event))} />
+                <span class="setting__help">{ field.unit_label(&t) }</span>
+            } else {
+                <Select class="setting__choice" id={id.clone()} test_id={id} label={t.t(&key)}
+                    {options} value={field.text.clone()} onchange={apply} />
+            }
+        </div>
+    }
+}
+
+/// The form's error, or a warning that the settings prevent elections.
+#[function_component]
+pub fn Validation() -> Html {
+    let t = use_translation();
+    match &*use_selector(|model| model.form_settings().map(|settings| settings.election_warning()))
+    {
+        Ok(None) => Html::default(),
+        Ok(Some(warning)) => html! {
+            <p class="settings__warning" role="status" data-testid="dialog-warning">
+                { t.translate(&variants::describe_election_warning(*warning)) }
+            </p>
+        },
+        Err(error) => html! {
+            <p class="settings__error" role="alert" data-testid="dialog-error">
+                { t.translate(&variants::describe_setting_error(error)) }
+            </p>
+        },
+    }
+}

@@ -1,0 +1,84 @@
+//! The menu of the settings button.
+
+use app_logic::{
+    Msg, commands,
+    features::settings::appearance::{Lang, Theme},
+    model::page::PageMsg,
+    text::variants,
+};
+use yew::prelude::*;
+
+use super::{checkbox::Checkbox, open_file::OpenFile};
+use crate::{
+    features::commands::CommandMenuItem,
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Choice, Icon, Menu, MenuSeparator, Segmented},
+};
+
+#[function_component]
+pub fn SettingsMenu() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let name = use_selector(|model| model.setup.cluster.as_str().to_owned());
+    let preset = *use_selector(|model| model.settings().preset);
+    html! {
+        <Menu class="settings-menu" anchor="settings-button" label={t.t("settings-title")}
+            onclose={dispatch.on(Msg::Close)}>
+            <Appearance />
+            <MenuSeparator />
+            <p class="settings-menu__cluster">
+                { t.t("settings-cluster") }
+                <span class="mono" data-testid="cluster-name">{ name.as_str() }</span>
+                <span class="badge" data-testid="preset" data-value={preset.name()}
+                    title={t.t(variants::preset_key(preset))}>
+                    { t.t(variants::preset_name(preset)) }
+                </span>
+            </p>
+            <CommandMenuItem command={commands::CLUSTER_SETTINGS.command()} />
+            <CommandMenuItem command={commands::NEW_CLUSTER.command()} />
+            <CommandMenuItem command={commands::RESET.command()} />
+            <MenuSeparator />
+            <OpenFile class="menu__item" />
+            <CommandMenuItem command={commands::SAVE_RECORDING.command()} />
+            <CommandMenuItem command={commands::SAVE_DISKS.command()} />
+            <MenuSeparator />
+            <CommandMenuItem command={commands::OPEN_PRESENTER_VIEW.command()} />
+            <CommandMenuItem command={commands::SHORTCUTS.command()} />
+            <a class="menu__item" href="docs/" target="_blank" data-testid="docs">
+                <Icon name="lesson" />{ t.t("docs-link") }
+            </a>
+        </Menu>
+    }
+}
+
+#[function_component]
+fn Appearance() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let appearance = use_selector(|model| model.appearance.clone());
+    let languages: Vec<_> = Lang::ALL
+        .into_iter()
+        .map(|lang| Choice { value: lang.code().into(), label: lang.native_name().into() })
+        .collect();
+    let themes: Vec<_> = Theme::ALL
+        .into_iter()
+        .map(|theme| Choice { value: theme.name().into(), label: t.t(theme.label_key()).into() })
+        .collect();
+    let set_language = dispatch.callback(|code: String| {
+        PageMsg::Lang(Lang::ALL.into_iter().find(|lang| lang.code() == code).unwrap_or_default())
+    });
+    let set_theme = dispatch
+        .callback(|name: String| PageMsg::Theme(Theme::from_name(&name).unwrap_or_default()));
+    html! {
+        <div class="settings-menu__appearance">
+            <span>{ t.t("language-label") }</span>
+            <Segmented test_id="lang" label={t.t("language-label")} options={languages}
+                value={appearance.lang.code()} onchange={set_language} />
+            <span>{ t.t("theme-label") }</span>
+            <Segmented test_id="theme" label={t.t("theme-label")} options={themes}
+                value={appearance.theme.name()} onchange={set_theme} />
+            <Checkbox test_id="projector" label={t.t("settings-projector")}
+                checked={appearance.projector} onchange={dispatch.callback(PageMsg::Projector)} />
+        </div>
+    }
+}

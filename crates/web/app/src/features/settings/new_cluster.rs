@@ -1,0 +1,112 @@
+//! The form for a new cluster: a preset and a number of stores, with the other settings collapsed.
+
+use app_logic::{Msg, features::settings::ClusterMsg, text::variants};
+use types::raft::Preset;
+use yew::prelude::*;
+
+use super::{
+    checkbox::Checkbox,
+    fields::{SettingGroups, Validation},
+};
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::{Button, Choice, Dialog, Segmented, Variant, field_value},
+};
+
+#[function_component]
+pub fn NewCluster() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let name = use_selector(|model| model.dialogs.forms.new_name.clone());
+    let keeps_current = *use_selector(|model| model.dialogs.forms.keeps_cluster);
+    let is_persisted = *use_selector(|model| model.is_cluster_persisted());
+    let obstacle = *use_selector(|model| model.new_cluster_obstacle());
+    let rename = dispatch.callback(|event: InputEvent| ClusterMsg::Name(field_value(&event)));
+    html! {
+        <Dialog class="settings" test_id="new-cluster" title={t.t("menu-new-cluster")}
+            onclose={dispatch.on(Msg::Close)}>
+            <Presets />
+            <StoreCount />
+            <h3 class="settings__heading">{ t.t("dialog-more") }</h3>
+            <SettingGroups />
+            <label class="setting">
+                <span>
+                    { t.t("dialog-name") }
+                    <span class="setting__help">{ t.t("dialog-name-help") }</span>
+                </span>
+                <input type="text" class="field setting__choice" data-testid="other-cluster"
+                    spellcheck="false" autocapitalize="off" placeholder="cluster-…"
+                    disabled={!keeps_current} value={(*name).clone()} oninput={rename} />
+            </label>
+            <footer class="settings__footer">
+                <Validation />
+                <Checkbox test_id="keep-cluster" checked={keeps_current}
+                    label={t.t(if is_persisted { "dialog-keep" } else { "dialog-separate" })}
+                    onchange={dispatch.callback(ClusterMsg::KeepCurrent)} />
+                <Button test_id="dialog-cancel" onclick={dispatch.on(Msg::Close)}>
+                    { t.t("settings-cancel") }
+                </Button>
+                <Button icon="play" test_id="dialog-apply" onclick={dispatch.on(ClusterMsg::Start)}
+                    variant={if keeps_current { Variant::Primary } else { Variant::Danger }}
+                    disabled_reason={obstacle.map(|key| AttrValue::from(t.t(key)))}>
+                    { t.t(if keeps_current { "dialog-start" } else { "dialog-wipe-and-start" }) }
+                </Button>
+            </footer>
+        </Dialog>
+    }
+}
+
+fn edit(setting: &str, text: &str) -> ClusterMsg {
+    ClusterMsg::EditSetting(setting.to_owned(), text.to_owned())
+}
+
+#[function_component]
+fn Presets() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let chosen = use_selector(|model| model.setting_field_text("preset"));
+    html! {
+        <fieldset class="presets" data-testid="presets" data-value={(*chosen).clone()}>
+            <legend class="settings__heading">{ t.t("settings-preset") }</legend>
+            { for Preset::ALL.into_iter().map(|preset| html! {
+                <label class="presets__preset">
+                    <input type="radio" name="preset" checked={*chosen == preset.name()}
+                        data-testid={format!("preset-{}", preset.name())}
+                        onchange={dispatch.on(edit("preset", preset.name()))} />
+                    <b>{ t.t(variants::preset_name(preset)) }</b>
+                    <span class="presets__description">{ t.t(variants::preset_key(preset)) }</span>
+                </label>
+            }) }
+        </fieldset>
+    }
+}
+
+#[function_component]
+fn StoreCount() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let chosen = use_selector(|model| model.setting_field_text("stores"));
+    let tolerated_failures = *use_selector(|model| {
+        let settings = model.form_settings().ok()?;
+        Some(settings.replicas.min(settings.stores).saturating_sub(1) as usize / 2)
+    });
+    let options: Vec<_> = (3..=9)
+        .map(|count: u8| Choice {
+            value: count.to_string().into(),
+            label: count.to_string().into(),
+        })
+        .collect();
+    html! {
+        <>
+            <h3 class="settings__heading">{ t.t("settings-stores") }</h3>
+            <div class="settings__stores">
+                <Segmented test_id="stores" label={t.t("settings-stores")} {options}
+                    value={(*chosen).clone()}
+                    onchange={dispatch.callback(|count: String| edit("stores", &count))} />
+                if let Some(count) = tolerated_failures {
+                    <span class="muted">{ t.tr("dialog-stores-down", [("down", count.into())]) }</span>
+                }
+            </div>
+        </>
+    }
+}

@@ -1,0 +1,31 @@
+//! Opens a recording, a scenario or a program from the user's computer.
+
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use crate::{
+    hooks::{use_dispatch, use_translation},
+    platform::files,
+    ui::FileButton,
+};
+
+#[derive(Properties, PartialEq)]
+pub struct OpenFileProps {
+    #[prop_or(classes!("button"))]
+    pub class: Classes,
+}
+
+#[function_component]
+pub fn OpenFile(props: &OpenFileProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let onchoose = Callback::from(move |file| {
+        let dispatch = dispatch.clone();
+        spawn_local(async move { dispatch.send(files::open(file).await) });
+    });
+    html! {
+        <FileButton class={props.class.clone()} test_id="open-file" {onchoose}>
+            { t.t("open-file-title") }
+        </FileButton>
+    }
+}

@@ -1,0 +1,34 @@
+//! The list of keyboard shortcuts.
+
+use app_logic::{Msg, features::settings::Shortcut, model::page::PageMsg};
+use yew::prelude::*;
+
+use super::checkbox::Checkbox;
+use crate::{
+    hooks::{use_dispatch, use_selector, use_translation},
+    ui::Dialog,
+};
+
+#[function_component]
+pub fn Shortcuts() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let shortcuts = use_selector(Shortcut::all);
+    let has_letters = *use_selector(|model| model.appearance.letters);
+    html! {
+        <Dialog wide=true class="settings" test_id="shortcuts" title={t.t("shortcuts-title")}
+            onclose={dispatch.on(Msg::Close)}>
+            <Checkbox test_id="letters" label={t.t("key-letters")} checked={has_letters}
+                onchange={dispatch.callback(PageMsg::Letters)} />
+            <dl class="shortcuts">
+                { for shortcuts.iter().map(|shortcut| html! {
+                    <div class="shortcuts__row">
+                        <dt><kbd>{ shortcut.keys }</kbd></dt>
+                        <dd>{ t.t(shortcut.label) }</dd>
+                    </div>
+                }) }
+            </dl>
+            <p class="muted">{ t.t("key-mouse") }</p>
+        </Dialog>
+    }
+}
