@@ -486,7 +486,7 @@ mod tests {
             Err(SettingError::NoSuchChoice {
                 name: "preset".to_owned(),
                 text: "zookeeper".to_owned(),
-                choices: "tinykv, mit6824, etcd".to_owned(),
+                choices: "tinykv, mit6824, etcd, raft".to_owned(),
             })
         );
         assert!(matches!(

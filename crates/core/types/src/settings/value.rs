@@ -100,7 +100,7 @@ impl Choice for Override {
 impl Choice for Preset {
     const VALUES: &'static [Self] = &Self::ALL;
     const NAMES: &'static [&'static str] =
-        &[Self::TinyKv.name(), Self::Mit6824.name(), Self::Etcd.name()];
+        &[Self::TinyKv.name(), Self::Mit6824.name(), Self::Etcd.name(), Self::Raft.name()];
 }
 
 impl Choice for LatencyShape {
