@@ -248,7 +248,9 @@ fn assert_both_halves_are_served(sim: &mut Sim) {
 fn lost_right_half_is_rebuilt_beside_the_left_half() {
     for reloads in [false, true] {
         let (mut sim, stores, right) = lose_right_half();
-        isolate(&mut sim, &stores[..1]);
+        let all = frame(&mut sim).stores.into_iter().map(|store| store.id);
+        let (left, others) = all.partition(|store| *store == stores[0]);
+        act(&mut sim, Action::Partition { groups: vec![left, others] });
         start_all(&mut sim, &stores[1..3]);
         recover(&mut sim, right);
         if reloads {
